@@ -87,6 +87,11 @@ final class ConsumerProgress {
     lastLease = deliver.lease();
   }
 
+  /** Removes a message that was never sent. Its end says nothing about the earlier messages. */
+  void leaseWithdrawn(LeaseId lease) {
+    next.remove(lease);
+  }
+
   /** Removes a message. Returns how its lease has ended. */
   End leaseEnded(LeaseId lease, long nowMicros) {
     InFlight ended = next.remove(lease);

@@ -177,14 +177,22 @@ final class ConsumerSession implements InternalCommand, Subscription {
 
   /** Called when one of those leases has ended. On the group thread. */
   void leaseEnded(LeaseId lease, long logTimeMicros) {
-    switch (progress.leaseEnded(lease, logTimeMicros)) {
+    if (closed && lease.compareTo(sent.get()) > 0) {
+      progress.leaseWithdrawn(lease);
+    } else {
+      adaptPace(progress.leaseEnded(lease, logTimeMicros));
+    }
+    credit.leaseEnded();
+    proposeNext();
+  }
+
+  private void adaptPace(ConsumerProgress.End end) {
+    switch (end) {
       case SETTLED_FAST -> credit.settled(true);
       case SETTLED -> credit.settled(false);
       case EXPIRED -> credit.expired();
       case RETURNED -> {}
     }
-    credit.leaseEnded();
-    proposeNext();
   }
 
   private boolean isReleasing() {

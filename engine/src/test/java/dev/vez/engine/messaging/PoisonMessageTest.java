@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that crash their consumers. */
@@ -68,6 +69,21 @@ class PoisonMessageTest {
     disconnect(consumer);
 
     assertThat(attempts()).isEqualTo(Map.of("a", 1, "c", 1, "d", 0));
+  }
+
+  /** The broker takes "d" back at once. This must not look as if the consumer had settled it. */
+  @ParameterizedTest
+  @EnumSource(AtEnd.class)
+  void shouldNotCountPrefetchedMessagesIfALaterOneWasNotSent(AtEnd atEnd) {
+    enqueue("a", "b", "c", "d");
+    RecordingSink sink = new RecordingSink();
+    Subscription consumer = subscribe(sink, atEnd);
+    consumer.sent(sink.deliveries().get(2).lease(), 3);
+
+    disconnect(consumer);
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS);
+
+    assertThat(attempts()).isEqualTo(Map.of("a", 1, "b", 0, "c", 0, "d", 0));
   }
 
   /** For example of an earlier stream, before the queue was deleted and created again. */
