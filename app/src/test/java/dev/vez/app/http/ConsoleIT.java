@@ -203,8 +203,13 @@ final class ConsoleIT {
           });
       browser.evaluate("location.hash = '#/queues/jobs/tenants/hooli'; 0");
       browser.await("model: llm");
-      // This one remains for a while.
-      browser.evaluate("[...document.querySelectorAll('a.id')].at(-1).click()");
+      // The last ones remain for a while. The console still shows the payload of the one before.
+      browser.evaluate(
+          """
+          window.opened = [...document.querySelectorAll('a.id')]
+              .findLast(link => link.href !== window.opened?.href);
+          opened.click()
+          """);
       browser.click("Show the payload");
       browser.await("\"report\": \\d+");
       assertNoProblems(browser, "a message");
