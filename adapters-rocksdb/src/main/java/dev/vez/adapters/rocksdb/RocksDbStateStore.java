@@ -85,6 +85,10 @@ final class RocksDbStateStore implements StateStore {
   private final BatchWriter batches;
   private final RowReader rows;
   private final WriteOptions writeOptions;
+
+  /** Used for every write, so that its buffer does not have to grow each time. */
+  private final WriteBatch target;
+
   private volatile AppliedPosition applied;
 
   /**
@@ -121,6 +125,7 @@ final class RocksDbStateStore implements StateStore {
     this.batches = new BatchWriter(database);
     this.rows = new RowReader(database);
     this.writeOptions = new WriteOptions().setDisableWAL(reliesOnRaftLog);
+    this.target = new WriteBatch();
   }
 
   @Override
@@ -139,9 +144,10 @@ final class RocksDbStateStore implements StateStore {
   @Override
   public void write(StoreBatch batch) {
     gate.enter();
-    try (var target = new WriteBatch()) {
+    try {
       requireHealthy();
       requireAboveApplied(batch.position());
+      target.clear();
       batches.put(new StoreHeader(group, batch.position()), target);
       for (var mutation : batch.mutations()) {
         batches.add(mutation, target);
@@ -347,6 +353,7 @@ final class RocksDbStateStore implements StateStore {
           name,
           e);
     } finally {
+      target.close();
       writeOptions.close();
       rows.close();
       database.close();

@@ -79,8 +79,11 @@ public final class DatabaseOptions {
         // A failure stops the store, see FailStop. RocksDB must not resume on its own.
         .setMaxBgErrorResumeCount(0)
         .setMaxTotalWalSize(options.logBytesMax())
-        // Without a write-ahead log, all column families must be flushed up to the same batch.
-        .setAtomicFlush(options.durability() == Durability.LOG)
+        // Without a write-ahead log, all column families must be flushed up to the same batch. With
+        // one, this gives its files about the same size, so that each can overwrite an old one.
+        .setAtomicFlush(true)
+        // Lets the kernel read ahead: a backlog is read in order.
+        .setAdviseRandomOnOpen(false)
         .setMaxBackgroundJobs(2)
         .setBytesPerSync(MIB)
         .setAvoidUnnecessaryBlockingIO(true)
@@ -128,7 +131,7 @@ public final class DatabaseOptions {
             .setLevel0StopWritesTrigger(FILES_WHERE_WRITES_WAIT)
             .setTtl(DELETION_SECONDS)
             .setTargetFileSizeBase(2 * writeBufferBytes)
-            .setMaxBytesForLevelBase(8 * writeBufferBytes)
+            .setMaxBytesForLevelBase(table.baseLevelBuffers() * writeBufferBytes)
             .setLevelCompactionDynamicLevelBytes(true);
     // Payloads are written in key order. RocksDB can move such a file to the next level without
     // rewriting it, but only if all levels use the same compression.

@@ -11,7 +11,7 @@ public enum ColumnFamily {
   /** Flows and token buckets. Rewritten with almost every message. */
   FLOWS("flows", 16, 4),
   /** Pending and delayed messages. Read in order, deleted when leased or due. */
-  MESSAGES("messages", 8, 4),
+  MESSAGES("messages", 8, 8),
   /** Payloads and failed attempts. Read by key. */
   PAYLOADS("payloads", 4, 8),
   /**
@@ -51,6 +51,15 @@ public enum ColumnFamily {
    */
   public int filesToMerge() {
     return filesToMerge;
+  }
+
+  /**
+   * Maximum size of the level into which new files are compacted, in memtables. A file of messages
+   * has new rows and deletions of the oldest ones, so each compaction rewrites that level
+   * completely. Payloads are large, and an additional level would cost them more.
+   */
+  public int baseLevelBuffers() {
+    return this == MESSAGES ? 2 : 8;
   }
 
   /** Whether most rows of a queue are written and deleted in key order. */
