@@ -37,9 +37,9 @@ public final class DirectChange {
         .anyMatch(CatalogueChange.DeleteQueue.class::isInstance);
   }
 
-  /** Restores a state machine that knows these commands. */
+  /** Restores a state machine that knows these commands. It caches 128 messages per flow. */
   public static QueueStateMachine recover(StateReader reader, long windowBudgetBytes) {
-    return recover(reader, MessageCache.Limits.ofBudget(windowBudgetBytes));
+    return recover(reader, new MessageCache.Limits(windowBudgetBytes, 128, 64, 0));
   }
 
   /** As above, with limits for the message caches. */

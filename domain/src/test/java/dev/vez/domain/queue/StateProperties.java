@@ -32,8 +32,8 @@ class StateProperties {
     RandomWorkload workload = new RandomWorkload(seed);
     GroupSettings settings = workload.settings();
     Replica kept = new Replica(MessageCache.Limits.ofBudget(Long.MAX_VALUE), false);
-    Replica reopened = new Replica(new MessageCache.Limits(Long.MAX_VALUE, 4, 3), true);
-    Replica tight = new Replica(new MessageCache.Limits(1_500, 3, 2), false);
+    Replica reopened = new Replica(new MessageCache.Limits(Long.MAX_VALUE, 4, 3, 0), true);
+    Replica tight = new Replica(new MessageCache.Limits(1_500, 3, 2, 8), false);
     List<Command> commands = workload.first(settings);
     for (long index = 1; index <= ENTRIES; index++) {
       LogEntry entry =
@@ -65,7 +65,7 @@ class StateProperties {
   @Property(tries = 60)
   void shouldKeepEachMessageInOnePlace(@ForAll long seed) {
     RandomWorkload workload = new RandomWorkload(seed);
-    Replica replica = new Replica(new MessageCache.Limits(5_000, 5, 2), false);
+    Replica replica = new Replica(new MessageCache.Limits(5_000, 5, 2, 12), false);
     MessageLedger ledger = new MessageLedger();
     List<Command> commands = workload.first(workload.settings());
     for (long index = 1; index <= ENTRIES; index++) {

@@ -262,7 +262,7 @@ class ThrottleProperties {
                     new Proposal(workload.term, index, workload.nowMicros, commands)));
         store.write(applied.mutations());
         if (isReopening) {
-          machine = DirectChange.recover(store, new MessageCache.Limits(2_000, 3, 2));
+          machine = DirectChange.recover(store, new MessageCache.Limits(2_000, 3, 2, 0));
         }
         check.after(applied, settings);
         workload.feed(applied);

@@ -91,6 +91,9 @@ public final class FlowCache extends Ring.Link<FlowCache> {
    * number of messages before it.
    */
   @Nullable CachedMessage remove(MessagePosition position) {
+    if (last == null || last.position().compareTo(position) < 0) {
+      return null;
+    }
     CachedMessage before = null;
     CachedMessage item = first;
     while (item != null && item.position().compareTo(position) < 0) {

@@ -15,6 +15,9 @@ import java.util.TreeSet;
  */
 public final class MessageCache {
 
+  /** A flow that may cache many messages reads this part of them at a time. */
+  private static final int PAGES = 16;
+
   private final StateReader reader;
   private final EntryContext entry;
   private final Limits limits;
@@ -32,12 +35,21 @@ public final class MessageCache {
 
   /** Adds a message at the end of its flow. The flow must not have counted it yet. */
   public void append(Flow flow, CachedMessage item) {
-    if (flow.isWindowComplete() && flow.window.size() < limits.messagesMax()) {
+    if (flow.isWindowComplete() && flow.window.size() < messagesMax(flow)) {
       flow.window.addLast(item);
       charge(flow, item.bytes());
     } else {
       keepUntilStored(flow, item);
     }
+  }
+
+  /**
+   * A queue with few flows caches more of each, because it delivers them faster. This only uses
+   * memory that other flows do not need.
+   */
+  private int messagesMax(Flow flow) {
+    int share = limits.queueMessages() / Math.max(1, flow.queue.flows.size());
+    return Math.max(limits.messagesMax(), usedBytes < limits.budgetBytes() / 2 ? share : 0);
   }
 
   /** Adds a message at its old position in its flow. The flow must not have counted it yet. */
@@ -52,7 +64,7 @@ public final class MessageCache {
     }
     flow.window.insert(item);
     charge(flow, item.bytes());
-    if (flow.window.size() > 2 * limits.messagesMax()) {
+    if (flow.window.size() > 2 * messagesMax(flow)) {
       evict(flow);
     }
   }
@@ -115,11 +127,12 @@ public final class MessageCache {
   }
 
   private void readPage(Flow flow) {
-    List<MessageRecord> stored = readStored(flow);
+    int pageMessages = Math.max(limits.pageMessages(), messagesMax(flow) / PAGES);
+    List<MessageRecord> stored = readStored(flow, pageMessages);
     int fromStore = 0;
     TreeMap<MessagePosition, CachedMessage> unstored = flow.unstored;
     long bytes = 0;
-    while (flow.window.size() < limits.pageMessages()) {
+    while (flow.window.size() < pageMessages) {
       boolean storeHasMore = fromStore < stored.size();
       CachedMessage item;
       if (unstored != null
@@ -147,12 +160,12 @@ public final class MessageCache {
   }
 
   /** Reads a page of messages from the store, without those that this entry has removed. */
-  private List<MessageRecord> readStored(Flow flow) {
+  private List<MessageRecord> readStored(Flow flow, int pageMessages) {
     TreeSet<MessagePosition> removed = flow.removed;
     MessagePosition first = firstStored(flow);
     int skipped = removed == null ? 0 : removed.tailSet(first).size();
     List<MessageRecord> page =
-        reader.readMessages(flow.queue.id, flow.key, first, limits.pageMessages() + skipped);
+        reader.readMessages(flow.queue.id, flow.key, first, pageMessages + skipped);
     return removed == null
         ? page
         : page.stream().filter(each -> !removed.contains(each.position())).toList();
@@ -232,11 +245,14 @@ public final class MessageCache {
    * @param messagesMax maximum number of messages per flow that are cached when they are enqueued,
    *     1 or greater
    * @param pageMessages number of messages per read from the store, 1 or greater
+   * @param queueMessages number of messages that the flows of a queue divide among themselves, if
+   *     each then gets more than {@code messagesMax}
    */
-  public record Limits(long budgetBytes, int messagesMax, int pageMessages) {
+  public record Limits(long budgetBytes, int messagesMax, int pageMessages, int queueMessages) {
 
     private static final int MESSAGES_MAX = 128;
     private static final int PAGE_MESSAGES = 64;
+    private static final int QUEUE_MESSAGES = 4_096;
 
     public Limits {
       if (budgetBytes < 1 || messagesMax < 1 || pageMessages < 1) {
@@ -251,7 +267,7 @@ public final class MessageCache {
     }
 
     public static Limits ofBudget(long budgetBytes) {
-      return new Limits(budgetBytes, MESSAGES_MAX, PAGE_MESSAGES);
+      return new Limits(budgetBytes, MESSAGES_MAX, PAGE_MESSAGES, QUEUE_MESSAGES);
     }
   }
 }
