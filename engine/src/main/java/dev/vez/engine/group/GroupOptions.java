@@ -19,8 +19,8 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
  * @param patienceMillis maximum delay of acks and credit that enable no delivery at the moment.
  *     They share the entry of the next other command, which halves the number of entries under
  *     light load. 0 to propose them at once.
- * @param syncsOnLoop whether the group thread itself syncs an entry that has few requests and no
- *     others behind it, which saves a change of threads. Has no effect if commits are durable.
+ * @param syncsOnLoop whether the group thread itself syncs an entry with few messages and no
+ *     requests behind it, which saves a change of threads. Has no effect if commits are durable.
  */
 public record GroupOptions(
     int entryMessagesMax,

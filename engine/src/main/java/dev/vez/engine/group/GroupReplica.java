@@ -45,7 +45,7 @@ public final class GroupReplica<M extends StateMachine> {
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
 
   /** Larger entries are synced on another thread, while this one applies the next. */
-  private static final int REQUESTS_ALONE_MAX = 16;
+  private static final int MESSAGES_ALONE_MAX = 16;
 
   private static final Rejection NOT_LEADING = new Rejection.NotLeader("");
 
@@ -459,7 +459,7 @@ public final class GroupReplica<M extends StateMachine> {
       boolean isAlone =
           options.syncsOnLoop()
               && waiting != null
-              && waiting.requests().size() <= REQUESTS_ALONE_MAX
+              && waiting.messages() <= MESSAGES_ALONE_MAX
               && inbox.isEmpty();
       currentBatcher.written(
           new AppliedEntry(waiting, applied.outcomes(), publication, afterwards, room), isAlone);

@@ -52,6 +52,15 @@ record ProposedEntry(
     return work;
   }
 
+  /** Number of messages that the requests concern. */
+  long messages() {
+    long messages = 0;
+    for (CommandRequest request : requests) {
+      messages += request.messages();
+    }
+    return messages;
+  }
+
   /** Number of commands. */
   int size() {
     return internalCommands.size() + requests.size();

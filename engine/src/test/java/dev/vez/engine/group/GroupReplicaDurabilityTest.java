@@ -112,6 +112,21 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
+  void shouldApplyTheNextEntryWhileALargeBatchIsSynced() {
+    TestGroup group = TestGroup.serving(GroupOptions.DEFAULT);
+    group.process.pause(TestGroup.SYNC);
+    TestRequest batch = new TestRequest("batch", 10, () -> {}, /* messages= */ 17);
+
+    group.replica.submit(batch);
+    group.commitAll();
+    group.submit("next");
+    group.commitAll();
+
+    assertThat(batch.isDone()).isFalse();
+    assertThat(group.store().unsyncedBatches()).isEqualTo(2);
+  }
+
+  @Test
   void shouldAnswerInLogOrderWhereTheLastOfManyComesAlone() {
     TestGroup group = TestGroup.serving(GroupOptions.DEFAULT);
     group.process.pause(TestGroup.SYNC);
