@@ -2,6 +2,7 @@ package dev.vez.benchmarks;
 
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ClientOptions;
 import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,11 +33,19 @@ public final class BrokerUnderTest implements AutoCloseable {
   private final List<String> jvmOptions;
   private final int port;
   private final int httpPort = LoopbackPorts.free();
+  private ClientOptions clientOptions = ClientOptions.DEFAULT;
   private @Nullable Process process;
 
   /** Prepares a broker without a cluster, but does not start it. */
   public BrokerUnderTest(Path folder, List<String> jvmOptions) throws IOException {
     this(folder, jvmOptions, LoopbackPorts.free(), "");
+  }
+
+  /** Likewise, for a configuration that requires TLS or an API key of its clients. */
+  public BrokerUnderTest(Path folder, String sections, ClientOptions clientOptions)
+      throws IOException {
+    this(folder, List.of(), LoopbackPorts.free(), sections);
+    this.clientOptions = clientOptions;
   }
 
   /**
@@ -71,6 +80,9 @@ public final class BrokerUnderTest implements AutoCloseable {
     command.add("-XX:+UseCompactObjectHeaders");
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-XX:+ExplicitGCInvokesConcurrent");
+    command.add("-XX:FreqInlineSize=100");
+    command.add("-XX:InlineSmallCode=1000");
+    command.add("-XX:MaxInlineLevel=9");
     command.addAll(startUpCache());
     command.addAll(jvmOptions);
     command.add("-cp");
@@ -125,7 +137,7 @@ public final class BrokerUnderTest implements AutoCloseable {
   }
 
   public VezClient connect() {
-    return VezClient.of(new BrokerAddress("127.0.0.1", port));
+    return VezClient.of(new BrokerAddress("127.0.0.1", port), clientOptions);
   }
 
   /** Resident memory of the process in MiB. */

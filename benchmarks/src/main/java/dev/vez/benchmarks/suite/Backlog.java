@@ -2,25 +2,29 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
 import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Whole life cycles with one consumer, in an empty queue and behind a deep backlog, whose messages
- * come from the disk.
+ * come from the disk. The two take turns, because the speed of a machine varies.
  */
 final class Backlog implements Workload {
 
+  private static final String EMPTY = "lives_without_backlog";
   private static final String DEEP = "lives_behind_backlog";
-  private static final List<String> QUEUES = List.of("lives_without_backlog", DEEP);
   private static final int PREFETCH = 100;
-  private static final long WARM_UP_MILLIS = 15_000;
-  private static final long WINDOW_MILLIS = 10_000;
+  private static final long WARM_UP_MILLIS = 20_000;
+
+  /** Until the compactions that the other queue has caused are over. */
+  private static final long SETTLE_MILLIS = 2_000;
+
+  /** Long enough to include a compaction of payloads. */
+  private static final long WINDOW_MILLIS = 6_000;
+
+  private static final int ROUNDS = 5;
 
   @Override
   public String group() {
@@ -29,30 +33,25 @@ final class Backlog implements Workload {
 
   @Override
   public List<String> names() {
-    return QUEUES.stream().flatMap(queue -> Stream.of(queue, queue + "_server_cpu")).toList();
+    return List.of(EMPTY, DEEP);
   }
 
   @Override
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      for (String queue : QUEUES) {
-        Bench.createQueue(client, NewQueue.named(queue));
-      }
+      Bench.createQueue(client, NewQueue.named(DEEP));
       Bench.fill(client, DEEP, bench.depth(), _ -> Map.of());
-      for (String queue : QUEUES) {
-        Lives lives = new Lives(queue);
-        try (VezClient own = broker.connect();
-            Consumer _ = lives.consumer(own, PREFETCH);
-            Feed _ = lives.feed(client)) {
-          TimeUnit.MILLISECONDS.sleep(WARM_UP_MILLIS);
-          long server = broker.processorNanos();
-          double rate = Bench.rate(lives.ended(), 0, WINDOW_MILLIS);
-          double seconds = (broker.processorNanos() - server) / 1e9;
-          figures.perSecond(queue, rate);
-          figures.add(queue + "_server_cpu", seconds * 1e9 / WINDOW_MILLIS / rate, "us/message");
-        }
+      double[] deep = new double[ROUNDS];
+      double[] empty = new double[ROUNDS];
+      for (int i = 0; i < ROUNDS; i++) {
+        long warmUpMillis = i == 0 ? WARM_UP_MILLIS : SETTLE_MILLIS;
+        deep[i] = new Lives(DEEP).rate(broker, PREFETCH, warmUpMillis, WINDOW_MILLIS);
+        Bench.createQueue(client, NewQueue.named(EMPTY + i));
+        empty[i] = new Lives(EMPTY + i).rate(broker, PREFETCH, SETTLE_MILLIS, WINDOW_MILLIS);
       }
+      figures.perSecond(EMPTY, Bench.median(empty));
+      figures.perSecond(DEEP, Bench.median(deep));
     }
   }
 }

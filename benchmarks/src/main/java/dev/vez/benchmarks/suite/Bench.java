@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -288,6 +289,11 @@ final class Bench {
       open.forEach(Consumer::close);
       clients.forEach(VezClient::close);
     }
+  }
+
+  /** The median of an odd number of values. */
+  static double median(double[] values) {
+    return Arrays.stream(values).sorted().toArray()[values.length / 2];
   }
 
   static long[] array(List<Long> values) {

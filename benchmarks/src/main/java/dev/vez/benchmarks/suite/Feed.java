@@ -10,14 +10,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** A producer that sends messages over a stream until it is closed. */
 final class Feed implements AutoCloseable {
-
-  private static final long PARK_NANOS = 50_000;
 
   /**
    * Maximum time between two checks whether the feed was closed. Long enough to use little CPU
@@ -133,10 +132,12 @@ final class Feed implements AutoCloseable {
 
   private void sendPermitted(String queue, Semaphore permits) {
     while (isGoing()) {
-      if (permits.tryAcquire()) {
-        send(queue, Bench.payload(), () -> {});
-      } else {
-        LockSupport.parkNanos(PARK_NANOS);
+      try {
+        if (permits.tryAcquire(LOOK_NANOS, TimeUnit.NANOSECONDS)) {
+          send(queue, Bench.payload(), () -> {});
+        }
+      } catch (InterruptedException e) {
+        failed.completeExceptionally(e);
       }
     }
   }

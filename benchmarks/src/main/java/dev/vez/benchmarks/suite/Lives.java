@@ -1,5 +1,6 @@
 package dev.vez.benchmarks.suite;
 
+import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.client.Consumer;
 import dev.vez.client.SettleResult;
 import dev.vez.client.SubscribeOptions;
@@ -46,6 +47,17 @@ final class Lives {
         delivery -> {
           CompletionStage<?> _ = delivery.ack().thenAccept(this::end);
         });
+  }
+
+  /** Measures life cycles per second with one consumer, which has a connection of its own. */
+  double rate(BrokerUnderTest broker, int prefetch, long warmUpMillis, long windowMillis)
+      throws InterruptedException {
+    try (VezClient producing = broker.connect();
+        VezClient consuming = broker.connect();
+        Consumer _ = consumer(consuming, prefetch);
+        Feed _ = feed(producing)) {
+      return Bench.rate(ended, warmUpMillis, windowMillis);
+    }
   }
 
   private void end(SettleResult result) {

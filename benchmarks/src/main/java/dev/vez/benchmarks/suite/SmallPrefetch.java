@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
 import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
@@ -33,13 +32,9 @@ final class SmallPrefetch implements Workload {
         VezClient client = broker.connect()) {
       for (int prefetch : PREFETCH.reversed()) {
         Bench.createQueue(client, NewQueue.named(ofLives(prefetch)));
-        Lives lives = new Lives(ofLives(prefetch));
-        try (VezClient own = broker.connect();
-            Consumer _ = lives.consumer(own, prefetch);
-            Feed _ = lives.feed(client)) {
-          figures.perSecond(
-              ofLives(prefetch), Bench.rate(lives.ended(), WARM_UP_MILLIS, WINDOW_MILLIS));
-        }
+        figures.perSecond(
+            ofLives(prefetch),
+            new Lives(ofLives(prefetch)).rate(broker, prefetch, WARM_UP_MILLIS, WINDOW_MILLIS));
       }
     }
   }

@@ -63,6 +63,8 @@ public final class Suite extends BaseCommand {
           new SmallBatches(),
           new SmallPrefetch(),
           new LightLoad(),
+          new WarmUp(),
+          new Security(),
           new Fairness(),
           new LuaHook(),
           new Memory(),
