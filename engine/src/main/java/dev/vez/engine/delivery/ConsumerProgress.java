@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Consumers start messages in the order of delivery. So a consumer has started all messages up
  * to the last one that it has reported as started or has settled. If it does not report starts, it
- * is also working on the next one. Only used on the group thread, except for {@link #started} and
- * {@link #settled}.
+ * is also working on the next one. Only used on the group thread, except for {@link #started},
+ * {@link #settled} and {@link #startedMessages}.
  */
 final class ConsumerProgress {
 
@@ -77,7 +77,7 @@ final class ConsumerProgress {
    */
   private LeaseId lastPrefetched = LeaseId.NONE;
 
-  void leaseBegun(Deliver deliver, long nowMicros) {
+  synchronized void leaseBegun(Deliver deliver, long nowMicros) {
     next.put(
         deliver.lease(),
         new InFlight(deliver.message().id(), nowMicros, deliver.deadlineMicros() - nowMicros));
@@ -88,12 +88,13 @@ final class ConsumerProgress {
   }
 
   /** Removes a message that was never sent. Its end says nothing about the earlier messages. */
-  void leaseWithdrawn(LeaseId lease) {
+  synchronized void leaseWithdrawn(LeaseId lease) {
+    overtaken.remove(lease);
     next.remove(lease);
   }
 
   /** Removes a message. Returns how its lease has ended. */
-  End leaseEnded(LeaseId lease, long nowMicros) {
+  synchronized End leaseEnded(LeaseId lease, long nowMicros) {
     InFlight ended = next.remove(lease);
     if (ended == null) {
       overtaken.remove(lease);
@@ -187,8 +188,11 @@ final class ConsumerProgress {
     return lease.equals(stuck);
   }
 
-  /** Returns the messages that the consumer has started, as many as fit into one command. */
-  List<LeasedMessage> startedMessages() {
+  /**
+   * Returns the messages that the consumer has started, as many as fit into one command. On any
+   * thread.
+   */
+  synchronized List<LeasedMessage> startedMessages() {
     LeaseId started = lastStarted();
     boolean isReported = reportsStarts();
     List<LeasedMessage> messages = new ArrayList<>();

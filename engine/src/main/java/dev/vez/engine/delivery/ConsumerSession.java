@@ -102,10 +102,10 @@ final class ConsumerSession implements InternalCommand, Subscription {
   /** Whether the consumer may still be working on messages, because it has not closed itself. */
   private volatile boolean isBroken;
 
-  /** The messages that the consumer keeps after it was detached. Only used on the group thread. */
+  /** The messages that the consumer keeps after it was detached. Guarded by {@link #proposing}. */
   private List<LeasedMessage> kept = List.of();
 
-  /** Whether the leases of {@link #kept} were extended. Only used on the group thread. */
+  /** Whether the leases of {@link #kept} were extended. Guarded by {@link #proposing}. */
   private boolean isKeeping;
 
   /** The session has ended: no more commands are proposed, and the sink is not called again. */

@@ -38,7 +38,10 @@ public interface InternalCommand {
     return false;
   }
 
-  /** Called when the entry with the command is applied and durable. */
+  /**
+   * Called when the entry with the command is applied and durable. Not always on the group thread:
+   * the next entries may be applied at the same time.
+   */
   default void applied(CommandOutcome outcome) {}
 
   /**
