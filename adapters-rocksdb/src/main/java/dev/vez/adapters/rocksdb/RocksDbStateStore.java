@@ -67,6 +67,9 @@ final class RocksDbStateStore implements StateStore {
   /** Payloads are read in order if the entries that enqueued them are not further apart. */
   private static final int NEARBY_ENTRIES = 1_000;
 
+  /** The memory of a larger batch is freed after it has been written. */
+  private static final long REUSED_BYTES_MAX = 4 << 20;
+
   private interface Reading<T> {
     T read() throws RocksDBException, DamagedRowException;
   }
@@ -86,8 +89,8 @@ final class RocksDbStateStore implements StateStore {
   private final RowReader rows;
   private final WriteOptions writeOptions;
 
-  /** Used for every write, so that its buffer does not have to grow each time. */
-  private final WriteBatch target;
+  /** Used for the next write too, so that its buffer does not have to grow each time. */
+  private WriteBatch target;
 
   private volatile AppliedPosition applied;
 
@@ -154,6 +157,10 @@ final class RocksDbStateStore implements StateStore {
       }
       database.db().write(writeOptions, target);
       applied = batch.position();
+      if (target.getDataSize() > REUSED_BYTES_MAX) {
+        target.close();
+        target = new WriteBatch();
+      }
       if (reliesOnRaftLog
           && (logged.index() == 0 || applied.index() >= logged.index() + LOGGED_STEP)) {
         logged.advance(applied.index());

@@ -2,6 +2,9 @@ package dev.vez.domain.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Schedule;
 import dev.vez.domain.queue.flow.MessageCache;
 import dev.vez.domain.record.StateReader;
 import java.lang.reflect.Proxy;
@@ -51,9 +54,22 @@ class MessageCacheTest {
 
   @Test
   void shouldLeaveHalfOfTheMemoryToOtherFlows() {
-    restart(1_000);
+    restart(20_000); // 128 messages need three quarters of it.
     group.apply(group.enqueueMany("a", 1, 128));
     group.apply(group.enqueue("a"));
+
+    group.attach(129);
+
+    assertThat(pages).hasSize(1);
+  }
+
+  /** Otherwise each replacement would search thousands of messages. */
+  @Test
+  void shouldCacheFewMessagesWithNames() {
+    restart(Long.MAX_VALUE);
+    group.apply(group.enqueueMany("a", 1, 128));
+    NewMessage named = group.message("a", 1).with(new Schedule(0, 0, "name", 0));
+    group.apply(new EnqueueMessages(GroupFixture.QUEUE, List.of(named)));
 
     group.attach(129);
 

@@ -46,8 +46,8 @@ public enum ColumnFamily {
   /**
    * Number of new files (level 0) at which RocksDB compacts them with the older ones. A compaction
    * costs about the same for many files as for few, so a higher number saves writes. But every
-   * ordered read has to check all these files, so column families that are mostly read in order
-   * have a low number.
+   * ordered read has to check all these files, so the number is only high for column families that
+   * hold a backlog or are read by key.
    */
   public int filesToMerge() {
     return filesToMerge;

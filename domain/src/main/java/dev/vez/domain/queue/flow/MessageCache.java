@@ -35,7 +35,9 @@ public final class MessageCache {
 
   /** Adds a message at the end of its flow. The flow must not have counted it yet. */
   public void append(Flow flow, CachedMessage item) {
-    if (flow.isWindowComplete() && flow.window.size() < messagesMax(flow)) {
+    // To replace or cancel a named message, all cached messages before it are searched.
+    int max = item.lifetime().name().isEmpty() ? messagesMax(flow) : limits.messagesMax();
+    if (flow.isWindowComplete() && flow.window.size() < max) {
       flow.window.addLast(item);
       charge(flow, item.bytes());
     } else {
@@ -44,8 +46,8 @@ public final class MessageCache {
   }
 
   /**
-   * A queue with few flows caches more of each, because it delivers them faster. This only uses
-   * memory that other flows do not need.
+   * A queue with few flows caches more of each, because it delivers them faster. But only while
+   * half of the memory is free.
    */
   private int messagesMax(Flow flow) {
     int share = limits.queueMessages() / Math.max(1, flow.queue.flows.size());
@@ -242,9 +244,9 @@ public final class MessageCache {
    * Size of the cache. Does not affect any result.
    *
    * @param budgetBytes heap for the cached messages of all flows, 1 or greater
-   * @param messagesMax maximum number of messages per flow that are cached when they are enqueued,
-   *     1 or greater
-   * @param pageMessages number of messages per read from the store, 1 or greater
+   * @param messagesMax number of messages that every flow may cache when they are enqueued, 1 or
+   *     greater
+   * @param pageMessages minimum number of messages per read from the store, 1 or greater
    * @param queueMessages number of messages that the flows of a queue divide among themselves, if
    *     each then gets more than {@code messagesMax}
    */
