@@ -9,15 +9,17 @@ import dev.vez.benchmarks.compared.RedisQueue;
 import dev.vez.benchmarks.compared.VezQueue;
 import dev.vez.benchmarks.suite.report.Figures;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The same workloads on Vez, RabbitMQ and Redis, one after the other. Brokers that are not
- * installed are skipped.
+ * The same workloads on Vez, RabbitMQ and Redis. The brokers take short turns, because the speed of
+ * a machine can change within a minute. Brokers that are not installed are skipped.
  */
 final class Comparison implements Workload {
 
@@ -41,8 +43,9 @@ final class Comparison implements Workload {
   /** Light load runs other code than full load, which Java has to compile first. */
   private static final long LIGHT_WARM_UP_MILLIS = 40_000;
 
-  private static final long WINDOW_MILLIS = 5_000;
-  private static final long LIGHT_WINDOW_MILLIS = 20_000;
+  private static final long SETTLE_MILLIS = 400;
+  private static final long WINDOW_MILLIS = 1_000;
+  private static final int ROUNDS = 7;
 
   private static final double PER_SECOND = 500;
 
@@ -51,6 +54,11 @@ final class Comparison implements Workload {
 
   /** Messages at a time in their whole life cycles, enough to keep a consumer busy. */
   private static final int AT_ONCE = 2_000;
+
+  /** One measurement of one broker. */
+  private interface Turn<R> {
+    R run(ComparedQueue queue, long warmUpMillis) throws Exception;
+  }
 
   @Override
   public String group() {
@@ -70,21 +78,20 @@ final class Comparison implements Workload {
 
   @Override
   public void run(Bench bench, Figures figures) throws Exception {
-    run("vez", bench, figures, () -> vez(bench));
+    Map<String, Callable<ComparedQueue>> single = new LinkedHashMap<>();
+    Map<String, Callable<ComparedQueue>> clusters = new LinkedHashMap<>();
+    single.put("vez", () -> vez(bench));
+    clusters.put("vez_cluster", () -> vezCluster(bench));
     if (RabbitQueue.isInstalled()) {
-      run("rabbitmq", bench, figures, () -> new RabbitQueue(bench.newFolder(), 1));
+      single.put("rabbitmq", () -> new RabbitQueue(bench.newFolder(), 1));
+      clusters.put(
+          "rabbitmq_cluster", () -> new RabbitQueue(bench.newFolder(), ClusterUnderTest.NODES));
     }
     if (RedisQueue.isInstalled()) {
-      run("redis", bench, figures, () -> new RedisQueue(bench.newFolder()));
+      single.put("redis", () -> new RedisQueue(bench.newFolder()));
     }
-    run("vez_cluster", bench, figures, () -> vezCluster(bench));
-    if (RabbitQueue.isInstalled()) {
-      run(
-          "rabbitmq_cluster",
-          bench,
-          figures,
-          () -> new RabbitQueue(bench.newFolder(), ClusterUnderTest.NODES));
-    }
+    run(single, bench, figures);
+    run(clusters, bench, figures);
   }
 
   private static ComparedQueue vez(Bench bench) throws Exception {
@@ -98,24 +105,66 @@ final class Comparison implements Workload {
   }
 
   private static void run(
-      String broker, Bench bench, Figures figures, Callable<ComparedQueue> starting)
-      throws Exception {
-    if (FIGURES.stream().noneMatch(figure -> bench.isWanted(of(broker, figure)))) {
-      return;
+      Map<String, Callable<ComparedQueue>> brokers, Bench bench, Figures figures) throws Exception {
+    Map<String, ComparedQueue> queues = new LinkedHashMap<>();
+    try {
+      for (var broker : brokers.entrySet()) {
+        if (FIGURES.stream().anyMatch(figure -> bench.isWanted(of(broker.getKey(), figure)))) {
+          queues.put(broker.getKey(), broker.getValue().call());
+        }
+      }
+      measure(queues, figures);
+    } finally {
+      for (ComparedQueue queue : queues.values()) {
+        queue.close();
+      }
     }
-    try (ComparedQueue queue = starting.call()) {
-      figures.perSecond(
-          of(broker, "lives_prefetch_100"), lives(queue, 1, 100, FIRST_WARM_UP_MILLIS));
-      figures.perSecond(of(broker, "lives_prefetch_10"), lives(queue, 1, 10, WARM_UP_MILLIS));
-      figures.perSecond(of(broker, "lives_10_consumers"), lives(queue, 10, 100, WARM_UP_MILLIS));
-      Percentiles latencies = light(queue);
-      figures.micros(of(broker, "500_per_second_p50"), latencies, 0.5);
-      figures.micros(of(broker, "500_per_second_p99"), latencies, 0.99);
-      figures.micros(of(broker, "sequential_p50"), sequential(queue), 0.5);
-      figures.perSecond(
-          of(broker, "enqueue"),
-          Bench.pipelined(IN_FLIGHT, WARM_UP_MILLIS, _ -> queue.send(Bench.payload())));
+  }
+
+  private static void measure(Map<String, ComparedQueue> queues, Figures figures) throws Exception {
+    inTurns(queues, FIRST_WARM_UP_MILLIS, (queue, millis) -> lives(queue, 1, 100, millis))
+        .forEach((broker, rates) -> addRate(of(broker, "lives_prefetch_100"), rates, figures));
+    inTurns(queues, WARM_UP_MILLIS, (queue, millis) -> lives(queue, 1, 10, millis))
+        .forEach((broker, rates) -> addRate(of(broker, "lives_prefetch_10"), rates, figures));
+    inTurns(queues, WARM_UP_MILLIS, (queue, millis) -> lives(queue, 10, 100, millis))
+        .forEach((broker, rates) -> addRate(of(broker, "lives_10_consumers"), rates, figures));
+    inTurns(queues, LIGHT_WARM_UP_MILLIS, Comparison::light)
+        .forEach(
+            (broker, nanos) -> {
+              figures.micros(of(broker, "500_per_second_p50"), together(nanos), 0.5);
+              figures.micros(of(broker, "500_per_second_p99"), together(nanos), 0.99);
+            });
+    inTurns(queues, WARM_UP_MILLIS, Comparison::sequential)
+        .forEach(
+            (broker, nanos) -> figures.micros(of(broker, "sequential_p50"), together(nanos), 0.5));
+    inTurns(
+            queues,
+            WARM_UP_MILLIS,
+            (queue, millis) -> Bench.pipelined(IN_FLIGHT, millis, _ -> queue.send(Bench.payload())))
+        .forEach((broker, rates) -> addRate(of(broker, "enqueue"), rates, figures));
+  }
+
+  /** Returns the results of all rounds, by broker. A round for the warm-up comes first. */
+  private static <R> Map<String, List<R>> inTurns(
+      Map<String, ComparedQueue> queues, long warmUpMillis, Turn<R> turn) throws Exception {
+    Map<String, List<R>> results = new LinkedHashMap<>();
+    for (int round = 0; round <= ROUNDS; round++) {
+      for (var queue : queues.entrySet()) {
+        R result = turn.run(queue.getValue(), round == 0 ? warmUpMillis : SETTLE_MILLIS);
+        if (round > 0) {
+          results.computeIfAbsent(queue.getKey(), _ -> new ArrayList<>()).add(result);
+        }
+      }
     }
+    return results;
+  }
+
+  private static void addRate(String name, List<Double> rates, Figures figures) {
+    figures.perSecond(name, Bench.median(rates.stream().mapToDouble(rate -> rate).toArray()));
+  }
+
+  private static Percentiles together(List<List<Long>> nanos) {
+    return Percentiles.of(Bench.array(nanos.stream().flatMap(List::stream).toList()));
   }
 
   /** Messages per second that are sent, delivered and acknowledged. */
@@ -142,9 +191,9 @@ final class Comparison implements Workload {
     return rate;
   }
 
-  private static Percentiles sequential(ComparedQueue queue) {
-    Bench.timesOf(() -> sendNanos(queue), WARM_UP_MILLIS);
-    return Percentiles.of(Bench.array(Bench.timesOf(() -> sendNanos(queue), WINDOW_MILLIS)));
+  private static List<Long> sequential(ComparedQueue queue, long warmUpMillis) {
+    Bench.timesOf(() -> sendNanos(queue), warmUpMillis);
+    return Bench.timesOf(() -> sendNanos(queue), WINDOW_MILLIS);
   }
 
   private static long sendNanos(ComparedQueue queue) {
@@ -154,7 +203,7 @@ final class Comparison implements Workload {
   }
 
   /** Time from sending to delivery at 500 messages per second. */
-  private static Percentiles light(ComparedQueue queue) throws Exception {
+  private static List<Long> light(ComparedQueue queue, long warmUpMillis) throws Exception {
     List<Long> nanos = new ArrayList<>();
     queue.consume(
         100,
@@ -165,15 +214,15 @@ final class Comparison implements Workload {
           }
         });
     try (Feed _ = Feed.paced(queue, PER_SECOND)) {
-      TimeUnit.MILLISECONDS.sleep(LIGHT_WARM_UP_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(warmUpMillis);
       synchronized (nanos) {
         nanos.clear();
       }
-      TimeUnit.MILLISECONDS.sleep(LIGHT_WINDOW_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(WINDOW_MILLIS);
     }
     queue.endConsumers();
     synchronized (nanos) {
-      return Percentiles.of(Bench.array(nanos));
+      return List.copyOf(nanos);
     }
   }
 }

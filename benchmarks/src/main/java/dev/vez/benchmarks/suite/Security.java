@@ -24,9 +24,12 @@ final class Security implements Workload {
   private static final String RATIO = "enqueue_with_tls_and_key";
   private static final String QUEUE = "enqueue";
   private static final long WARM_UP_MILLIS = 15_000;
-  private static final long SETTLE_MILLIS = 300;
+
+  /** Until the other broker has written its memtables. */
+  private static final long SETTLE_MILLIS = 500;
+
   private static final long WINDOW_MILLIS = 1_000;
-  private static final int ROUNDS = 15;
+  private static final int ROUNDS = 9;
 
   @Override
   public String group() {
