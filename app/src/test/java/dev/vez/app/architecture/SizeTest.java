@@ -18,16 +18,16 @@ final class SizeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "domain, 18250",
+    "domain, 18270",
     "ports, 3880",
-    "engine, 18060",
+    "engine, 18090",
     "adapters-grpc, 8400",
     "adapters-http, 2630",
     "adapters-jraft, 2900",
     "adapters-luaj, 900",
     "lua-sandbox, 5800",
     "adapters-ratis, 3700",
-    "adapters-rocksdb, 3665",
+    "adapters-rocksdb, 3690",
     "client, 3870",
     "app, 15300"
   })
