@@ -76,14 +76,7 @@ public final class BrokerUnderTest implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add("-XX:+UseG1GC");
-    command.add("-XX:+UseCompactObjectHeaders");
-    command.add("-XX:+ExitOnOutOfMemoryError");
-    command.add("-XX:+ExplicitGCInvokesConcurrent");
-    command.add("-XX:FreqInlineSize=100");
-    command.add("-XX:InlineSmallCode=1000");
-    command.add("-XX:MaxInlineLevel=9");
-    command.addAll(startUpCache());
+    command.addAll(ownJvmOptions());
     command.addAll(jvmOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
@@ -161,12 +154,11 @@ public final class BrokerUnderTest implements AutoCloseable {
         .toNanos();
   }
 
-  /** Used heap in bytes after a full garbage collection. */
+  /** Size of the reachable objects in bytes. */
   public long heapBytes() throws IOException, InterruptedException {
-    jcmd("GC.run");
-    String info = jcmd("GC.heap_info");
-    String used = info.replaceFirst("(?s).*?used (\\d+)K.*", "$1");
-    return Long.parseLong(used) * 1_024;
+    // Not GC.run, which only starts a concurrent cycle in a server, and leaves garbage behind.
+    String histogram = jcmd("GC.class_histogram").strip(); // Ends with the total size.
+    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
   }
 
   /** Number of threads of the process. */
@@ -208,10 +200,10 @@ public final class BrokerUnderTest implements AutoCloseable {
     }
   }
 
-  /** The AOT cache option of this process. The server uses the same cache. */
-  private static List<String> startUpCache() {
+  /** The tuning options of this process: {@code ./vez} starts benchmarks as it starts a server. */
+  private static List<String> ownJvmOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(option -> option.startsWith("-XX:AOTCache="))
+        .filter(option -> option.startsWith("-XX:"))
         .toList();
   }
 

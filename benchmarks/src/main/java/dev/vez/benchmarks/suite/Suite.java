@@ -161,15 +161,13 @@ public final class Suite extends BaseCommand {
     check("--depth", depth, DEPTH_MIN, Integer.MAX_VALUE);
     check("--rounds", rounds, 1, ROUNDS_MAX);
     check("--minutes", minutes, 1, MINUTES_MAX);
-    if (list) {
-      for (Workload workload : WORKLOADS) {
-        out().println(workload.group());
-        workload.names().forEach(name -> out().println("  " + name));
-      }
-      return 0;
-    }
     try {
-      measure();
+      List<Workload> chosen = chosen(only);
+      if (list) {
+        list(chosen);
+      } else {
+        measure(chosen);
+      }
       return 0;
     } catch (IllegalArgumentException wrong) {
       throw usageError(String.valueOf(wrong.getMessage()));
@@ -182,8 +180,16 @@ public final class Suite extends BaseCommand {
     }
   }
 
-  private void measure() throws Exception {
-    List<Workload> chosen = chosen(only);
+  private void list(List<Workload> chosen) {
+    for (Workload workload : chosen) {
+      out().println(workload.group());
+      workload.names().stream()
+          .filter(name -> isWanted(name, only, chosen))
+          .forEach(name -> out().println("  " + name));
+    }
+  }
+
+  private void measure(List<Workload> chosen) throws Exception {
     Map<String, Measurement> earlier = compare == null ? Map.of() : ResultFile.read(compare);
     if (json != null) {
       ResultFile.checkWritable(json);

@@ -45,6 +45,12 @@ class SuiteTest {
   }
 
   @Test
+  void shouldListOnlyWhatWouldRun() throws Exception {
+    assertThat(run("--list", "--only", "fdatasync_p99", "--only", "tls").lines())
+        .containsExactly("floor", "  fdatasync_p99", "tls", "  enqueue_with_tls_and_key");
+  }
+
+  @Test
   void shouldPrintWhatItMeasuresAndKeepIt() throws Exception {
     Path file = folder.resolve("results.json");
 
