@@ -85,7 +85,7 @@ public final class Suite extends BaseCommand {
   @Option(
       names = "--only",
       paramLabel = "NAME",
-      description = "Run only the groups and benchmarks whose names begin with NAME; repeatable.")
+      description = "Run only the group NAME, or benchmarks that begin with NAME; repeatable.")
   private List<String> only = new ArrayList<>();
 
   @Option(names = "--list", description = "List the benchmarks without running them.")
