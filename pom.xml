@@ -41,7 +41,7 @@
     <module>adapters-luaj</module>
     <module>adapters-ratis</module>
     <module>adapters-jraft</module>
-    <module>client</module>
+    <module>clients/java</module>
     <module>simulation</module>
     <module>app</module>
     <module>benchmarks</module>
@@ -542,7 +542,7 @@
       </resource>
       <!-- Every jar carries the licence. -->
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
         <includes>
           <include>LICENSE</include>
         </includes>

@@ -68,7 +68,8 @@ final class Format {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, Files::isDirectory)) {
       for (Path folder : folders) {
-        Path sources = folder.endsWith("tools") ? folder : folder.resolve("src");
+        Path module = folder.endsWith("clients") ? folder.resolve("java") : folder;
+        Path sources = folder.endsWith("tools") ? folder : module.resolve("src");
         if (Files.isDirectory(sources)) {
           try (Stream<Path> each = Files.walk(sources)) {
             each.filter(file -> file.toString().endsWith(".java")).forEach(files::add);

@@ -43,7 +43,7 @@ record Packages(Path root, Path target, String version, String time) {
             .map(Path::toString)
             .collect(Collectors.joining(":"));
     for (String module : List.of("protos", "client")) {
-      Path folder = root.resolve(module);
+      Path folder = root.resolve(module.equals("client") ? "clients/java" : module);
       String name = "vez-" + module;
       Files.copy(folder.resolve("pom.xml"), artifact(repository, name, ".pom"));
       Files.copy(

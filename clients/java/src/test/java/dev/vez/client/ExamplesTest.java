@@ -28,7 +28,7 @@ final class ExamplesTest {
   private static final Pattern EXAMPLE =
       Pattern.compile("<pre>\\{@code\\n(.*?)\\n *\\* *}</pre>", Pattern.DOTALL);
 
-  private static final Path GUIDE = Path.of("..", "docs", "clients.md");
+  private static final Path GUIDE = Path.of("..", "..", "docs", "clients.md");
 
   private static final Pattern BLOCK = Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL);
 

@@ -8,6 +8,7 @@
     <groupId>dev.vez</groupId>
     <artifactId>vez</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>vez-client</artifactId>
