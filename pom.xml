@@ -11,7 +11,7 @@
 
   <name>Vez</name>
   <description>A message broker in which every key gets its turn</description>
-  <url>https://vez.dev</url>
+  <url>https://example.com/vez</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -21,11 +21,11 @@
   <developers>
     <developer>
       <name>The Vez developers</name>
-      <email>vez@vez.dev</email>
+      <email>vez@example.com</email>
     </developer>
   </developers>
   <scm>
-    <url>https://vez.dev</url>
+    <url>https://example.com/vez</url>
   </scm>
 
   <modules>

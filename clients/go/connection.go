@@ -20,7 +20,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 
-	"vez.dev/vez/internal/proto"
+	"example.com/vez/internal/proto"
 )
 
 const (

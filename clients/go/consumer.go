@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"vez.dev/vez/internal/proto"
+	"example.com/vez/internal/proto"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"vez.dev/vez/internal/proto"
+	"example.com/vez/internal/proto"
 )
 
 const outcomeUnknown = "OUTCOME_UNKNOWN"

@@ -1,4 +1,4 @@
-module vez.dev/vez
+module example.com/vez
 
 go 1.19
 

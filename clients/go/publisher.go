@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	protobuf "google.golang.org/protobuf/proto"
 
-	"vez.dev/vez/internal/proto"
+	"example.com/vez/internal/proto"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"vez.dev/vez"
+	"example.com/vez"
 )
 
 type command struct {

@@ -1,6 +1,6 @@
 class Vez < Formula
   desc "Message broker that shares queues fairly between tenants"
-  homepage "https://vez.dev"
+  homepage "https://example.com/vez"
   url "@URL@"
   sha256 "@SHA256@"
   license "Apache-2.0"

@@ -37,7 +37,7 @@ enum Language {
   GO("golang-google-grpc-dev", Path.of("/usr/share/gocode/src/google.golang.org/grpc")) {
     @Override
     List<String> prepare(Path folder) throws IOException, InterruptedException {
-      Path packages = Files.createDirectories(folder.resolve("src/vez.dev"));
+      Path packages = Files.createDirectories(folder.resolve("src/example.com"));
       Path client = packages.resolve("vez");
       Path program = packages.resolve("driver");
       Files.createSymbolicLink(client, CLIENTS.resolve("go"));
@@ -45,7 +45,7 @@ enum Language {
       String driver = folder.resolve("driver").toString();
       ProcessBuilder build =
           new ProcessBuilder(
-                  "go", "build", "-trimpath", "-ldflags=-s -w", "-o", driver, "vez.dev/driver")
+                  "go", "build", "-trimpath", "-ldflags=-s -w", "-o", driver, "example.com/driver")
               .inheritIO();
       build.environment().put("GO111MODULE", "off"); // Debian's libraries instead of modules.
       build.environment().put("GOPATH", folder + ":/usr/share/gocode");
