@@ -1,5 +1,7 @@
 package dev.vez.app.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -22,15 +24,23 @@ class ArchitectureTest {
           .importPackages("dev.vez");
 
   static Stream<ArchRule> rules() {
-    return Stream.of(
-            ModuleRules.all(), PackageOrder.all(), DeterminismRules.all().values().stream())
-        .flatMap(rules -> rules);
+    return Stream.concat(ModuleRules.all(), DeterminismRules.all().values().stream());
   }
 
   @ParameterizedTest
   @MethodSource("rules")
   void shouldHold(ArchRule rule) {
     rule.check(CLASSES);
+  }
+
+  /** The simulation is exempt: it runs mutants, and each mutant runs a patched simulation. */
+  @Test
+  void shouldHaveNoCyclesBetweenPackages() {
+    slices()
+        .matching("dev.vez.(**)")
+        .should()
+        .beFreeOfCycles()
+        .check(CLASSES.that(resideOutsideOfPackage("dev.vez.simulation..")));
   }
 
   @Test
