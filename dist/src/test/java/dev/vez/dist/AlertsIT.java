@@ -17,7 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,14 +28,17 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class AlertsIT {
 
-  private static final String PROMTOOL = "/usr/bin/promtool";
+  private static final String PROMTOOL = "promtool";
   private static final Path FILES = Path.of("src/main/monitoring");
 
   @TempDir private Path folder;
 
-  @BeforeAll
-  static void requirePromtool() {
-    assumeTrue(Files.exists(Path.of(PROMTOOL)), "requires promtool");
+  @BeforeEach
+  void requirePromtool() {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(":", -1))
+            .anyMatch(each -> Files.isExecutable(Path.of(each, PROMTOOL))),
+        "requires promtool");
   }
 
   /** No alert fires under normal load, and each one fires when it should. */

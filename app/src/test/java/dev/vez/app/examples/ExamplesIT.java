@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.LinkProxy;
+import dev.vez.app.harness.Programs;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
@@ -142,7 +143,7 @@ final class ExamplesIT {
   @Test
   @Tag("long")
   void shouldRunNode() throws IOException, InterruptedException {
-    assumeTrue(Files.exists(Path.of("/usr/bin/npm")), "requires npm");
+    Programs.assumeInstalled("npm");
     copy("node", folder);
     run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
     check(List.of("node", "producer.mjs"), List.of("node", "worker.mjs"));

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 public final class AlertRules {
 
-  private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
+  private static final String PROMTOOL = "promtool";
   private static final Path RULES =
       Path.of("..", "dist", "src", "main", "monitoring", "alerts.yaml")
           .toAbsolutePath()
@@ -60,7 +60,7 @@ public final class AlertRules {
 
   /** Whether promtool is installed. */
   public static boolean canBeEvaluated() {
-    return Files.isExecutable(PROMTOOL);
+    return Programs.isInstalled(PROMTOOL);
   }
 
   /** Reads the metrics of the broker. */
@@ -117,7 +117,7 @@ public final class AlertRules {
     try {
       Files.writeString(file, test);
       Process promtool =
-          new ProcessBuilder(PROMTOOL.toString(), "test", "rules", file.toString())
+          new ProcessBuilder(PROMTOOL, "test", "rules", file.toString())
               .redirectErrorStream(true)
               .start();
       String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,6 +1,9 @@
 package dev.vez.app.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import dev.vez.app.DemoNode;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Builds the command line of a broker process, and runs small tools. */
 public final class Programs {
@@ -21,6 +25,20 @@ public final class Programs {
   private static final long ARCHIVE_BYTES_MIN = 10_000_000;
 
   private Programs() {}
+
+  /** Whether a program with this name is on the {@code PATH}. */
+  public static boolean isInstalled(String program) {
+    return Pattern.compile(File.pathSeparator, Pattern.LITERAL)
+        .splitAsStream(System.getenv("PATH"))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+  }
+
+  /**
+   * Skips the current test unless the program is on the {@code PATH}. This fails {@code .ci/run}.
+   */
+  public static void assumeInstalled(String program) {
+    assumeTrue(isInstalled(program), "requires " + program);
+  }
 
   /**
    * Returns the start of a command that runs Vez, to which the arguments of Vez must be added. It

@@ -4,8 +4,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import dev.vez.app.harness.Programs;
 import dev.vez.ports.runtime.Conditions;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A page in a headless Chromium, which is controlled by the <a
@@ -50,17 +49,12 @@ final class Browser implements AutoCloseable {
   private final WebSocket page;
 
   /**
-   * Starts Chromium. Skips the test if it is not installed, except in continuous integration.
+   * Starts Chromium. Skips the test if it is not installed.
    *
    * @param profile empty folder for its files
    */
   Browser(Path profile) throws IOException, InterruptedException {
-    boolean isInstalled =
-        Pattern.compile(File.pathSeparator, Pattern.LITERAL)
-            .splitAsStream(System.getenv("PATH"))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, PROGRAM)));
-    Assumptions.assumeTrue(
-        isInstalled || System.getenv("CI") != null, "Chromium is not installed (CONTRIBUTING.md)");
+    Programs.assumeInstalled(PROGRAM);
     List<String> command =
         new ArrayList<>(
             List.of(

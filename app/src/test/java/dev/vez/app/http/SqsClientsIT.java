@@ -3,6 +3,7 @@ package dev.vez.app.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.vez.app.harness.Programs;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import java.io.BufferedReader;
@@ -82,7 +83,7 @@ final class SqsClientsIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldServeTheJavaScriptSdk(boolean isCluster) throws Exception {
-    assumeTrue(Files.exists(Path.of("/usr/bin/npm")), "requires npm");
+    Programs.assumeInstalled("npm");
     try (AutoCloseable _ = start(isCluster)) {
       for (String file : List.of("package.json", "producer.mjs", "worker.mjs")) {
         Files.copy(EXAMPLES.resolve(file), folder.resolve(file));

@@ -3,7 +3,7 @@
 //
 //   node wire.mjs HOST:PORT PROTO_DIR
 //
-// The server must be running; every run makes queues of its own and deletes them. If the server
+// StockGrpcClientIT runs it. Every run creates queues of its own and deletes them. If the server
 // requires API keys, set VEZ_API_KEY to that of a superadmin. If it uses TLS, set VEZ_TLS_CA_CERT, and
 // also VEZ_TLS_CERT and VEZ_TLS_KEY if it requires client certificates.
 
