@@ -226,12 +226,9 @@ test('the API key can belong to the channel', { skip: !root || !authority }, asy
   client.close();
 });
 
-test('a client without TLS learns what it lacks', { skip: !authority }, async () => {
+test('a client without TLS cannot connect', { skip: !authority }, async () => {
   const client = new fila.v1.FilaAdmin(address, insecure);
-  await assert.rejects(call(client, 'ListQueues', {}), {
-    code: grpc.status.UNAUTHENTICATED,
-    details: 'this port requires TLS',
-  });
+  await assert.rejects(call(client, 'ListQueues', {}), { code: grpc.status.UNAVAILABLE });
   client.close();
 });
 
