@@ -78,7 +78,7 @@
       junit.jupiter.execution.parallel.config.strategy = fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism = 3
     </vez.test.settings>
-    <excludedGroups>long</excludedGroups>
+    <excludedGroups>long,soak</excludedGroups>
     <trimStackTrace>false</trimStackTrace>
     <!-- Modules and libraries that a module may not use, and its exceptions. Tests may use any. -->
     <vez.banned>dev.vez:*, io.grpc:*, org.rocksdb:*, org.luaj:*, org.apache.ratis:*, com.alipay.sofa:*</vez.banned>
@@ -941,9 +941,17 @@
       </modules>
     </profile>
 
-    <!-- mvn -Plong verify: the tests that take longer than a person waits. -->
+    <!-- mvn -Plong verify: also the tests that are slow or need other programs. With -Dgroups=long, only those. -->
     <profile>
       <id>long</id>
+      <properties>
+        <excludedGroups>soak</excludedGroups>
+      </properties>
+    </profile>
+
+    <!-- mvn -Psoak verify: all tests, also those that take hours. With -Dgroups=soak, only those. -->
+    <profile>
+      <id>soak</id>
       <properties>
         <excludedGroups />
       </properties>

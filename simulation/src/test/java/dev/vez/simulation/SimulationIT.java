@@ -37,7 +37,7 @@ public final class SimulationIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldKeepEveryPromiseForLong() {
     Summary summary = explore(GATE_SEEDS + 1, LONG_SEEDS);
 

@@ -62,7 +62,7 @@ class CampaignIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft"})
-  @Tag("long")
+  @Tag("soak")
   void shouldKeepItsPromisesForLong(String consensus) {
     long end = System.nanoTime() + LONG.toNanos();
     campaign(

@@ -28,7 +28,7 @@ class CrashIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldKeepItsPromisesThroughManyKills() {
     campaign("crash-long", LONG_ROUNDS);
   }

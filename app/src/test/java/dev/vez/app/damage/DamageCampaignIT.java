@@ -62,7 +62,7 @@ final class DamageCampaignIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldFindDamageForManySeeds() {
     assertThat(run(1_000, 200)).containsOnlyKeys(Outcome.values());
   }

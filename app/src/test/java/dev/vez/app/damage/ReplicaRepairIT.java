@@ -96,7 +96,7 @@ final class ReplicaRepairIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldLoseNothingWhateverIsDamagedOnOneNode() {
     startAll("ratis");
     KnownMessages known;

@@ -35,7 +35,7 @@ class ApiKeyAttackIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldServeOtherKeysDuringALargeAttack(@TempDir Path folder) {
     attack(folder, 10, 300);
   }

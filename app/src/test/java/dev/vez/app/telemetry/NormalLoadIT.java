@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No alert fires under normal load: a hundred messages per second of ten tenants, a burst every
  * minute, and a few failures. {@code -Dvez.load.minutes=N} sets the duration.
  */
-@Tag("long")
+@Tag("soak")
 final class NormalLoadIT {
 
   private static final Duration LENGTH =
