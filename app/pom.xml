@@ -270,4 +270,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dit.test replaces the includes and excludes of both executions, so both would run the test. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>isolation-tests</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
