@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.vez.app.config.ConsensusLibrary;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests the training run for the start-up cache. A failure would otherwise go unnoticed: servers
  * would only start more slowly.
  */
+@Tag("long")
 final class StartUpTrainingIT {
 
   @TempDir private Path folder;

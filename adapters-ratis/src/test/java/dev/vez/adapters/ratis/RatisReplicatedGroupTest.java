@@ -15,6 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Runs the contract tests for replicated groups with Ratis, on real disks and sockets. */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class RatisReplicatedGroupTest extends ReplicatedGroupContract {
 
   @TempDir private Path folder;
@@ -62,7 +63,6 @@ class RatisReplicatedGroupTest extends ReplicatedGroupContract {
   }
 
   @Test
-  @Tag("long")
   void shouldDeleteTheLogWithoutAMemberThatIsGone() {
     deletesTheLogWithoutAMemberThatIsGone();
   }

@@ -11,9 +11,11 @@ import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class RatisTransferTest {
 
   private static final int GROUP = 1;

@@ -39,11 +39,20 @@ class CampaignIT {
   /** Rounds in which the order could not be checked, because leaders changed during the drain. */
   private static final int UNJUDGED_ROUNDS_MAX = 3;
 
-  /** A third of the faults with one of the libraries, chosen at random. */
   @Test
   void shouldKeepItsPromisesWhateverHappens() {
+    shortCampaign("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldKeepItsPromisesWithRatis() {
+    shortCampaign("ratis");
+  }
+
+  /** Injects a third of the faults, chosen at random. */
+  private static void shortCampaign(String consensus) {
     Random random = new Random(SEED);
-    String consensus = random.nextBoolean() ? "ratis" : "jraft";
     List<Fault> all = new ArrayList<>(ALL_FAULTS);
     Collections.shuffle(all, random);
     List<Fault> faults = all.subList(0, all.size() / 3);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ final class MissingDataIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft"})
+  @Tag("long")
   void shouldNotStartANodeOfACluster(String library) throws IOException {
     String address = "127.0.0.1:" + LoopbackPorts.free();
     List<String> settings =

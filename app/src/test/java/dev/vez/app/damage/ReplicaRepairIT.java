@@ -57,6 +57,7 @@ final class ReplicaRepairIT {
    */
   @ParameterizedTest
   @CsvSource({"ratis, 1, groups/group-0", "jraft, 3, consensus"})
+  @Tag("long")
   void shouldRebuildANodeWhoseDataIsMissing(String library, int node, String missing) {
     shouldRebuildAfter(library, node, data -> DataFolders.delete(data.resolve(missing)));
   }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
 @Timeout(180)
+@Tag("long")
 final class ClusterDemoIT {
 
   @Test
@@ -58,7 +59,6 @@ final class ClusterDemoIT {
 
   /** Consumes a message with another client, so that no consumer of the demo receives it. */
   @Test
-  @Tag("long")
   void shouldFailWhereSomethingIsLost() throws IOException {
     List<Path> before = DemoFolders.list();
     try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
 
 /** The web console in a browser, with real brokers. */
 @Timeout(600)
+@Tag("long")
 final class ConsoleIT {
 
   private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";

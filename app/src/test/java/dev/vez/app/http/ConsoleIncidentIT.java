@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
  * operator finds, contains and repairs it with nothing but the web console.
  */
 @Timeout(180)
+@Tag("long")
 final class ConsoleIncidentIT {
 
   private static final String QUEUE = "orders";

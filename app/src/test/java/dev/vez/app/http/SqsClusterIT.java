@@ -15,6 +15,7 @@ import software.amazon.awssdk.services.sqs.model.Message;
 /** SQS clients at different nodes of a cluster with TLS and API keys. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 final class SqsClusterIT {
 
   @Test

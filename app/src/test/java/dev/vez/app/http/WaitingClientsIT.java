@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ final class WaitingClientsIT {
 
   /** They need few threads, and each gets a message. */
   @Test
+  @Tag("long")
   void shouldLetThousandsOfClientsWait() throws IOException, InterruptedException {
     int port = LoopbackPorts.free();
     BrokerSpec spec =

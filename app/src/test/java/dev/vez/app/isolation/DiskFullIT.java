@@ -57,6 +57,7 @@ final class DiskFullIT {
 
   @ParameterizedTest
   @CsvSource({"100, 64", "4_000_000, 288"})
+  @Tag("long")
   void shouldAcceptMessagesAgainOnceTheQueueIsDrained(int payloadBytes, int diskMib) {
     fillAndDrain(payloadBytes, diskMib);
   }
@@ -104,6 +105,7 @@ final class DiskFullIT {
   /** Another program fills the disk to the last byte, also with what the stopped broker frees. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void shouldStartOnAFullDisk(boolean isStoppedCleanly) throws Exception {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     assumeTrue(

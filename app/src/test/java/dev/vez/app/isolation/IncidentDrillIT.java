@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runbook in docs/operations.md, and other tenants notice nothing.
  */
 @Timeout(300)
+@Tag("long")
 final class IncidentDrillIT {
 
   private static final Path OPERATIONS = Path.of("..", "docs", "operations.md");

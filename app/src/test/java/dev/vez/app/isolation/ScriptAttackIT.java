@@ -89,6 +89,7 @@ final class ScriptAttackIT {
 
   @Test
   @Tag("cluster")
+  @Tag("long")
   void shouldNotMakeAClusterChangeItsLeaders() {
     Map<String, String> settings = new HashMap<>(settings());
     // A node must lose its leadership only if it exits or hangs, not if it waits for a busy CPU.

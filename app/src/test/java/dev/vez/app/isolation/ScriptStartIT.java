@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker starts and serves its clients regardless of the stored scripts. */
 @Timeout(180)
+@Tag("long")
 final class ScriptStartIT {
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);

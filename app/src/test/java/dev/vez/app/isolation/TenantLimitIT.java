@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,7 @@ final class TenantLimitIT {
   }
 
   @Test
+  @Tag("long")
   void shouldServeOthersWhileATenantSendsExpensiveMessagesOnly() {
     // Each attack takes 20 ms: seconds in total.
     BrokerSpec spec = BrokerSpec.in(folder).withSettings(Map.of("lua.default_timeout_ms", "20"));

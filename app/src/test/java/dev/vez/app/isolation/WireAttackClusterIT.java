@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class WireAttackClusterIT {
 
   private static final Duration START_MAX = Duration.ofMinutes(4);

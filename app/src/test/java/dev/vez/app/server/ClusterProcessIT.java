@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Three processes form a new cluster, and continue when one of them is killed. */
 @Tag("cluster")
 @Timeout(600)
+@Tag("long")
 final class ClusterProcessIT extends ClusterProcesses {
 
   /** Payloads of all accepted messages by ID. */

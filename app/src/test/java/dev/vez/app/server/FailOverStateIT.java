@@ -32,9 +32,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * After a failover, the new leader knows all state of the old one. The test creates state of every
@@ -73,9 +72,18 @@ final class FailOverStateIT extends ClusterProcesses {
       end
       """;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"ratis", "jraft"})
-  void shouldKnowWhatTheKilledLeaderKnew(String consensus)
+  @Test
+  void shouldKnowWhatTheKilledLeaderKnew() throws IOException, InterruptedException {
+    shouldKnowWhatTheKilledLeaderKnew("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldKnowWhatTheKilledLeaderKnewWithRatis() throws IOException, InterruptedException {
+    shouldKnowWhatTheKilledLeaderKnew("ratis");
+  }
+
+  private void shouldKnowWhatTheKilledLeaderKnew(String consensus)
       throws IOException, InterruptedException {
     int leader = form(consensus);
     int other = leader % 3 + 1;

@@ -8,9 +8,8 @@ import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standalone broker becomes a cluster under load, without moving its messages. */
 @Tag("cluster")
@@ -19,9 +18,20 @@ final class GrowthIT extends ClusterProcesses {
 
   private static final int MESSAGES = 10_000;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"jraft", "ratis"})
-  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster(String consensus)
+  @Test
+  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster()
+      throws IOException, InterruptedException {
+    shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesAClusterWithRatis()
+      throws IOException, InterruptedException {
+    shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster("ratis");
+  }
+
+  private void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster(String consensus)
       throws IOException, InterruptedException {
     startAlone(1);
     try (VezClient client = client(1)) {

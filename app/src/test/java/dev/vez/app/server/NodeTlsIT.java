@@ -49,13 +49,12 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections between the nodes of a cluster are encrypted, and only nodes can connect. */
 @Timeout(300)
@@ -71,9 +70,18 @@ final class NodeTlsIT {
 
   @TempDir private Path folder;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"ratis", "jraft"})
-  void shouldShowNeitherPayloadNorSecretToAnEavesdropper(String library) {
+  @Test
+  void shouldShowNeitherPayloadNorSecretToAnEavesdropper() {
+    shouldShowNeitherPayloadNorSecretToAnEavesdropper("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldShowNeitherPayloadNorSecretToAnEavesdropperWithRatis() {
+    shouldShowNeitherPayloadNorSecretToAnEavesdropper("ratis");
+  }
+
+  private void shouldShowNeitherPayloadNorSecretToAnEavesdropper(String library) {
     try (TappedCluster cluster =
         new TappedCluster(folder, "cluster.consensus=" + library, "cluster.secret=" + secret)) {
       for (int node = 1; node <= TappedCluster.NODES; node++) {
@@ -86,9 +94,18 @@ final class NodeTlsIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"ratis", "jraft"})
-  void shouldShowNoPayloadWithCertificateFilesEither(String library) throws IOException {
+  @Test
+  void shouldShowNoPayloadWithCertificateFilesEither() throws IOException {
+    shouldShowNoPayloadWithCertificateFilesEither("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldShowNoPayloadWithCertificateFilesEitherWithRatis() throws IOException {
+    shouldShowNoPayloadWithCertificateFilesEither("ratis");
+  }
+
+  private void shouldShowNoPayloadWithCertificateFilesEither(String library) throws IOException {
     write("ca", authority.identity());
     try (TappedCluster cluster = new TappedCluster(folder, "cluster.consensus=" + library)) {
       for (int node = 1; node <= TappedCluster.NODES; node++) {
@@ -106,9 +123,20 @@ final class NodeTlsIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"ratis", "jraft"})
-  void shouldRejectConnectionsWithoutTheCertificateOfANode(String library)
+  @Test
+  void shouldRejectConnectionsWithoutTheCertificateOfANode()
+      throws IOException, GeneralSecurityException {
+    shouldRejectConnectionsWithoutTheCertificateOfANode("jraft");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldRejectConnectionsWithoutTheCertificateOfANodeWithRatis()
+      throws IOException, GeneralSecurityException {
+    shouldRejectConnectionsWithoutTheCertificateOfANode("ratis");
+  }
+
+  private void shouldRejectConnectionsWithoutTheCertificateOfANode(String library)
       throws IOException, GeneralSecurityException {
     write("node-1", authority.issueNode(1, DAY));
     write("ca", authority.identity());
