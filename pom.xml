@@ -45,6 +45,7 @@
     <module>simulation</module>
     <module>app</module>
     <module>benchmarks</module>
+    <module>tools</module>
   </modules>
 
   <properties>
