@@ -1,0 +1,59 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+    inputs:
+      steps:
+        description: Steps of .ci/run, separated by spaces
+        type: string
+        required: true
+      timeout-minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.timeout-minutes || 75 }}
+    container:
+      # The release packages are built on this system. Their tests mount file systems.
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git maven
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: .ci/run
+        shell: bash
+        env:
+          STEPS: ${{ inputs.steps }}
+        run: |
+          read -r -a steps <<<"$STEPS"
+          .ci/run "${steps[@]}"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports ${{ inputs.steps }}
+          path: |
+            **/target/**/*-reports
+            */target/fuzz/crash-*
+            */target/fuzz/timeout-*
