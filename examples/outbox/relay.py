@@ -24,17 +24,19 @@ UNAVAILABLE = {grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED}
 def relay(database: psycopg.Connection, broker: vez.Client) -> int:
     """Sends up to 500 messages, and returns how many it has removed from the table."""
     with database.transaction():
-        answers = {
-            row: broker.send(queue, vez.Message(payload, headers=headers, idempotency_key=str(key)))
-            for row, key, queue, headers, payload in database.execute(TAKE)
-        }
-        errors = {row: answer.exception() for row, answer in answers.items()}
+        answers, errors = {}, {}
+        for row, key, queue, headers, payload in database.execute(TAKE):
+            try:
+                answers[row] = broker.send(queue, vez.Message(payload, headers=headers, idempotency_key=str(key)))
+            except (TypeError, ValueError) as invalid:  # Such as a header that is a number.
+                errors[row] = invalid
+        errors |= {row: answer.exception() for row, answer in answers.items()}
         sent = [row for row, error in errors.items() if error is None]
         database.execute("DELETE FROM outbox WHERE id = ANY(%s)", [sent])
         for row, error in errors.items():
             if error is not None:
                 print(f"message {row}: {error}", file=sys.stderr)
-                if error.code not in UNAVAILABLE:
+                if not (isinstance(error, vez.VezError) and error.code in UNAVAILABLE):
                     database.execute(POSTPONE, [str(error), row])
     return len(sent)
 

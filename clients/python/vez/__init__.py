@@ -4,8 +4,9 @@ Start with :class:`Client`.
 """
 
 from ._client import Client
-from ._consumer import Consumer, Job
+from ._consumer import Consumer
 from ._errors import VezError
-from ._publisher import Message
+from ._handler import Job
+from ._message import Message, Published
 
-__all__ = ["Client", "Consumer", "Job", "Message", "VezError"]
+__all__ = ["Client", "Consumer", "Job", "Message", "Published", "VezError"]

@@ -5,20 +5,18 @@ from __future__ import annotations
 import random
 import threading
 import time
-from pathlib import Path
-from typing import Any, Dict, Generic, Iterator, List, Optional, Tuple, TypeVar
-from urllib.parse import urlsplit
+from collections.abc import Iterator
+from typing import Any, Generic, TypeVar
 
 import grpc
 
 from . import _errors
+from ._endpoints import Endpoints, is_loopback
 from ._errors import VezError
 from ._proto import service_pb2
 
 # Codes with which any stream ends if a retry cannot succeed.
 REJECTED = {grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.UNIMPLEMENTED}
-
-_DEFAULT_PORT = 5555
 
 # A node that has not opened a stream after this time is replaced by another.
 _OPEN_SECONDS = 5
@@ -66,15 +64,19 @@ class Backoff:
 class Stream(Generic[Response]):
     """A call with any number of requests and responses."""
 
-    def __init__(self, channel: grpc.Channel, call: Any) -> None:
-        self.channel = channel
+    def __init__(self, node: int, call: Any) -> None:
+        self.node = node
         self.message_bytes_max = 0  # Only known for publishing.
         self._call = call
+
+    @property
+    def has_ended(self) -> bool:
+        return bool(self._call.done())
 
     def cancel(self) -> None:
         self._call.cancel()
 
-    def headers(self) -> Dict[str, str]:
+    def headers(self) -> dict[str, str]:
         """Waits for the response headers, which the broker sends as soon as the stream is open.
 
         Ends the stream if the node does not answer in time.
@@ -87,7 +89,7 @@ class Stream(Generic[Response]):
         finally:
             timer.cancel()
 
-    def receive(self) -> Optional[Response]:
+    def receive(self) -> Response | None:
         """Waits for the next response. Returns None if the stream has ended, see `error`."""
         try:
             return next(self._call, None)
@@ -102,30 +104,17 @@ class Stream(Generic[Response]):
 class Nodes:
     """The nodes of a cluster. New calls go to the same node until it fails, then to the next one.
 
-    Each node has a channel of its own, because its certificate must match its own name. A channel connects with the
-    first call.
+    Each node has a channel of its own, because its certificate must match its own name. The first call creates the
+    channel, because a process that has one cannot be forked.
     """
 
-    def __init__(
-        self,
-        addresses: str,
-        api_key: str,
-        tls_ca: Optional[str],
-        tls_cert: Optional[str],
-        tls_key: Optional[str],
-    ) -> None:
-        targets, is_secure = _parse(addresses)
-        random.shuffle(targets)  # So that clients with the same addresses use all nodes.
-        if is_secure:
-            credentials = grpc.ssl_channel_credentials(_read(tls_ca), _read(tls_key), _read(tls_cert))
-            self._channels = [grpc.secure_channel(each, credentials, _OPTIONS) for each in targets]
-        elif tls_ca or tls_cert or tls_key:
-            raise ValueError(f"Expected an address that begins with https:// for TLS, but got {addresses}")
-        else:
-            self._channels = [grpc.insecure_channel(each, _OPTIONS) for each in targets]
-        self._metadata = [("authorization", "Bearer " + api_key)] if api_key else []
+    def __init__(self, endpoints: Endpoints) -> None:
+        self._endpoints = endpoints
+        self._metadata = [("authorization", "Bearer " + endpoints.api_key)] if endpoints.api_key else []
         self._lock = threading.Lock()
-        self._current = 0
+        self._channels: dict[int, grpc.Channel] = {}
+        self._current = random.randrange(len(endpoints.nodes))  # So that clients with the same addresses use all nodes.
+        self._is_closed = False
 
     def publish(self, requests: Iterator[service_pb2.PublishRequest]) -> Stream[service_pb2.PublishResponse]:
         """Opens a stream, and waits for the answer of the broker.
@@ -136,7 +125,7 @@ class Nodes:
         stream.message_bytes_max = int(stream.headers().get("vez-max-message-bytes", 0))
         if stream.message_bytes_max:
             return stream
-        self.leave(stream)
+        self.leave(stream.node)
         error = stream.error()
         if error.code in REJECTED or error.is_retryable:
             raise error
@@ -152,7 +141,7 @@ class Nodes:
         deadline = time.monotonic() + timeout
         backoff = Backoff()
         while True:
-            channel = self._channels[self._current]
+            node, channel = self._connect()
             call = channel.unary_unary(
                 "/vez.v1.VezService/Cancel",
                 request_serializer=service_pb2.CancelRequest.SerializeToString,
@@ -160,54 +149,50 @@ class Nodes:
             )
             try:
                 response = call(request, timeout=max(0, deadline - time.monotonic()), metadata=self._metadata)
-                return service_pb2.CancelResult.Name(response.results[0])[len("CANCEL_RESULT_") :]
+                return str(service_pb2.CancelResult.Name(response.results[0])).removeprefix("CANCEL_RESULT_")
             except grpc.RpcError as failure:
                 error = _errors.of_call(failure)
             delay = error.retry_after or backoff.next()
+            if error.is_retryable or error.code == grpc.StatusCode.DEADLINE_EXCEEDED:
+                self.leave(node)
             if not error.is_retryable or time.monotonic() + delay > deadline:
                 raise error
-            self._leave(channel)
             time.sleep(delay)
 
     def _open(self, method: str, requests: Iterator[Any], request: Any, response: Any) -> Stream[Any]:
-        channel = self._channels[self._current]
+        node, channel = self._connect()
         call = channel.stream_stream(
             "/vez.v1.VezService/" + method,
             request_serializer=request.SerializeToString,
             response_deserializer=response.FromString,
         )
-        return Stream(channel, call(requests, metadata=self._metadata))
+        return Stream(node, call(requests, metadata=self._metadata))
 
-    def leave(self, stream: Stream[Any]) -> None:
-        """Lets new calls go to another node."""
-        self._leave(stream.channel)
-
-    def _leave(self, channel: grpc.Channel) -> None:
+    def _connect(self) -> tuple[int, grpc.Channel]:
+        """Returns the current node and its channel."""
         with self._lock:
-            if self._channels[self._current] is channel:
-                self._current = (self._current + 1) % len(self._channels)
+            if self._is_closed:
+                raise RuntimeError("The client is closed")
+            if self._current not in self._channels:
+                host, port = self._endpoints.nodes[self._current]
+                target = f"dns:///[{host}]:{port}" if ":" in host else f"dns:///{host}:{port}"
+                options = [*_OPTIONS, ("grpc.enable_http_proxy", int(not is_loopback(host)))]
+                if tls := self._endpoints.tls:
+                    credentials = grpc.ssl_channel_credentials(tls.ca, tls.key, tls.cert)
+                    self._channels[self._current] = grpc.secure_channel(target, credentials, options)
+                else:
+                    self._channels[self._current] = grpc.insecure_channel(target, options)
+            return self._current, self._channels[self._current]
+
+    def leave(self, node: int) -> None:
+        """Lets new calls go to another node."""
+        with self._lock:
+            if self._current == node:
+                self._current = (node + 1) % len(self._endpoints.nodes)
 
     def close(self) -> None:
-        for each in self._channels:
+        with self._lock:
+            self._is_closed = True
+            channels, self._channels = self._channels, {}
+        for each in channels.values():
             each.close()
-
-
-def _parse(addresses: str) -> Tuple[List[str], bool]:
-    """Returns HOST:PORT of each node, and whether they use TLS."""
-    targets: List[str] = []
-    schemes: List[str] = []
-    for part in addresses.split(","):
-        text = part.strip()
-        url = urlsplit(text if "://" in text else f"{schemes[-1] if schemes else 'http'}://{text}")
-        if url.scheme not in ("http", "https") or not url.hostname or url.path.strip("/") or url.query or url.username:
-            raise ValueError(f"Expected http://HOST:PORT, but got {text}")
-        host = f"[{url.hostname}]" if ":" in url.hostname else url.hostname
-        targets.append(f"{host}:{url.port or _DEFAULT_PORT}")
-        schemes.append(url.scheme)
-    if len(set(schemes)) > 1:
-        raise ValueError(f"Expected addresses that all begin with http://, or all with https://, but got {addresses}")
-    return targets, schemes[0] == "https"
-
-
-def _read(file: Optional[str]) -> Optional[bytes]:
-    return Path(file).read_bytes() if file else None

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 import grpc
 
 from ._proto import details_pb2, service_pb2
@@ -26,13 +24,15 @@ class VezError(Exception):
         retry_after: how many seconds to wait before repeating the call; ``None`` if the broker gives no such advice.
     """
 
-    def __init__(
-        self, code: grpc.StatusCode, message: str, reason: str = "", retry_after: Optional[float] = None
-    ) -> None:
+    def __init__(self, code: grpc.StatusCode, message: str, reason: str = "", retry_after: float | None = None) -> None:
         super().__init__(message)
         self.code = code
         self.reason = reason
         self.retry_after = retry_after
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """Lets the error be pickled, so that it can leave a process pool."""
+        return type(self), (self.code, str(self), self.reason, self.retry_after)
 
     @property
     def is_retryable(self) -> bool:

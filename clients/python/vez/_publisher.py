@@ -2,29 +2,30 @@
 
 from __future__ import annotations
 
-import math
+import logging
 import threading
 import time
 import uuid
-from collections import deque
+from collections import OrderedDict
 from concurrent.futures import Future
-from dataclasses import dataclass, field
+from itertools import islice
 from queue import SimpleQueue
-from typing import Deque, Dict, List, Mapping, Optional, Union
+from typing import Callable
+from weakref import WeakValueDictionary
 
 import grpc
 
-from . import _errors, _tracing
+from . import _errors, _process
 from ._connection import REJECTED, Backoff, Nodes, Stream
 from ._errors import OUTCOME_UNKNOWN, VezError
+from ._message import Published
 from ._proto import service_pb2
+
+_LOG = logging.getLogger("vez")
 
 # Small enough that the broker can process a batch while the next one is collected.
 _BATCH_MESSAGES = 512
 _BATCH_BYTES = 256 * 1024
-
-# Any broker accepts a batch of this size.
-_FIRST_BATCH_BYTES = 48 * 1024
 
 # Memory for unanswered messages. Each counts with 2 KiB more than its size.
 _UNANSWERED_BYTES = 32 * 1024 * 1024
@@ -33,60 +34,67 @@ _MESSAGE_BYTES = 2 * 1024
 # After this time without messages for a queue, its stream and its thread end.
 _IDLE_SECONDS = 10
 
-
-@dataclass(frozen=True)
-class Message:
-    """A message to publish.
-
-    Attributes:
-        payload: the content, which the broker never interprets.
-        headers: for example the tenant, from which the ``on_enqueue`` script of the queue derives the fairness key.
-        idempotency_key: 1 to 128 bytes; empty for none. If a message with the same key was accepted for the same queue
-            within the last 10 minutes, or is still there, the broker returns its ID and does not enqueue this one.
-        delay: how many seconds the message waits before it can be delivered, up to ten years.
-        ttl: for how many seconds it can be delivered after that; 0 for ever. An expired message is removed.
-        name: for replacing and cancelling it, unique in the queue, at most 128 bytes. If a message with this name waits,
-            this one replaces it.
-        max_delay: however often messages replace each other, the delay ends at the latest this many seconds after the
-            first of them was accepted; 0 for no limit.
-    """
-
-    payload: bytes
-    headers: Mapping[str, str] = field(default_factory=dict)
-    idempotency_key: str = ""
-    delay: float = 0
-    ttl: float = 0
-    name: str = ""
-    max_delay: float = 0
-
-    def _encode(self) -> service_pb2.NewMessage:
-        return service_pb2.NewMessage(
-            payload=self.payload,
-            headers=_tracing.inject(self.headers),
-            idempotency_key=self.idempotency_key,
-            delay_ms=_millis(self.delay),
-            ttl_ms=_millis(self.ttl),
-            name=self.name,
-            max_delay_ms=_millis(self.max_delay),
-        )
+# How often the publisher looks for messages whose timeout has expired.
+_EXPIRE_SECONDS = 0.05
 
 
-def _millis(seconds: float) -> int:
-    """Rounds up, so that a message is never early."""
-    return math.ceil(seconds * 1_000)
+class Outcome(Future[Published]):
+    """The future of a message. It logs a failure that nobody has retrieved when it is discarded or the process ends."""
+
+    _failed: WeakValueDictionary[int, Outcome] = WeakValueDictionary()
+
+    def __init__(self, queue: str) -> None:
+        self._queue = queue
+        self._unseen: BaseException | None = None
+        super().__init__()
+        self.set_running_or_notify_cancel()  # It cannot be cancelled.
+
+    def set_exception(self, exception: BaseException | None) -> None:
+        self._unseen = exception
+        self._failed[id(self)] = self
+        super().set_exception(exception)
+
+    def result(self, timeout: float | None = None) -> Published:
+        self.exception(timeout)
+        return super().result()
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        error = super().exception(timeout)
+        self._unseen = None
+        return error
+
+    def _report(self) -> None:
+        error, self._unseen = self._unseen, None
+        if error:
+            _LOG.warning(
+                "Queue %s: send() failed, so a message may be lost: %s. Check the future that send() returns.",
+                self._queue,
+                error,
+            )
+
+    __del__ = _report
+
+    @classmethod
+    def report_all(cls) -> None:
+        for reference in cls._failed.valuerefs():
+            if outcome := reference():
+                outcome._report()
+
+
+_process.report_failures.add(Outcome.report_all)
 
 
 class _Outgoing:
     """A message that is not answered."""
 
-    __slots__ = ("message", "size", "deadline", "future", "is_unknown")
+    __slots__ = ("deadline", "is_in_flight", "is_unknown", "message", "outcome", "size")
 
-    def __init__(self, message: service_pb2.NewMessage, deadline: float) -> None:
+    def __init__(self, queue: str, message: service_pb2.NewMessage, deadline: float) -> None:
         self.message = message
-        self.size = message.ByteSize()
+        self.size: int = message.ByteSize()
         self.deadline = deadline
-        self.future: Future[str] = Future()
-        self.future.set_running_or_notify_cancel()  # It cannot be cancelled.
+        self.outcome = Outcome(queue)
+        self.is_in_flight = False  # Whether it was written to a stream, and waits for the response.
         self.is_unknown = False  # Whether an earlier attempt may have been accepted.
 
 
@@ -97,57 +105,102 @@ class Publisher:
         self.nodes = nodes
         self.timeout = timeout
         self._is_idempotent = is_idempotent
-        self.lock = threading.Lock()
-        self.outboxes: Dict[str, _Outbox] = {}
+        self._thread = threading.local()
+        self.lock = threading.RLock()  # Reentrant, because a signal handler may call the client.
+        self._progress = threading.Condition(self.lock)
+        # All fields below are guarded by the lock.
+        self.outboxes: dict[str, _Outbox] = {}
         self.is_closed = False
-        self._room = threading.Condition(self.lock)
+        self._is_expiring = False
+        self._unanswered: set[_Outgoing] = set()
         self._unanswered_bytes = 0
 
-    def send(self, queue: str, message: Union[Message, bytes]) -> Future[str]:
-        encoded = (message if isinstance(message, Message) else Message(message))._encode()
-        if self._is_idempotent and not encoded.idempotency_key:
-            encoded.idempotency_key = str(uuid.uuid4())
-        outgoing = _Outgoing(encoded, time.monotonic() + self.timeout)
-        size = outgoing.size + _MESSAGE_BYTES
+    @property
+    def is_in_callback(self) -> bool:
+        """Whether a future's callback is calling. It must not wait for answers, because its thread delivers them."""
+        return hasattr(self._thread, "is_own")
+
+    def send(self, queue: str, messages: list[service_pb2.NewMessage]) -> list[Outcome]:
+        """Hands messages to the outbox of their queue, and then waits while too many are unanswered."""
+        _process.claim()
+        for message in messages:
+            if self._is_idempotent and not message.idempotency_key:
+                message.idempotency_key = str(uuid.uuid4())
         with self.lock:
-            while not self.is_closed and self._unanswered_bytes and self._unanswered_bytes + size > _UNANSWERED_BYTES:
-                self._room.wait()
             if self.is_closed:
                 raise RuntimeError("The client is closed")
-            self._unanswered_bytes += size
+            if not self._is_expiring:
+                self._start("vez-timeouts", self._expire)
+                self._is_expiring = True
+                _process.flush_publishers.add(self.flush)
             outbox = self.outboxes.get(queue)
             if outbox is None:
-                outbox = self.outboxes[queue] = _Outbox(self, queue)
-                threading.Thread(target=outbox.run, name=f"vez-publish-{queue}", daemon=True).start()
-            outbox.messages.append(outgoing)
+                outbox = _Outbox(self, queue)
+                self._start(f"vez-publish-{queue}", outbox.run)
+                self.outboxes[queue] = outbox
+            deadline = time.monotonic() + self.timeout
+            added = [_Outgoing(queue, each, deadline) for each in messages]
             outbox.arrival.notify()
-        return outgoing.future
+            for each in added:
+                outbox.messages[each] = None
+                self._unanswered.add(each)
+                self._unanswered_bytes += each.size + _MESSAGE_BYTES
+            if added and not self.is_in_callback:
+                self._progress.wait_for(
+                    lambda: self._unanswered_bytes <= _UNANSWERED_BYTES or added[-1] not in self._unanswered
+                )
+        return [each.outcome for each in added]
 
-    def answered(self, outgoing: _Outgoing, result: Union[str, VezError]) -> None:
-        """Completes the future of a message with its ID, or with the reason why it was not accepted."""
-        if isinstance(result, str):
-            outgoing.future.set_result(result)
-        elif outgoing.is_unknown and result.reason != OUTCOME_UNKNOWN:
-            outgoing.future.set_exception(
-                _unknown(f"an earlier attempt may have succeeded, and the retry failed: {result}")
-            )
-        else:
-            outgoing.future.set_exception(result)
+    def answer(self, answers: list[tuple[_Outgoing, Published | VezError]]) -> None:
+        """Completes the futures of messages that have left their outbox. Runs their callbacks, so hold no lock."""
+        for outgoing, result in answers:
+            try:
+                if isinstance(result, Published):
+                    outgoing.outcome.set_result(result)
+                elif outgoing.is_unknown and result.reason != OUTCOME_UNKNOWN:
+                    outgoing.outcome.set_exception(_unknown(str(result)))
+                else:
+                    outgoing.outcome.set_exception(result)
+            except BaseException:  # A future catches only Exception, and SystemExit would end this thread.
+                _LOG.exception("A callback of a future from send() failed")
         with self.lock:
-            self._unanswered_bytes -= outgoing.size + _MESSAGE_BYTES
-            self._room.notify_all()
+            for outgoing, _ in answers:
+                self._unanswered.discard(outgoing)
+                self._unanswered_bytes -= outgoing.size + _MESSAGE_BYTES
+            self._progress.notify_all()
 
     def flush(self) -> None:
+        """Waits for the messages that were sent so far, but not for those that other threads send meanwhile."""
         with self.lock:
-            self._room.wait_for(lambda: not self._unanswered_bytes)
+            for each in list(self._unanswered):
+                while each in self._unanswered:
+                    self._progress.wait()
 
     def close(self) -> None:
         with self.lock:
             self.is_closed = True
-            self._room.notify_all()
             for each in self.outboxes.values():
                 each.arrival.notify()
         self.flush()
+
+    def _start(self, name: str, work: Callable[[], None]) -> None:
+        def run() -> None:
+            self._thread.is_own = True
+            work()
+
+        threading.Thread(target=run, name=name, daemon=True).start()
+
+    def _expire(self) -> None:
+        """Fails messages when their timeout expires, whatever their outbox is waiting for."""
+        while True:
+            time.sleep(_EXPIRE_SECONDS)
+            with self.lock:
+                if not self._unanswered:
+                    self._is_expiring = False
+                    _process.flush_publishers.discard(self.flush)
+                    return
+                overdue = [each for outbox in self.outboxes.values() for each in outbox.take_overdue()]
+            self.answer(overdue)
 
 
 class _Outbox:
@@ -158,88 +211,122 @@ class _Outbox:
     """
 
     def __init__(self, publisher: Publisher, queue: str) -> None:
-        self.messages: Deque[_Outgoing] = deque()  # Guarded by the lock of the publisher.
+        # Guarded by the lock of the publisher. Whoever removes a message must answer it.
+        self.messages: OrderedDict[_Outgoing, None] = OrderedDict()
         self.arrival = threading.Condition(publisher.lock)
         self._publisher = publisher
         self._queue = queue
-        self._requests: SimpleQueue[Optional[service_pb2.PublishRequest]] = SimpleQueue()
-        self._stream: Optional[Stream[service_pb2.PublishResponse]] = None
-        self._batch_bytes = _FIRST_BATCH_BYTES  # A larger message is in a batch of its own.
+        self._requests: SimpleQueue[service_pb2.PublishRequest | None] = SimpleQueue()
+        self._stream: Stream[service_pb2.PublishResponse] | None = None
+        self._obstacle: VezError | None = None  # Why the last attempt must be repeated.
         self._backoff = Backoff()
 
     def run(self) -> None:
-        while batch := self._take():
-            self._finish(batch, self._send(batch))
-        self._requests.put(None)
+        while self._await_messages():
+            try:
+                self._attempt()
+            except VezError as error:
+                self._fail_all(error)
+            except Exception as error:  # For example, gRPC cannot start a thread.
+                self._fail_all(VezError(grpc.StatusCode.INTERNAL, f"the client failed: {error!r}"))
+            if self._obstacle:
+                time.sleep(self._obstacle.retry_after or self._backoff.next())
+        self._close_stream()
 
-    def _take(self) -> List[_Outgoing]:
-        """Waits for messages. If there are none for a while, returns an empty list, and the outbox is over."""
-        batch: List[_Outgoing] = []
-        size = 0
+    def take_overdue(self) -> list[tuple[_Outgoing, Published | VezError]]:
+        """Removes the messages whose timeout has expired. Requires the lock."""
+        overdue: list[tuple[_Outgoing, Published | VezError]] = []
+        now = time.monotonic()
+        while (first := next(iter(self.messages), None)) and first.deadline <= now:
+            del self.messages[first]
+            first.is_unknown |= first.is_in_flight
+            why = self._obstacle or "the broker does not answer"
+            text = f"not confirmed within {self._publisher.timeout:g} s: {why}"
+            overdue.append((first, VezError(grpc.StatusCode.DEADLINE_EXCEEDED, text)))
+        if self._stream and overdue and overdue[0][0].is_in_flight and not (first and first.is_in_flight):
+            self._stream.cancel()  # Nobody waits for its response, and later messages need a node that answers.
+        return overdue
+
+    def _await_messages(self) -> bool:
+        """Returns False if there are no messages for a while. The outbox is then over."""
         with self._publisher.lock:
             self.arrival.wait_for(lambda: self.messages or self._publisher.is_closed, _IDLE_SECONDS)
             if not self.messages:
                 del self._publisher.outboxes[self._queue]
-            while self.messages and len(batch) < _BATCH_MESSAGES:
-                size += self.messages[0].size
-                if batch and size > self._batch_bytes:
+            return bool(self.messages)
+
+    def _attempt(self) -> None:
+        """Sends one batch. Raises VezError if no stream can be opened."""
+        nodes = self._publisher.nodes
+        if self._stream is None or self._stream.has_ended:  # An idle connection may have been reset.
+            self._close_stream()
+            self._stream = nodes.publish(iter(self._requests.get, None))
+        stream = self._stream
+        batch = self._next_batch(min(_BATCH_BYTES, stream.message_bytes_max))
+        if batch:
+            self._finish(batch, self._exchange(stream, batch))
+        if self._obstacle and self._obstacle.reason in ("NOT_LEADER", "DRAINING"):
+            nodes.leave(stream.node)
+            self._close_stream()
+
+    def _next_batch(self, bytes_max: int) -> list[_Outgoing]:
+        """Returns the oldest messages. One that exceeds the size is in a batch of its own."""
+        batch: list[_Outgoing] = []
+        size = 0
+        with self._publisher.lock:
+            for each in islice(self.messages, _BATCH_MESSAGES):
+                size += each.size
+                if batch and size > bytes_max:
                     break
-                batch.append(self.messages.popleft())
+                each.is_in_flight = True
+                batch.append(each)
         return batch
 
-    def _send(self, batch: List[_Outgoing]) -> List[Union[str, VezError]]:
-        """Returns the ID of each message, or the reason why it was not accepted."""
-        nodes = self._publisher.nodes
-        try:
-            if self._stream is None:
-                self._requests.put(None)  # Ends the thread of gRPC for the last stream.
-                self._requests = SimpleQueue()
-                self._stream = nodes.publish(iter(self._requests.get, None))
-                self._batch_bytes = min(_BATCH_BYTES, self._stream.message_bytes_max)
-        except VezError as rejection:
-            return [rejection] * len(batch)
-        if batch[0].size > self._stream.message_bytes_max:  # The broker could not read it, and would end the stream.
-            return [_too_large(batch[0].size, self._stream.message_bytes_max)]
+    def _exchange(
+        self, stream: Stream[service_pb2.PublishResponse], batch: list[_Outgoing]
+    ) -> list[Published | VezError]:
+        """Returns the result of each message."""
+        if batch[0].size > stream.message_bytes_max:  # The broker could not read it, and would end the stream.
+            return [_too_large(batch[0].size, stream.message_bytes_max)]
         self._requests.put(service_pb2.PublishRequest(queue=self._queue, messages=[each.message for each in batch]))
-        response = self._stream.receive()
+        response = stream.receive()
         if response is None:
-            error = self._stream.error()
-            nodes.leave(self._stream)
-            self._stream = None
+            error = stream.error()
+            self._publisher.nodes.leave(stream.node)
             is_certain = error.code in REJECTED or (error.reason and error.is_retryable)
             return [error if is_certain else _unknown(str(error))] * len(batch)
         if response.HasField("failure"):
             return [_errors.of_failure(response.failure)] * len(batch)
         return [
-            _errors.of_failure(each.failure) if each.HasField("failure") else each.message_id
+            _errors.of_failure(each.failure) if each.HasField("failure") else Published(each.message_id, each.duplicate)
             for each in response.results
         ]
 
-    def _finish(self, batch: List[_Outgoing], results: List[Union[str, VezError]]) -> None:
-        """Completes the messages that need not be sent again. If there are others, waits before the next attempt."""
-        again: List[_Outgoing] = []
-        last: Optional[VezError] = None
-        for each, result in zip(batch, results):
-            if isinstance(result, VezError) and _may_repeat(each, result):
-                again.append(each)
-                last = result
-            else:
-                self._publisher.answered(each, result)
-        if last is None:
-            return
-        now = time.monotonic()
-        overdue: List[_Outgoing] = []
+    def _fail_all(self, error: VezError) -> None:
         with self._publisher.lock:
-            self.messages.extendleft(reversed(again))
-            while self.messages and self.messages[0].deadline <= now:
-                overdue.append(self.messages.popleft())
-        for each in overdue:
-            text = f"not accepted within {self._publisher.timeout} s: {last}"
-            self._publisher.answered(each, VezError(grpc.StatusCode.DEADLINE_EXCEEDED, text))
-        if self._stream is not None and last.reason in ("NOT_LEADER", "DRAINING"):
-            self._publisher.nodes.leave(self._stream)
-            self._stream = None
-        time.sleep(last.retry_after or self._backoff.next())
+            waiting = list(self.messages)
+        self._finish(waiting, [error] * len(waiting))
+
+    def _finish(self, batch: list[_Outgoing], results: list[Published | VezError]) -> None:
+        """Answers the messages that need not be sent again."""
+        answers = []
+        with self._publisher.lock:
+            self._obstacle = None
+            for each, result in zip(batch, results):
+                each.is_in_flight = False
+                if each not in self.messages:  # Its timeout has expired.
+                    continue
+                if isinstance(result, VezError) and _may_repeat(each, result):
+                    self._obstacle = result
+                else:
+                    del self.messages[each]
+                    answers.append((each, result))
+        self._publisher.answer(answers)
+
+    def _close_stream(self) -> None:
+        self._requests.put(None)  # Also ends the thread in which gRPC waits for requests.
+        self._requests = SimpleQueue()
+        self._stream = None
 
 
 def _may_repeat(outgoing: _Outgoing, error: VezError) -> bool:
@@ -260,5 +347,7 @@ def _too_large(size: int, size_max: int) -> VezError:
 
 def _unknown(why: str) -> VezError:
     return VezError(
-        grpc.StatusCode.UNAVAILABLE, f"outcome unknown, the request may have been executed: {why}", OUTCOME_UNKNOWN
+        grpc.StatusCode.UNAVAILABLE,
+        f"outcome unknown, the broker may have accepted the message: {why}",
+        OUTCOME_UNKNOWN,
     )

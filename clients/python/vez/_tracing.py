@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import Dict, Iterator, Mapping
 
 try:
     from opentelemetry import context, propagate
@@ -11,12 +11,10 @@ except ImportError:
     context = propagate = None  # type: ignore[assignment]
 
 
-def inject(headers: Mapping[str, str]) -> Dict[str, str]:
-    """Returns the headers with those of the current trace, such as ``traceparent``."""
-    all_headers = dict(headers)
+def inject(headers: dict[str, str]) -> None:
+    """Adds the headers of the current trace, such as ``traceparent``."""
     if propagate is not None:
-        propagate.inject(all_headers)
-    return all_headers
+        propagate.inject(headers)
 
 
 @contextmanager

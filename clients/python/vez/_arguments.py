@@ -1,0 +1,63 @@
+"""Validation of what programs pass in. A wrong type raises TypeError, and a wrong value raises ValueError."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping
+from datetime import timedelta
+from numbers import Integral, Real
+from typing import Any
+
+# The broker's limits.
+_SECONDS_MAX = 315_360_000
+_QUEUE_BYTES_MAX = 255
+
+
+def wrong_type(field: str, expected: str, value: object) -> TypeError:
+    return TypeError(f"{field}: expected {expected}, but got {type(value).__name__}")
+
+
+def text(field: str, value: object, *, bytes_max: int | None = None, required: bool = False) -> str:
+    """Returns a string that can be encoded as UTF-8."""
+    if not isinstance(value, str):
+        raise wrong_type(field, "str", value)
+    try:
+        size = len(value.encode())
+    except UnicodeEncodeError as error:
+        raise ValueError(f"{field}: expected valid Unicode, but got a surrogate at index {error.start}") from None
+    if required and not size:
+        raise ValueError(f"{field}: must not be empty")
+    if bytes_max is not None and size > bytes_max:
+        raise ValueError(f"{field}: expected at most {bytes_max} bytes, but got {size}")
+    return value
+
+
+def queue_name(value: object) -> str:
+    return text("queue", value, bytes_max=_QUEUE_BYTES_MAX, required=True)
+
+
+def mapping(field: str, value: object) -> dict[str, Any]:
+    """Returns a copy of a mapping whose keys are strings."""
+    if not isinstance(value, Mapping):
+        raise wrong_type(field, "a mapping such as dict", value)
+    return {text(f"key in {field}", key): each for key, each in value.items()}
+
+
+def integer(field: str, value: object, least: int, most: int) -> int:
+    if isinstance(value, bool) or not isinstance(value, Integral):
+        raise wrong_type(field, "int", value)
+    if not least <= int(value) <= most:
+        raise ValueError(f"{field}: expected {least} to {most}, but got {value}")
+    return int(value)
+
+
+def seconds(field: str, value: object, least: float = 0) -> float:
+    """Returns a duration of at most ten years in seconds."""
+    number: Any = value.total_seconds() if isinstance(value, timedelta) else value
+    if isinstance(value, bool) or not isinstance(value, (int, float, Real, timedelta)):
+        raise wrong_type(field, "a number of seconds or a timedelta", value)
+    if not -sys.float_info.max <= number <= _SECONDS_MAX:  # Also true for NaN.
+        raise ValueError(f"{field}: expected a finite duration of at most ten years, but got {value!r}")
+    if float(number) < least:
+        raise ValueError(f"{field}: expected at least {least} seconds, but got {value!r}")
+    return float(number)
