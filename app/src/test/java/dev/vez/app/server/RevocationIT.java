@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Revokes an API key while one node cannot learn about it. */
 @Tag("cluster")
-@Tag("long")
 @EnabledOnOs(OS.LINUX)
 @Timeout(300)
 final class RevocationIT {
