@@ -51,8 +51,6 @@ final class EngineParts {
   private final GroupStatusListener onStatus;
 
   /**
-   * Creates the parts.
-   *
    * @param setup this node's configuration in a cluster, null for a standalone node
    * @param peers client for calls to other nodes, null if this node never calls them
    * @param admission whether this node accepts calls

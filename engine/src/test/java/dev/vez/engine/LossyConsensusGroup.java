@@ -23,8 +23,6 @@ final class LossyConsensusGroup extends SoleMemberGroup {
   private final ArrayDeque<Runnable> late = new ArrayDeque<>();
 
   /**
-   * Creates a group on a store.
-   *
    * @param isLossy whether the group is unreliable at the moment
    */
   LossyConsensusGroup(AppliedPosition applied, RandomSource chance, BooleanSupplier isLossy) {

@@ -38,8 +38,6 @@ public final class RecordingSink implements DeliverySink {
   }
 
   /**
-   * Creates an empty sink.
-   *
    * @param onDelivery called at each delivery
    */
   public RecordingSink(Consumer<Delivery> onDelivery) {

@@ -59,8 +59,6 @@ public final class HttpServer implements AutoCloseable {
   private final ServerConnector connector;
 
   /**
-   * Creates a server without starting it.
-   *
    * @param broker returns a channel to the broker for the client with a connection, which has the
    *     attributes of a gRPC connection: remote and local address, and the TLS session if there is
    *     one

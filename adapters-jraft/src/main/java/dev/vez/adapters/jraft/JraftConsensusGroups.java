@@ -27,8 +27,6 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
   private boolean closed;
 
   /**
-   * Creates the library without groups.
-   *
    * @param peers sends requests to other nodes, whose {@link #peerService} answers them
    */
   public JraftConsensusGroups(JraftSettings settings, PeerTransport peers) {

@@ -19,8 +19,6 @@ public final class LuaHookCompiler implements HookCompiler {
   private final RandomSource random;
 
   /**
-   * Creates a compiler.
-   *
    * @param limits limits of each call. They also apply when a script is compiled, because that runs
    *     its top level
    * @param config configuration that {@code vez.get} reads

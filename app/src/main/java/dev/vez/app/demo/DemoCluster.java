@@ -39,7 +39,6 @@ public final class DemoCluster implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
   private final Thread reaper = new Thread(this::killAll, "end demo nodes");
 
-  /** Creates a cluster without starting it. */
   DemoCluster(Path folder) {
     this.folder = folder;
   }

@@ -58,7 +58,6 @@ final class BrokerMeter implements Telemetry {
   private final DoubleHistogram hookDuration;
   private final LongCounter hookErrors;
 
-  /** Creates the instruments. */
   BrokerMeter(Meter meter, MeteredQueues queues) {
     this.meter = meter;
     this.queues = queues;

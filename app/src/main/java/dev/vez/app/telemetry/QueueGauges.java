@@ -56,8 +56,6 @@ final class QueueGauges {
   private final ObservableDoubleMeasurement ratio;
 
   /**
-   * Creates and registers the gauges.
-   *
    * @param counters provides the fair share ratios and the labels of throttle keys
    * @param common attributes of every metric
    */

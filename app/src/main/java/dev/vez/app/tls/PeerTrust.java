@@ -40,8 +40,6 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   private volatile X509ExtendedTrustManager authorities;
 
   /**
-   * Creates a trust manager.
-   *
    * @param authorities CAs that sign the certificates
    * @param isForNodes whether a certificate must have the name of a node
    */

@@ -57,8 +57,6 @@ final class Campaign implements AutoCloseable {
   private int round;
 
   /**
-   * Creates a campaign without starting the cluster.
-   *
    * @param first faults to inject before all others
    */
   Campaign(Path folder, String consensus, Pace pace, long seed, List<Fault> first) {

@@ -32,8 +32,6 @@ public final class ClusterMember {
   private @Nullable BrokerProcess process;
 
   /**
-   * Creates a node without starting it.
-   *
    * @param spec flags and settings shared by all nodes
    * @param peers addresses of nodes through which this one joins, empty for the first node
    */

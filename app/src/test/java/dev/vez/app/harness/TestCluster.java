@@ -28,8 +28,6 @@ public final class TestCluster implements AutoCloseable {
   private final List<ClusterMember> members = new ArrayList<>();
 
   /**
-   * Creates a cluster without starting it.
-   *
    * @param spec flags and settings shared by all nodes
    */
   public TestCluster(BrokerSpec spec) {

@@ -48,8 +48,6 @@ final class TappedCluster implements AutoCloseable {
   private boolean hasQueue;
 
   /**
-   * Creates a cluster without starting it.
-   *
    * @param settings settings of all nodes
    */
   TappedCluster(Path folder, String... settings) {

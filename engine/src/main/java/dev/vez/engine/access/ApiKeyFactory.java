@@ -26,8 +26,6 @@ public final class ApiKeyFactory {
   private final int keysMax;
 
   /**
-   * Creates a factory.
-   *
    * @param secrets must be cryptographically secure
    * @param keysMax maximum number of keys, 1 or greater
    */

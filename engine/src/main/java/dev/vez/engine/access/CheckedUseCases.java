@@ -33,7 +33,6 @@ public final class CheckedUseCases implements UseCases {
   private final ApiKeyFactory newKeys;
   private final ApiKeyView keys;
 
-  /** Creates the use cases of one node. */
   public CheckedUseCases(
       AccessControl access,
       Clock clock,

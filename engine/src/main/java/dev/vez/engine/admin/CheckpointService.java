@@ -45,8 +45,6 @@ public final class CheckpointService implements Checkpoints {
   private long lastReadNanos;
 
   /**
-   * Creates the service of one node.
-   *
    * @param folder where the checkpoint is kept
    */
   CheckpointService(

@@ -32,8 +32,6 @@ public final class ConfigService implements ConfigAdmin {
   private final ConfigLimits limits;
 
   /**
-   * Creates the service of one node.
-   *
    * @param limits limits of the runtime configuration
    */
   public ConfigService(AdminCalls calls, QueueGroup group, ConfigLimits limits) {

@@ -50,8 +50,6 @@ public final class QueueAdminService implements QueueAdmin {
   private final SerialExecutor executor;
 
   /**
-   * Creates the service of one node.
-   *
    * @param replicas number of nodes that vote
    * @param executor the service's own thread
    */

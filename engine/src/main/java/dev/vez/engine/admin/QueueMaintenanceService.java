@@ -43,8 +43,6 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   private final ScriptCheck scriptCheck;
 
   /**
-   * Creates the service of one node.
-   *
    * @param config creates the commands that set limits of queues
    * @param rekeyFailures returns the first failures of a rekey
    * @param executor may run scripts

@@ -65,8 +65,6 @@ final class QueueStatsReader {
   private final Map<QueueId, Recent> longestWaits = new ConcurrentHashMap<>();
 
   /**
-   * Creates the reader of one node.
-   *
    * @param replicas number of nodes that vote
    * @param executor assembles the statistics, so that the group threads are not delayed
    */

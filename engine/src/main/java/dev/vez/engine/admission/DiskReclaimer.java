@@ -26,8 +26,6 @@ public final class DiskReclaimer {
   private volatile boolean running;
 
   /**
-   * Creates an idle reclaimer.
-   *
    * @param replica this node's replica in a cluster; empty for a standalone node
    * @param executor for long, blocking work
    */

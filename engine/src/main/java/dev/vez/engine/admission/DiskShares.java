@@ -36,8 +36,6 @@ public final class DiskShares {
   private final LogThrottle throttle = new LogThrottle();
 
   /**
-   * Creates the shares of a disk with ample space.
-   *
    * @param messageBytes measures how many bytes the messages of each client occupy on disk
    * @param executor thread for these measurements
    */

@@ -19,8 +19,6 @@ public final class Catalogue {
   private final VisibleIndex shown = new VisibleIndex();
 
   /**
-   * Creates an empty catalogue.
-   *
    * @param config view to update with the runtime configuration
    */
   public Catalogue(HookCompiler compiler, ConfigView config) {

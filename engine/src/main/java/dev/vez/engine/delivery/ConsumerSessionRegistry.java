@@ -42,8 +42,6 @@ final class ConsumerSessionRegistry {
   private final long term;
 
   /**
-   * Creates an empty registry.
-   *
    * @param proposer proposes a command until it is applied
    * @param deliveryThread the only thread that calls sinks
    * @param resuming delivers the postponed messages of a consumer; called on the delivery thread

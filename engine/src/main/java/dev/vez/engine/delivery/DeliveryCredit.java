@@ -62,8 +62,6 @@ final class DeliveryCredit {
   private volatile long messageBytes = AHEAD_BYTES / AHEAD_MAX;
 
   /**
-   * Creates the credit of a consumer that is not attached yet.
-   *
    * @param credit initial credit of the consumer
    * @param maxInFlight maximum number of messages in flight, 0 for no limit
    * @param isPaced whether the consumer should get no more messages than it can settle in time;

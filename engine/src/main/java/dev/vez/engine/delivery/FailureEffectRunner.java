@@ -32,8 +32,6 @@ final class FailureEffectRunner {
   private final InFlightMessages inFlightMessages;
 
   /**
-   * Creates the runner of one group.
-   *
    * @param proposer proposes a command until it is applied
    */
   FailureEffectRunner(

@@ -28,8 +28,6 @@ final class PayloadCache {
   private long bytes;
 
   /**
-   * Creates an empty cache.
-   *
    * @param bytesMax maximum size of all cached payloads and of the entries that they belong to; 0
    *     disables the cache
    */

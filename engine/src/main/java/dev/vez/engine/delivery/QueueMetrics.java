@@ -39,8 +39,6 @@ public final class QueueMetrics {
   private final Clock clock;
 
   /**
-   * Creates the metrics of one node.
-   *
    * @param names returns the name of a queue, null if it is deleted
    */
   public QueueMetrics(Telemetry telemetry, Function<QueueId, @Nullable String> names, Clock clock) {

@@ -19,8 +19,6 @@ final class CommandDelay {
   private boolean isArmed;
 
   /**
-   * Creates a delay that has not begun.
-   *
    * @param maxMillis maximum delay, 0 for none
    * @param onEnd called on any thread when the maximum may have passed
    */

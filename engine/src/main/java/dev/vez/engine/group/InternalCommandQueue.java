@@ -22,8 +22,6 @@ final class InternalCommandQueue {
   private Timers.@Nullable Cancellation repetition;
 
   /**
-   * Creates an empty queue.
-   *
    * @param loop executor of the group thread
    * @param onDue called when lost commands are due again
    */

@@ -14,8 +14,6 @@ public final class LogClock {
   private final long baseNanos;
 
   /**
-   * Creates the clock of a new term.
-   *
    * @param nowMicros the present log time
    */
   LogClock(Clock clock, long nowMicros) {

@@ -32,8 +32,6 @@ final class SyncBatcher {
   private volatile boolean failed;
 
   /**
-   * Creates the batcher of one store.
-   *
    * @param sync makes everything durable that was written before; throws if it fails
    * @param syncExecutor runs the syncs and completes the entries
    * @param isDurableOnCommit whether entries are durable without a sync

@@ -33,8 +33,6 @@ final class TickTimer implements InternalCommand {
   private boolean cancelled;
 
   /**
-   * Creates the timer of one term.
-   *
    * @param loop executor of the group thread
    * @param proposer proposes a tick soon
    */

@@ -77,8 +77,6 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final Set<VerdictNeeded> judging = ConcurrentHashMap.newKeySet();
 
   /**
-   * Creates the service of one node.
-   *
    * @param diskReserve rejects new messages if the disk is nearly full
    * @param group the group that hosts them
    */

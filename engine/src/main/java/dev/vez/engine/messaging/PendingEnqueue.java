@@ -67,7 +67,6 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
   /** Memory for keys that the script has chosen. */
   private long keyBytes;
 
-  /** Creates a request with no resolved messages. */
   PendingEnqueue(
       QueueDescriptor queue, EnqueueBatch batch, RequestLimits limits, SharedLimit scriptKeys) {
     this.queue = queue;

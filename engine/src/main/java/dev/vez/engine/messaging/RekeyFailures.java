@@ -20,8 +20,6 @@ final class RekeyFailures {
   private final Map<QueueId, Rekey> rekeys = new HashMap<>();
 
   /**
-   * Creates an instance without failures.
-   *
    * @param exists whether a queue still exists; the failures of others are forgotten
    */
   RekeyFailures(Predicate<QueueId> exists) {

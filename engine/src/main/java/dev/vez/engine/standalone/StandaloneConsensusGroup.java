@@ -34,8 +34,6 @@ public final class StandaloneConsensusGroup implements InProcessConsensusGroup {
   private long lastIndex;
 
   /**
-   * Creates the group for a store.
-   *
    * @param applied last entry in the store; the group leads in the next term
    */
   public StandaloneConsensusGroup(AppliedPosition applied) {

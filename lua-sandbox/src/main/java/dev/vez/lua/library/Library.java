@@ -18,8 +18,6 @@ public final class Library {
   private final TableValue globals;
 
   /**
-   * Creates the library.
-   *
    * @param own read-only tables that the program adds, by their names
    */
   public Library(Map<String, TableValue> own) {

@@ -65,8 +65,6 @@ public final class ScriptCompiler {
   private final int sourceBytesMax;
 
   /**
-   * Creates a compiler.
-   *
    * @param sourceBytesMax maximum length of a script in UTF-8 bytes
    */
   public ScriptCompiler(int sourceBytesMax) {

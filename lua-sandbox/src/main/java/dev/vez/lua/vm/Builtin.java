@@ -20,8 +20,6 @@ public final class Builtin implements FunctionValue {
   private final Body body;
 
   /**
-   * Creates a library function.
-   *
    * @param name name of the function in error messages
    */
   public Builtin(String name, Body body) {

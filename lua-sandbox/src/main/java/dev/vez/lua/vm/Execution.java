@@ -34,8 +34,6 @@ public final class Execution {
   private @Nullable IdentityHashMap<Value, Integer> identities;
 
   /**
-   * Creates the context of a run.
-   *
    * @param meter limits of the run
    * @param stringMethods methods of strings, as in {@code s:upper()}; read-only
    * @param entropy seeds {@code math.random} on first use

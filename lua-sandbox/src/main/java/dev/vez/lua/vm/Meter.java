@@ -19,8 +19,6 @@ public final class Meter {
   private int depth;
 
   /**
-   * Creates a meter with all steps and bytes remaining.
-   *
    * @param steps maximum number of instructions, or of equivalent work
    * @param stepsLimit name of the setting that limits the steps, for error messages
    * @param bytes maximum number of bytes to allocate

@@ -44,8 +44,6 @@ public final class Prototype {
   private final Value[] emptyFrame;
 
   /**
-   * Creates the code of a function.
-   *
    * @param code instructions of Lua 5.2
    * @param lines line number of each instruction
    */

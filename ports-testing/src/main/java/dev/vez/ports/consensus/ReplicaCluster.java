@@ -32,8 +32,6 @@ final class ReplicaCluster {
   private int lastText;
 
   /**
-   * Creates a cluster without nodes.
-   *
    * @param opener opens the consensus of a node, based on the files of its earlier runs
    * @param await waits until a condition is true
    * @param all runs independent tasks, and returns when all are complete

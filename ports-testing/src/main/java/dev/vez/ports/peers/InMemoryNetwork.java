@@ -30,8 +30,6 @@ public final class InMemoryNetwork {
   private record Asked(String from, String to, CompletableFuture<PeerResponse> answer) {}
 
   /**
-   * Creates a network without nodes.
-   *
    * @param wire executes everything that nodes send
    */
   public InMemoryNetwork(Executor wire) {

@@ -21,8 +21,6 @@ public final class InMemoryStateStores implements StateStoreFactory {
   }
 
   /**
-   * Creates the stores of a node.
-   *
    * @param checkpoints where checkpoints are stored
    */
   public InMemoryStateStores(InMemoryCheckpoints checkpoints) {

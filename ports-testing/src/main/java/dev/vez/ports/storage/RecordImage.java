@@ -66,7 +66,6 @@ public final class RecordImage {
 
   private AppliedPosition position;
 
-  /** Creates an empty image, as before the first entry. */
   public RecordImage() {
     for (RecordKey.Type type : RecordKey.Type.values()) {
       records.put(type, new TreeMap<>(RecordKeyOrder.INSTANCE));

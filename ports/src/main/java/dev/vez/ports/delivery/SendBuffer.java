@@ -18,8 +18,6 @@ public final class SendBuffer {
   private final AtomicInteger awaited = new AtomicInteger();
 
   /**
-   * Creates an empty buffer.
-   *
    * @param isReady whether the transport accepts a message of this size; false if it has no room
    */
   public SendBuffer(int bytesMax, IntPredicate isReady) {

@@ -38,8 +38,6 @@ public final class SharedLimit {
   private boolean isRunningTasks;
 
   /**
-   * Creates an unused limit.
-   *
    * @param name name of the limit in the configuration
    * @param unit what is counted, for error messages
    * @param clientsMax the limit divided by this is an equal share, 1 or greater

@@ -81,8 +81,6 @@ public final class Auditor {
   private long at;
 
   /**
-   * Creates an auditor for one run.
-   *
    * @param facts settings of the run that the checks depend on
    * @param heeded the invariants to check
    */

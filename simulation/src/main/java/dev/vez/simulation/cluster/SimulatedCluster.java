@@ -35,8 +35,6 @@ public final class SimulatedCluster {
   private final @Nullable Interconnect interconnect;
 
   /**
-   * Creates nodes that are down.
-   *
    * @param count number of nodes, 1 for a standalone node
    * @param isRouted whether nodes forward calls to the leader
    * @param isUpgraded whether nodes are upgraded during the run, each by its first restart after

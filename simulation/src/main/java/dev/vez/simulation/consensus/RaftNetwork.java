@@ -29,8 +29,6 @@ public final class RaftNetwork {
   private long lastSnapshot;
 
   /**
-   * Creates a network without members.
-   *
    * @param snapshots parent directory of all snapshots
    */
   public RaftNetwork(World world, ConsensusRates rates, Path snapshots) {

@@ -91,8 +91,6 @@ public final class SimulatedNode {
   private boolean dying;
 
   /**
-   * Creates a node that is down.
-   *
    * @param setup the parts of the node
    */
   public SimulatedNode(World world, NodeSetup setup) {

@@ -47,8 +47,6 @@ public final class CallRelay {
   private final Function<String, Channel> nodes;
 
   /**
-   * Creates the relay of a node.
-   *
    * @param nodes returns the connection to the node at an address
    */
   public CallRelay(CallRouter router, Function<String, Channel> nodes) {

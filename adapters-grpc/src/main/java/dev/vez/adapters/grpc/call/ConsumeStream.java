@@ -30,8 +30,6 @@ public final class ConsumeStream extends DeliveryStream<ConsumeRequest, ConsumeR
   private boolean hasRequest;
 
   /**
-   * Creates a stream before its request has arrived.
-   *
    * @param window maximum number of waiting messages
    * @param leases records all deliveries that are sent
    */

@@ -76,8 +76,6 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
   private long chargedBytes;
 
   /**
-   * Creates a stream before its first request.
-   *
    * @param waiting holds the deliveries that wait for the transport, with room for all credit
    */
   DeliveryStream(

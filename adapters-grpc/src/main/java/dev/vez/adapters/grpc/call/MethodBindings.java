@@ -33,8 +33,6 @@ public final class MethodBindings {
   private final OpenCallRegistry calls;
 
   /**
-   * Creates bindings without methods.
-   *
    * @param base the generated base class of the service
    * @param relay lets the leader of a cluster execute the calls
    */

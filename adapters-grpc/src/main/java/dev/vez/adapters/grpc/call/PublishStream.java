@@ -44,8 +44,6 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   private final AtomicBoolean isReadDue = new AtomicBoolean();
 
   /**
-   * Creates a stream before its first batch.
-   *
    * @param maxEnqueueBytes maximum size of a message on the wire
    */
   public PublishStream(

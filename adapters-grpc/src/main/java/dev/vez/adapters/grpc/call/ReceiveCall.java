@@ -42,7 +42,6 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
   /** Only used in run(), by one thread at a time. */
   private boolean isSent;
 
-  /** Creates a call before its request has arrived. */
   public ReceiveCall(
       ServerCall<ParsedRequest<ReceiveRequest>, ReceiveResponse> call,
       Messaging messaging,

@@ -43,7 +43,6 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   /** Only used by the transport's thread. */
   private @Nullable String queue;
 
-  /** Creates a stream before its first request. */
   public SubscribeStream(
       ServerCall<ParsedRequest<SubscribeRequest>, SubscribeResponse> call,
       Messaging messaging,

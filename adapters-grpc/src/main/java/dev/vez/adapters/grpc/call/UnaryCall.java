@@ -56,8 +56,6 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
   /**
-   * Creates a call whose request has not arrived.
-   *
    * @param isLong whether the call has no timeout, and continues if the server drains
    */
   UnaryCall(

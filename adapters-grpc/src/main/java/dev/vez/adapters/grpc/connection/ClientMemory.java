@@ -27,8 +27,6 @@ public final class ClientMemory {
   private long waitingBytes;
 
   /**
-   * Creates what a call needs.
-   *
    * @param requests memory for requests until they are answered
    * @param transport memory for what the transport has not received or sent completely
    */

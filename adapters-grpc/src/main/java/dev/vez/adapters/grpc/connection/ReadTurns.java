@@ -47,8 +47,6 @@ final class ReadTurns extends ChannelDuplexHandler {
   private boolean isBlocked;
 
   /**
-   * Creates the handler of a connection.
-   *
    * @param queues the queues of all network threads
    */
   ReadTurns(Map<EventExecutor, TurnQueue> queues, Connection connection, Clock clock) {

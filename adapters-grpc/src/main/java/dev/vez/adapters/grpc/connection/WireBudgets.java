@@ -66,7 +66,6 @@ public final class WireBudgets implements ServerInterceptor {
   private final Map<String, LogThrottle> rejected = new ConcurrentHashMap<>();
   private final Clock clock;
 
-  /** Creates unused limits. */
   public WireBudgets(WireLimits limits, Clock clock) {
     int clients = limits.connectionsMax();
     this.connections =

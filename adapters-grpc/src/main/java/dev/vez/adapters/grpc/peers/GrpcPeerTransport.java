@@ -36,8 +36,6 @@ public final class GrpcPeerTransport implements PeerTransport {
   private volatile boolean closed;
 
   /**
-   * Creates a transport without connections.
-   *
    * @param tls identifies this node, and the nodes that it trusts
    */
   public GrpcPeerTransport(NodeTls tls) {

@@ -55,8 +55,6 @@ final class Authenticator implements ServerInterceptor {
   private final LogThrottle rejected = new LogThrottle();
 
   /**
-   * Creates the interceptor.
-   *
    * @param isOpen whether callers on other machines may use the broker without an API key
    * @param isForNodes whether other nodes relay the calls, and say who has made them
    */

@@ -36,8 +36,6 @@ public final class FilaAdminMethods {
   private final IntSupplier clusterNodes;
 
   /**
-   * Creates the service.
-   *
    * @param clusterNodes returns the number of nodes in the cluster; 0 for a standalone node
    */
   public FilaAdminMethods(UseCases useCases, IntSupplier clusterNodes) {

@@ -101,8 +101,6 @@ public final class GrpcServer implements AutoCloseable {
   private final InProcessServer inProcess;
 
   /**
-   * Creates a server without starting it.
-   *
    * @param interceptors interceptors for every call of every service, outermost first
    */
   public GrpcServer(

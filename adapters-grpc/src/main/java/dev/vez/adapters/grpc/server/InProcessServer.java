@@ -41,8 +41,6 @@ final class InProcessServer implements AutoCloseable {
   private final ManagedChannel channel;
 
   /**
-   * Creates a server without starting it.
-   *
    * @param interceptors interceptors for every call, outermost first
    * @param connections numbers the connections of clients
    * @param certificates checks the certificates of clients; null if they need none

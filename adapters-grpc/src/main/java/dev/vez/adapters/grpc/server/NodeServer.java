@@ -37,8 +37,6 @@ public final class NodeServer implements AutoCloseable {
   private final Server server;
 
   /**
-   * Creates a server without starting it.
-   *
    * @param relayed the services whose calls other nodes relay
    * @param interceptors interceptors for these calls, outermost first
    */

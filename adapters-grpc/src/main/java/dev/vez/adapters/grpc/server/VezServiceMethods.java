@@ -37,8 +37,6 @@ final class VezServiceMethods {
   private final int maxEnqueueBytes;
 
   /**
-   * Creates the service.
-   *
    * @param maxEnqueueBytes maximum size of a message on the wire
    */
   VezServiceMethods(UseCases useCases, int maxEnqueueBytes) {

@@ -48,8 +48,6 @@ public final class BrokerOptions {
   private OutputFormat format = OutputFormat.TABLE;
 
   /**
-   * Creates the options.
-   *
    * @param environment environment variables, for missing options
    */
   public BrokerOptions(Map<String, String> environment) {

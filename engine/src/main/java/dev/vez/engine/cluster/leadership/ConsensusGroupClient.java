@@ -49,8 +49,6 @@ public final class ConsensusGroupClient {
   private final Timers timers;
 
   /**
-   * Creates the client of one node.
-   *
    * @param replica the replica on this node
    * @param newestMachineVersion the newest machine version that this node supports
    */

@@ -20,8 +20,6 @@ public final class LeaderDirectory {
   private final MemberView members;
 
   /**
-   * Creates the directory of one node.
-   *
    * @param status status of this node's replica
    */
   public LeaderDirectory(long nodeId, Supplier<GroupStatus> status, MemberView members) {

@@ -24,8 +24,6 @@ public final class PeerClient {
   private final long timeoutMillis;
 
   /**
-   * Creates the client of one node.
-   *
    * @param members addresses of the other nodes
    * @param clusterId ID of this node's cluster
    * @param nodeId ID of this node

@@ -17,8 +17,6 @@ public final class ApiKeyChangesAtLeader implements ApiKeyChanges {
   private final PeerClient peerClient;
 
   /**
-   * Creates the service of one node.
-   *
    * @param local commits changes if this node is the leader
    */
   public ApiKeyChangesAtLeader(ApiKeyChanges local, LeaderRouter router, PeerClient peerClient) {

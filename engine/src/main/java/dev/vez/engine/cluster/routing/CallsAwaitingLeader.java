@@ -40,8 +40,6 @@ public final class CallsAwaitingLeader {
   private boolean isClosed;
 
   /**
-   * Creates an instance that holds no calls.
-   *
    * @param executor runs calls that were held
    * @param millisMax maximum time that a call is held
    */

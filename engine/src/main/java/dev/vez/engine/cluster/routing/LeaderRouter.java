@@ -22,8 +22,6 @@ public final class LeaderRouter implements CallRouter {
   private final OutstandingCallTracker outstandingCalls;
 
   /**
-   * Creates a router.
-   *
    * @param outstandingCalls tracks the calls sent to other nodes
    */
   public LeaderRouter(

@@ -41,8 +41,6 @@ public final class PeerRequestHandler implements PeerService {
   private final AtomicBoolean wasSenderWrong = new AtomicBoolean();
 
   /**
-   * Creates the handler of one node.
-   *
    * @param apiKeys must not forward
    */
   public PeerRequestHandler(
