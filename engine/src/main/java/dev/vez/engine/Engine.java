@@ -86,7 +86,8 @@ public final class Engine {
   /**
    * Opens the stores, recovers the state and starts to serve. Must be called only once.
    *
-   * @return completes when calls are accepted; completes exceptionally if a group fails before that
+   * @return completes when calls are accepted; completes exceptionally if the replica fails before
+   *     that
    */
   public CompletionStage<Void> start() {
     CompletionStage<Void> _ =

@@ -13,12 +13,12 @@ import dev.vez.engine.hooks.HookOptions;
 /**
  * Configuration of the engine on this node.
  *
- * @param group limits of the group replicas
+ * @param group limits of the replica
  * @param freshPayloadBytesMax heap for cached payloads of new messages, 0 or greater
  * @param limits limits of single requests
  * @param hooks limits of running scripts
  * @param admin options of administration
- * @param initialSettings settings of a new group; ignored if it already exists
+ * @param initialSettings settings of a new store; ignored if the store already exists
  * @param windowBytesMax heap for the cached messages of all flows, 1 or greater
  * @param diskReserveBytes free disk space below which new messages are rejected; 0 for no limit
  * @param drainMillis time for pending requests to complete when the node stops, 1 or greater

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of an engine. Each one is created from those before it. Groups also use later parts,
- * but only when they are started.
+ * The parts of an engine. Each one is created from those before it. The group also uses later
+ * parts, but only when they are started.
  */
 final class EngineParts {
 

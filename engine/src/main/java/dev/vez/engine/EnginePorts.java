@@ -20,13 +20,13 @@ import dev.vez.ports.telemetry.Telemetry;
  * @param timers this node's timers
  * @param executors creates the engine's threads
  * @param random for message ids
- * @param stores opens the stores of the groups
+ * @param stores opens the store
  * @param freeSpace measures the free space of the disk that holds the stores
- * @param consensus opens the consensus groups; for a standalone node {@link
+ * @param consensus opens the consensus group; for a standalone node {@link
  *     dev.vez.engine.standalone.StandaloneConsensusGroup}
  * @param hooks compiles scripts
  * @param config the runtime configuration, written by the engine and read by scripts
- * @param health notified when the status of a group changes
+ * @param health notified when the status of the replica changes
  * @param telemetry receives metrics of messages
  */
 public record EnginePorts(

@@ -1,5 +1,5 @@
 /**
- * The application core. {@link dev.vez.engine.Engine} assembles it. Each group has one thread that
+ * The application core. {@link dev.vez.engine.Engine} assembles it. One thread, the group thread,
  * proposes requests and applies committed entries. Answers and deliveries are sent when the entries
  * are durable.
  */

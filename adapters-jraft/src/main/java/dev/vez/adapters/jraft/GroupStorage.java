@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one group and JRaft's storages in it. These are JRaft's default storages,
+ * The directory of the group and JRaft's storages in it. These are JRaft's default storages,
  * extended to expose the current term and the latest snapshot.
  */
 final class GroupStorage extends DefaultJRaftServiceFactory {

@@ -26,7 +26,7 @@ final class JoinGuard {
   }
 
   /**
-   * Opens the guard of one group on this node.
+   * Opens the guard of this node.
    *
    * @param folder directory of the group
    * @param fresh whether the group has no data on this node yet

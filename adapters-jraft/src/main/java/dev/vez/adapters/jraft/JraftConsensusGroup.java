@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's replica of one group. */
+/** This node's replica of the group. */
 final class JraftConsensusGroup implements ConsensusGroup {
 
   private static final Logger LOG = LoggerFactory.getLogger(JraftConsensusGroup.class);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** All groups of this node. */
+/** Opens the group of this node with SOFAJRaft. */
 public final class JraftConsensusGroups implements ConsensusGroupFactory {
 
   private final JraftSettings settings;

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.vez.ports.peers.PeerTransport;
 
 /**
- * JRaft's options for one group.
+ * JRaft's options for the group.
  *
  * @param peers sends requests to other nodes
  * @param founders initial members of a new group, empty if this node waits to be added

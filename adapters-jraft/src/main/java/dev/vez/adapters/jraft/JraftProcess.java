@@ -26,7 +26,7 @@ final class JraftProcess {
 
   static {
     // JRaft loses callbacks if its shared pools reject a task, and its proposal thread may then
-    // append entries twice. The groups use the pool above instead; these pools are made large as a
+    // append entries twice. The group uses the pool above instead; these pools are made large as a
     // precaution.
     setUnlessSet("jraft.closure.threadpool.size.max", "1024");
     setUnlessSet("jraft.internal.closure.threadpool.size.max", "1024");

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * The JRaft settings of a node, the same for all of its Raft groups.
+ * The JRaft settings of a node.
  *
  * @param clusterId distinguishes clusters: a letter, then up to 63 letters, digits, {@code -} and
  *     {@code _}. Requests from other clusters are rejected
  * @param nodeId ID of this node, 1 to 2,147,483,647; JRaft stores it as part of each member's
  *     address
  * @param address address for other nodes to connect to, as {@code host:port}
- * @param folder directory for the logs, with a subdirectory for each group; created if missing
+ * @param folder directory that contains the directory of the log; created if missing
  * @param electionTimeout shortest time without a leader before a follower starts an election, 100
  *     ms to 1 min; the actual time is random, up to 1.5 times that
  * @param snapshotEntries number of entries after which a snapshot is taken, 1 or greater

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forwards committed entries, snapshots and leader changes from JRaft to the group's listener.
- * JRaft makes these calls on one thread per group, which the listener may block. JRaft only logs
- * exceptions from its callbacks, so this class catches them and stops the group.
+ * JRaft makes these calls on one thread, which the listener may block. JRaft only logs exceptions
+ * from its callbacks, so this class catches them and stops the group.
  */
 final class JraftStateMachine extends StateMachineAdapter {
 

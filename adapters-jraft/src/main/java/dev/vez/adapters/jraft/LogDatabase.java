@@ -10,7 +10,7 @@ import org.rocksdb.WALRecoveryMode;
 
 /**
  * RocksDB options for the logs. JRaft's defaults use memtables of 128 MiB and preallocate as much
- * disk space for each group. These options use an eighth of that.
+ * disk space. These options use an eighth of that.
  */
 final class LogDatabase {
 

@@ -79,7 +79,7 @@ final class PeerRpcClient implements RpcClient {
     return createIfAbsent || checkConnection(endpoint);
   }
 
-  /** Does nothing, because all groups share the connections of the node. */
+  /** Does nothing, because the connections belong to the node. */
   @Override
   public void closeConnection(Endpoint endpoint) {}
 

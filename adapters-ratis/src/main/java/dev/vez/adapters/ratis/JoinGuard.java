@@ -28,7 +28,7 @@ final class JoinGuard {
   }
 
   /**
-   * Opens the guard of one group on this node.
+   * Opens the guard of this node.
    *
    * @param marker the marker file, in an existing directory
    * @param begins whether this node has no log of the group yet and is not one of its founders

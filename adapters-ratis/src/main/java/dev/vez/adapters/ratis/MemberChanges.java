@@ -35,7 +35,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Membership changes and leadership transfers of one group. Ratis waits until a new node has caught
+ * Membership changes and leadership transfers of the group. Ratis waits until a new node has caught
  * up before it becomes a member, but promotes a learner to a voter immediately. This class makes
  * learners catch up first as well.
  */

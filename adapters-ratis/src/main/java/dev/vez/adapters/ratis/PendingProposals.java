@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposals of one group that are in flight. Each has a unique call ID, which identifies it just
- * before it is appended and again when it is committed. Replies from Ratis are only needed for
- * failures. Thread-safe.
+ * Proposals that are in flight. Each has a unique call ID, which identifies it just before it is
+ * appended and again when it is committed. Replies from Ratis are only needed for failures.
+ * Thread-safe.
  */
 final class PendingProposals {
 

@@ -47,7 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of one group, which is a division of the node's Ratis server. Ratis closes
+ * This node's replica of the group, which is a division of the node's Ratis server. Ratis closes
  * the division when the node is removed from the group. It is then reopened without members, so
  * that the node can be added again without a restart.
  */

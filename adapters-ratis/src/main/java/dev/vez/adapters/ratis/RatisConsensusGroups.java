@@ -26,7 +26,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 
-/** All groups of this node, as divisions of one Ratis server. */
+/** Opens the group of this node as a division of a Ratis server. */
 public final class RatisConsensusGroups implements ConsensusGroupFactory {
 
   static {

@@ -55,7 +55,7 @@ public record RatisSettings(
   }
 
   /**
-   * Size limits. Each group uses about {@code entryBytesMax} of off-heap memory for its log buffer.
+   * Size limits. Ratis uses about {@code entryBytesMax} of off-heap memory for its log buffer.
    *
    * @param entryBytesMax largest size of an entry in bytes, 65,536 to 68,157,440
    * @param snapshotThreshold number of log entries after which a snapshot is taken, 1 or more

@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * State machine of one group as Ratis sees it. It forwards committed entries, snapshots and leader
- * changes to the group's listener. Ratis applies entries and loads or takes snapshots on one thread
- * per group; notifications from its other threads go through the {@link ListenerGate}. A new
- * instance is created each time the division is opened.
+ * The state machine as Ratis sees it. It forwards committed entries, snapshots and leader changes
+ * to the group's listener. Ratis applies entries and loads or takes snapshots on one thread;
+ * notifications from its other threads go through the {@link ListenerGate}. A new instance is
+ * created each time the division is opened.
  *
  * <p>After a restart, Ratis replays the log from its latest snapshot, which may be far behind the
  * store. The applied index that this class reports to Ratis is therefore Ratis's own. {@link

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the snapshots of one group as {@code sm/INDEX-TERM/}, each with a manifest. A snapshot is
- * written to a separate directory and renamed once it is complete and synced. The latest one is
- * retained, and older ones as long as they are being sent.
+ * Stores the snapshots as {@code sm/INDEX-TERM/}, each with a manifest. A snapshot is written to a
+ * separate directory and renamed once it is complete and synced. The latest one is retained, and
+ * older ones as long as they are being sent.
  *
  * <p>Ratis replaces the whole {@code sm} directory by a received snapshot in two renames. If a
  * crash interrupts this, {@link #init} completes or reverts it.

@@ -1,8 +1,8 @@
 /**
- * Implements the consensus port with Apache Ratis: one Ratis server per process and one division
- * per group. Requests between nodes use Vez's own transport instead of that of Ratis. Workarounds
- * for Ratis stay inside this module; {@code docs/consensus.md} lists the classes that use its
- * internals, and describes how to upgrade it.
+ * Implements the consensus port with Apache Ratis: a Ratis server with one division. Requests
+ * between nodes use Vez's own transport instead of that of Ratis. Workarounds for Ratis stay inside
+ * this module; {@code docs/consensus.md} lists the classes that use its internals, and describes
+ * how to upgrade it.
  */
 @NullMarked
 package dev.vez.adapters.ratis;

@@ -45,7 +45,7 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state of one group in an open RocksDB database. */
+/** The replicated state in an open RocksDB database. */
 final class RocksDbStateStore implements StateStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(RocksDbStateStore.class);

@@ -22,10 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.rocksdb.RocksDBException;
 
-/**
- * The stores of a node: one RocksDB database per group. All databases share their memory.
- * Thread-safe.
- */
+/** Opens the store of a node, which is a RocksDB database. Thread-safe. */
 public final class RocksDbStateStores implements StateStoreFactory {
 
   private static final String GROUP_FOLDER_PREFIX = "group-";

@@ -2,7 +2,7 @@ package dev.vez.app.config;
 
 import java.util.Locale;
 
-/** The library that implements Raft for the groups of a cluster. */
+/** The library that implements Raft in a cluster. */
 public enum ConsensusLibrary {
   /** Apache Ratis. */
   RATIS,

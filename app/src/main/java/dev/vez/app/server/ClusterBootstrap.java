@@ -152,8 +152,8 @@ final class ClusterBootstrap {
    * That is the only safe way: a replica that has lost entries or votes must not vote as if it had
    * them.
    *
-   * <p>The peers reject this if a group would lose its majority with this node. Then the damaged
-   * data may be the only copy, and the node does not start.
+   * <p>The peers reject this if the cluster would lose its majority with this node. Then the
+   * damaged data may be the only copy, and the node does not start.
    *
    * @param damage what is damaged; thrown if there are no peers that could rebuild this node
    */

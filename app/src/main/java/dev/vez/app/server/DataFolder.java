@@ -159,7 +159,7 @@ final class DataFolder implements AutoCloseable {
     return path;
   }
 
-  /** Folder for the stores of the groups. */
+  /** Folder for the store. */
   Path groups() {
     return path.resolve("groups");
   }
@@ -201,7 +201,7 @@ final class DataFolder implements AutoCloseable {
     }
   }
 
-  /** Folder for the Raft logs of the groups, on a node in a cluster. */
+  /** Folder for the Raft log, on a node in a cluster. */
   Path consensus() {
     return path.resolve("consensus");
   }

@@ -28,7 +28,7 @@ final class Streams implements Workload {
   /** Short, because the JVMs are warm already. */
   private static final long KEYED_MILLIS = 3_000;
 
-  /** Enough for the messages of that time. A queue gets about half of the keys of its group. */
+  /** Enough for the messages of that time. A queue gets about half of the keys of the broker. */
   private static final String KEYS_MAX = "10000000";
 
   /**

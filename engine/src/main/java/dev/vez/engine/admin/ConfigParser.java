@@ -154,8 +154,8 @@ final class ConfigParser {
   }
 
   /**
-   * The leader of the queue reads this limit from the configuration, so the state machine treats it
-   * as plain text.
+   * The leader reads this limit from the configuration, so the state machine treats it as plain
+   * text.
    */
   private static ConfigParseResult maxPerConsumer(String queue, String value) {
     InvalidArgument problem = RequestValidator.queueName("key", queue);

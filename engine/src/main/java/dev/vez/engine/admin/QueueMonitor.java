@@ -27,7 +27,7 @@ public final class QueueMonitor {
   /** Maximum number of fairness keys per queue. */
   private static final int KEYS_PER_QUEUE_MAX = 10;
 
-  /** Maximum number of queues with fairness keys per group. */
+  /** Maximum number of queues with fairness keys. */
   private static final int QUEUES_WITH_KEYS_MAX = 100;
 
   private final CatalogueView catalogue;

@@ -121,8 +121,8 @@ public final class ClusterNode {
   }
 
   /**
-   * Sends the addresses of this node to the leader of the group. They may have changed while the
-   * node was down. The data folder identifies the node.
+   * Sends the addresses of this node to the leader. They may have changed while the node was down.
+   * The data folder identifies the node.
    */
   private static void announce(
       ClusterSetup setup,

@@ -8,8 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait until the state machine of a group has completed an operation that takes many
- * entries.
+ * Callers that wait until the state machine has completed an operation that takes many entries.
  *
  * @param <I> identifies the operation
  * @param <T> its result

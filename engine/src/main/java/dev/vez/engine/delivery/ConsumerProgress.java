@@ -241,7 +241,7 @@ final class ConsumerProgress {
 
   /**
    * The last reported start. None if it is a later lease than this consumer has had: the client may
-   * have had it before the queue was deleted and created again in another group.
+   * report anything, for example a lease of another broker.
    */
   private LeaseId lastStarted() {
     LeaseId reported = lastStarted;

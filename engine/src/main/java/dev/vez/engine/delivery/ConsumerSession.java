@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One consumer on the leader of its queue, from attach to detach.
+ * One consumer on the leader, from attach to detach.
  *
  * <p>At most one of its commands is proposed at any time. The {@link State} determines which, and
  * the outcome of the command leads to the next state. The group re-proposes a lost command with

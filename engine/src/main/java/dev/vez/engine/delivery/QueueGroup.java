@@ -225,9 +225,9 @@ public final class QueueGroup {
   }
 
   /**
-   * Reads the contents of messages, whatever state they are in. Completes on a thread of this
-   * group. The result may be shorter than the list of messages, and is empty for a message that no
-   * longer exists.
+   * Reads the contents of messages, whatever state they are in. Completes on the delivery thread.
+   * The result may be shorter than the list of messages, and is empty for a message that no longer
+   * exists.
    */
   public CompletableFuture<Result<List<Optional<StoredMessage>>>> contents(
       MessageSelection selection) {
@@ -255,7 +255,7 @@ public final class QueueGroup {
   }
 
   /**
-   * Attaches a consumer to a queue of this group.
+   * Attaches a consumer to a queue.
    *
    * @param settling settles the messages that the consumer settles over its subscription
    */
@@ -388,8 +388,8 @@ public final class QueueGroup {
     }
 
     /**
-     * Warns if the configured settings differ from those of the group. They apply to new groups
-     * only.
+     * Warns if the configured settings differ from those of the group. They apply only to a new
+     * store.
      */
     private void compare(GroupSettings settings) {
       if (!settings.equals(initialSettings)) {
@@ -423,7 +423,7 @@ public final class QueueGroup {
       }
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
-              "the leader of the queue has changed. The new leader completes the purge or redrive,"
+              "the leader has changed. The new leader completes the purge or redrive,"
                   + " so there is no need to repeat it; a second purge would also delete newer"
                   + " messages"));
     }

@@ -5,8 +5,8 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.ports.result.Rejection;
 
 /**
- * A request to a group. Exactly one of {@link #answered} and {@link #refused} is called, once, on a
- * thread of the group or on the caller's thread. The called method must be short.
+ * A request to the group. Exactly one of {@link #answered} and {@link #refused} is called, once, on
+ * a thread of the group or on the caller's thread. The called method must be short.
  */
 public interface CommandRequest {
 

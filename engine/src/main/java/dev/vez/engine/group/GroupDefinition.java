@@ -6,7 +6,7 @@ import dev.vez.domain.statemachine.StateMachine;
 import java.util.function.Function;
 
 /**
- * The properties in which groups differ.
+ * What a replica needs to know about its state machine.
  *
  * @param number group number
  * @param takeOver first command of each leader, which also gives a new group its settings

@@ -4,8 +4,8 @@ import static dev.vez.domain.config.OptionChecks.requireNotNegative;
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
 /**
- * Limits and delays of a group's replica. They apply to this node only and never influence the
- * result of {@code apply}.
+ * Limits and delays of the replica. They apply to this node only and never influence the result of
+ * {@code apply}.
  *
  * @param entryMessagesMax maximum number of messages that the commands of one entry concern, unless
  *     a single command has more; 1 or greater

@@ -8,7 +8,7 @@ import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.telemetry.Telemetry;
 
 /**
- * The ports that a group needs.
+ * The ports that the replica needs.
  *
  * @param clock this node's clock
  * @param timers this node's timers

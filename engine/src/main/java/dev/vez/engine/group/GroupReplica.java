@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of one group. Its thread, the group thread, is the only one that accesses the
+ * This node's replica of the group. Its thread, the group thread, is the only one that accesses the
  * state machine and writes to the store. May be called by any thread; never blocks, and never
  * throws internal errors.
  *

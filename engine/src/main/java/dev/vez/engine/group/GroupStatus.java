@@ -1,6 +1,6 @@
 package dev.vez.engine.group;
 
-/** Status of a group on this node. */
+/** Status of the replica on this node. */
 public sealed interface GroupStatus {
 
   /** The store is being opened, or the group has no leader yet. */

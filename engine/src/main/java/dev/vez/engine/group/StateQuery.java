@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A query on a group's state machine, with its pending result.
+ * A query on the state machine, with its pending result.
  *
  * @param <M> type of the state machine
  * @param <R> type of the result

@@ -1,5 +1,6 @@
 /**
- * One replica of a group: the inbox for requests, the leader, the apply loop, and group commit.
+ * This node's replica of the group: the inbox for requests, the leader, the apply loop, and group
+ * commit.
  *
  * <p>A leader change (failover), step by step:
  *

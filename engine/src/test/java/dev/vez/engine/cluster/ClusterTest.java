@@ -726,8 +726,7 @@ class ClusterTest {
   private record Lagging(long leader, long behind) {}
 
   /**
-   * Creates the queue "orders" and sends messages to it, while one replica of its group gets no
-   * entries.
+   * Creates the queue "orders" and sends messages to it, while one replica gets no entries.
    *
    * @param nodesFurther how many nodes after the leader the lagging replica is
    */

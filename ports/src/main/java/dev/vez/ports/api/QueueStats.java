@@ -9,9 +9,9 @@ import java.util.List;
  * @param activeFairnessKeys number of keys with pending messages that are not throttled, paused or
  *     at their concurrency limit
  * @param quantum what a flow's deficit gains per visit and unit of weight
- * @param replicas nodes that have a replica of its group
+ * @param replicas nodes that have a replica
  * @param keys in scheduling order, at most {@link #KEYS_MAX}
- * @param throttles the token buckets of its group, whichever queues use them, ordered by key, at
+ * @param throttles the token buckets of the broker, whichever queues use them, ordered by key, at
  *     most {@link #THROTTLES_MAX}
  */
 public record QueueStats(

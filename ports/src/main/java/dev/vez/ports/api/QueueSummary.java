@@ -7,7 +7,7 @@ package dev.vez.ports.api;
  * @param depth number of messages that are pending or in flight
  * @param inFlight number of messages with a lease
  * @param consumers number of attached consumers
- * @param leaderNodeId the leader of its group
+ * @param leaderNodeId the leader
  */
 public record QueueSummary(
     String name, long depth, long inFlight, int consumers, long leaderNodeId) {}

@@ -11,7 +11,7 @@ import java.util.List;
  * @param failed number of messages so far for which the script has failed, and which keep their
  *     keys
  * @param isDone whether all ready messages have been examined
- * @param failures the first failures, as far as the present leader of the queue has seen them
+ * @param failures the first failures, as far as the current leader has seen them
  */
 public record RekeyProgress(
     String id, long changed, long failed, boolean isDone, List<Failure> failures) {

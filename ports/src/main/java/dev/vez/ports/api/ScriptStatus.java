@@ -1,7 +1,7 @@
 package dev.vez.ports.api;
 
 /**
- * Whether a script of a queue works on the leader of the queue's group.
+ * Whether a script of a queue works on the leader.
  *
  * @param function {@code on_enqueue} or {@code on_failure}
  * @param state whether it works

@@ -77,10 +77,10 @@ public interface ConsensusGroup {
   CompletionStage<ChangeResult> transferLeadership(long nodeId);
 
   /**
-   * Reports that the process of a node has ended. If that node was the leader of this group and
-   * this node can replace it, this node starts an election immediately instead of waiting for the
-   * election timeout. This is only a hint: a false report causes an unnecessary leader change, but
-   * no other harm. Never blocks for long.
+   * Reports that the process of a node has ended. If that node was the leader and this node can
+   * replace it, this node starts an election immediately instead of waiting for the election
+   * timeout. This is only a hint: a false report causes an unnecessary leader change, but no other
+   * harm. Never blocks for long.
    */
   void reportLeaderDown(long nodeId);
 

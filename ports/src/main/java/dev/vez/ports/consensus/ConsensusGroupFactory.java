@@ -6,11 +6,11 @@ import dev.vez.ports.storage.DamagedStoreException;
 import java.util.List;
 import java.util.Optional;
 
-/** Opens this node's replica of each group. */
+/** Opens this node's replica of the group. */
 public interface ConsensusGroupFactory extends AutoCloseable {
 
   /**
-   * Opens a group, which the caller must then start. Each group can be open only once.
+   * Opens the group, which the caller must then start. It can be open only once.
    *
    * @param group number of the group
    * @param logged last position that the group's log is known to have had on this node
@@ -31,7 +31,7 @@ public interface ConsensusGroupFactory extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Closes resources that the groups share. All groups must be stopped. Blocks. Idempotent. */
+  /** Closes the resources of the library. The group must be stopped. Blocks. Idempotent. */
   @Override
   default void close() {}
 }

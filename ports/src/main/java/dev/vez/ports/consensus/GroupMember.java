@@ -1,7 +1,7 @@
 package dev.vez.ports.consensus;
 
 /**
- * A member of a group.
+ * A member of the group.
  *
  * @param nodeId the node ID, 1 or greater
  * @param address address of its consensus library, as {@code host:port}

@@ -3,7 +3,7 @@ package dev.vez.ports.consensus;
 import java.util.List;
 
 /**
- * What this node knows about a group at one moment. Other nodes may have newer information.
+ * What this node knows about the group at one moment. Other nodes may have newer information.
  *
  * @param term current term, 0 if unknown
  * @param leaderNodeId leader in this term, 0 if unknown

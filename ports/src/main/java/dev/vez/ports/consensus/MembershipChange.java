@@ -1,7 +1,7 @@
 package dev.vez.ports.consensus;
 
 /**
- * A change to the members of a group. Only one change can be in progress. Has no effect if the
+ * A change to the members of the group. Only one change can be in progress. Has no effect if the
  * members are already as requested.
  */
 public sealed interface MembershipChange {

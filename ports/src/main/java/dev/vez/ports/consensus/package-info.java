@@ -1,4 +1,4 @@
-/** Outbound port to the consensus library: one replicated log per group. */
+/** Outbound port to the consensus library: the replicated log. */
 @NullMarked
 package dev.vez.ports.consensus;
 

@@ -87,7 +87,7 @@ public sealed interface Rejection {
   record KeyBacklogFull(long max, long retryAfterMillis) implements Rejection {}
 
   /**
-   * A node cannot become the leader of a group yet. Nothing was changed.
+   * A node cannot become the leader yet. Nothing was changed.
    *
    * @param entries number of entries that it must apply first
    */

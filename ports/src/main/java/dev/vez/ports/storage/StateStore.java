@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * Stores the state of one group. Only the group's apply loop writes. {@link #sync}, {@link
- * #readPayload}, {@link #readPayloads} and {@link #readFailures} may run concurrently on other
- * threads.
+ * Stores the replicated state. Only the group thread writes. {@link #sync}, {@link #readPayload},
+ * {@link #readPayloads} and {@link #readFailures} may run concurrently on other threads.
  *
  * <p>All failures are {@link StoreException}s. After a failed write or sync, every later {@link
  * #write} or {@link #sync} fails too, because the stored state is uncertain.

@@ -3,12 +3,11 @@ package dev.vez.ports.storage;
 import dev.vez.domain.id.QueueId;
 import java.nio.file.Path;
 
-/** Opens the stores of this node's groups. */
+/** Opens the store of this node. */
 public interface StateStoreFactory extends AutoCloseable {
 
   /**
-   * Opens the store of a group, or creates it if it does not exist. Each store can be open only
-   * once.
+   * Opens the store, or creates it if it does not exist. It can be open only once.
    *
    * @param group number of the group
    * @throws StoreException if the store cannot be opened or is damaged; nothing is repaired or
@@ -17,9 +16,9 @@ public interface StateStoreFactory extends AutoCloseable {
   StateStore open(int group);
 
   /**
-   * Replaces the state of a group by a checkpoint of the same group. The group's store must be
-   * closed. The checkpoint is verified first and is not modified. After a crash at any time, the
-   * store contains either the old or the new state.
+   * Replaces the state with a checkpoint. The store must be closed. The checkpoint is verified
+   * first and is not modified. After a crash at any time, the store contains either the old or the
+   * new state.
    *
    * @return the position read from the checkpoint
    * @throws StoreException if the checkpoint is missing, damaged, or belongs to another group; the

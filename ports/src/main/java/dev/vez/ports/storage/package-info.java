@@ -1,7 +1,4 @@
-/**
- * Outbound port to the store that keeps a group's state across restarts, and to the free disk
- * space.
- */
+/** Outbound port to the store that keeps the state across restarts, and to the free disk space. */
 @NullMarked
 package dev.vez.ports.storage;
 

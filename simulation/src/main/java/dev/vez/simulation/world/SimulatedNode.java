@@ -444,7 +444,7 @@ public final class SimulatedNode {
     }
   }
 
-  /** Restarts the node after a group has failed, as an operator or supervisor would. */
+  /** Restarts the node after its replica has failed, as an operator or supervisor would. */
   private void replace() {
     if (world.chance().percent(50)) {
       shutDown();

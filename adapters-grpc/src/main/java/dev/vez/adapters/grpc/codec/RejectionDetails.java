@@ -88,7 +88,7 @@ record RejectionDetails(
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TOO_MANY_IDEMPOTENCY_KEYS,
-                  "the queue already has its part of the %d idempotency keys of its group"
+                  "the queue already has its part of the %d idempotency keys of the broker"
                       + " (limit: idempotency.max_keys)",
                   keysMax)
               .retried(retryAfterMillis, "");
@@ -104,14 +104,14 @@ record RejectionDetails(
           of(
               Code.FAILED_PRECONDITION,
               ErrorReason.NODE_BEHIND,
-              "node %d must apply %d more log entries before it can lead the group",
+              "node %d must apply %d more log entries before it can become the leader",
               nodeId,
               entries);
       case Rejection.NotLeader(var leaderHint) ->
           of(
                   Code.UNAVAILABLE,
                   ErrorReason.NOT_LEADER,
-                  "this node is not the leader of the group, or the group has no leader; try again")
+                  "this node is not the leader, or the cluster has no leader; try again")
               .retried(NOT_LEADER_RETRY_MILLIS, leaderHint);
       case Rejection.NodeFailed(var problem) ->
           of(Code.UNAVAILABLE, ErrorReason.NODE_FAILED, "%s", problem);

@@ -40,7 +40,7 @@ class RejectionStatusTest {
         Arguments.of(
             new TooManyIdempotencyKeys(1_000_000, 250),
             Status.Code.RESOURCE_EXHAUSTED,
-            "the queue already has its part of the 1000000 idempotency keys of its group (limit: idempotency.max_keys)",
+            "the queue already has its part of the 1000000 idempotency keys of the broker (limit: idempotency.max_keys)",
             "TOO_MANY_IDEMPOTENCY_KEYS"),
         Arguments.of(
             new KeyBacklogFull(500, 1_000),
@@ -77,7 +77,7 @@ class RejectionStatusTest {
         Arguments.of(
             new NodeBehind(3, 944),
             Status.Code.FAILED_PRECONDITION,
-            "node 3 must apply 944 more log entries before it can lead the group",
+            "node 3 must apply 944 more log entries before it can become the leader",
             "NODE_BEHIND"),
         Arguments.of(
             new NodeFailed("the store of this node has failed"),
@@ -97,7 +97,7 @@ class RejectionStatusTest {
         Arguments.of(
             new NotLeader(""),
             Status.Code.UNAVAILABLE,
-            "this node is not the leader of the group, or the group has no leader; try again",
+            "this node is not the leader, or the cluster has no leader; try again",
             "NOT_LEADER"),
         Arguments.of(
             new Draining(), Status.Code.UNAVAILABLE, "this node is shutting down", "DRAINING"),

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The folder of one group. Its store is in a subfolder with a number. To replace the store, a new
+ * The folder of the group. Its store is in a subfolder with a number. To replace the store, a new
  * one is written completely to the subfolder {@code new}, which then gets the next number. So the
  * store with the highest number is complete at any time.
  */

@@ -163,7 +163,7 @@ public final class ConsensusGroupClient {
             state -> new NodeState(view.term(), view.lastIndex(), newestMachineVersion, state));
   }
 
-  /** A group as this node sees it. This node counts as the leader only if it is ready. */
+  /** The group as this node sees it. This node counts as the leader only if it is ready. */
   public GroupView viewHere() {
     ConsensusGroup consensus = replica.consensus();
     GroupView view = consensus == null ? UNKNOWN : consensus.view();

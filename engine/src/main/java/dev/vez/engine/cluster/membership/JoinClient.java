@@ -16,8 +16,8 @@ import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks the members of a cluster to add this node, before the node opens any group. This is the
- * first step to join a cluster.
+ * Asks the members of a cluster to add this node, before the node opens its log. This is the first
+ * step to join a cluster.
  */
 public final class JoinClient {
 

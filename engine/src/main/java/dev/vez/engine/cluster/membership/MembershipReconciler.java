@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * that let a node join a cluster or leave it. Also raises the machine version once all nodes
  * support a newer one.
  *
- * <p>Runs on the leader of the group. It executes one step at a time and then compares the actual
- * with the wanted state again, so that nothing is lost if the group gets another leader meanwhile.
+ * <p>Runs on the leader. It executes one step at a time and then compares the actual with the
+ * wanted state again, so that nothing is lost if the group gets another leader meanwhile.
  */
 public final class MembershipReconciler {
 
@@ -61,7 +61,7 @@ public final class MembershipReconciler {
    * Creates a reconciler. {@link #start} starts it.
    *
    * @param isLeading whether this node leads the group
-   * @param announce sends the addresses of this node to the leader of the group
+   * @param announce sends the addresses of this node to the leader
    */
   public MembershipReconciler(
       ClusterSetup setup,

@@ -25,7 +25,7 @@ public record ClusterSetup(String clusterId, MemberRecord self, boolean founder,
     return self.nodeId();
   }
 
-  /** Initial members of a group for which this node has no log yet. */
+  /** Initial members of the group, if this node has no log yet. */
   public List<GroupMember> initialMembers() {
     return founder
         ? List.of(new GroupMember(self.nodeId(), self.address(), GroupMember.Role.VOTER))

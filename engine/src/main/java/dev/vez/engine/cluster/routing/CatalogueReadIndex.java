@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 
 /**
  * Updates this node's view of the catalogue, for API keys and for names of unknown queues. As with
- * a read index in Raft, it asks the leader of the group for its log index and waits until this node
- * has applied the log up to there. Only one request is in progress at a time. Calls that arrive
- * meanwhile share the next one.
+ * a read index in Raft, it asks the leader for its log index and waits until this node has applied
+ * the log up to there. Only one request is in progress at a time. Calls that arrive meanwhile share
+ * the next one.
  */
 public final class CatalogueReadIndex {
 
