@@ -14,12 +14,12 @@ import dev.vez.engine.hooks.HookOptions;
  * Configuration of the engine on this node.
  *
  * @param group limits of the replica
- * @param freshPayloadBytesMax heap for cached payloads of new messages, 0 or greater
+ * @param payloadCacheBytesMax heap for cached payloads of new messages, 0 or greater
  * @param limits limits of single requests
  * @param hooks limits of running scripts
  * @param admin options of administration
  * @param initialSettings settings of a new store; ignored if the store already exists
- * @param windowBytesMax heap for the cached messages of all flows, 1 or greater
+ * @param messageCacheBytesMax heap for the cached messages of all flows, 1 or greater
  * @param diskReserveBytes free disk space below which new messages are rejected; 0 for no limit
  * @param drainMillis time for pending requests to complete when the node stops, 1 or greater
  * @param newestMachineVersion the newest machine version that this node supports; other than {@link
@@ -27,12 +27,12 @@ import dev.vez.engine.hooks.HookOptions;
  */
 public record EngineOptions(
     GroupOptions group,
-    long freshPayloadBytesMax,
+    long payloadCacheBytesMax,
     RequestLimits limits,
     HookOptions hooks,
     AdminOptions admin,
     GroupSettings initialSettings,
-    long windowBytesMax,
+    long messageCacheBytesMax,
     long diskReserveBytes,
     long drainMillis,
     int newestMachineVersion) {
@@ -52,8 +52,8 @@ public record EngineOptions(
           MachineVersion.NEWEST);
 
   public EngineOptions {
-    requireNotNegative("freshPayloadBytesMax", freshPayloadBytesMax);
-    requirePositive("windowBytesMax", windowBytesMax);
+    requireNotNegative("payloadCacheBytesMax", payloadCacheBytesMax);
+    requirePositive("messageCacheBytesMax", messageCacheBytesMax);
     requireNotNegative("diskReserveBytes", diskReserveBytes);
     requirePositive("drainMillis", drainMillis);
   }
@@ -62,12 +62,12 @@ public record EngineOptions(
   public EngineOptions withNewestMachineVersion(int version) {
     return new EngineOptions(
         group,
-        freshPayloadBytesMax,
+        payloadCacheBytesMax,
         limits,
         hooks,
         admin,
         initialSettings,
-        windowBytesMax,
+        messageCacheBytesMax,
         diskReserveBytes,
         drainMillis,
         version);

@@ -108,10 +108,10 @@ final class EngineParts {
             new BecomeLeader(options.initialSettings(), options.newestMachineVersion()),
             reader ->
                 QueueStateMachine.recover(
-                    reader, options.windowBytesMax(), options.newestMachineVersion())),
+                    reader, options.messageCacheBytesMax(), options.newestMachineVersion())),
         groupPorts,
         options.group(),
-        options.freshPayloadBytesMax(),
+        options.payloadCacheBytesMax(),
         catalogue,
         new QueueMetrics(ports.telemetry(), catalogue.queues()::nameOf, ports.clock()),
         this::onServing,

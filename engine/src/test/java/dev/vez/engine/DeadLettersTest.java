@@ -244,12 +244,12 @@ class DeadLettersTest {
     EngineOptions small = TestNode.OPTIONS;
     return new EngineOptions(
         small.group(),
-        small.freshPayloadBytesMax(),
+        small.payloadCacheBytesMax(),
         small.limits(),
         small.hooks(),
         small.admin(),
         new GroupSettings(1, 1_000, 1_000, 100, 100, 4, maxAttempts),
-        small.windowBytesMax(),
+        small.messageCacheBytesMax(),
         small.diskReserveBytes(),
         small.drainMillis(),
         small.newestMachineVersion());

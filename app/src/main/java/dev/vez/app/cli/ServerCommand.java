@@ -161,7 +161,7 @@ public final class ServerCommand extends BaseCommand {
     if (budgets > heap / 4 * 3) {
       log.warn(
           "The heap of {} MiB is too small for the configured memory budgets of {} MiB: raise it with"
-              + " VEZ_JAVA_OPTS=-Xmx..., or lower memory.window_bytes and memory.request_bytes",
+              + " VEZ_JAVA_OPTS=-Xmx..., or lower memory.message_cache_bytes and memory.request_bytes",
           heap >> 20,
           budgets >> 20);
     }

@@ -97,9 +97,9 @@ public final class ConfigKeys {
           160 * MIB,
           "Native memory of the store in bytes: two fifths for write buffers, and the rest for cached blocks and indexes.");
 
-  public static final ConfigKey<Long> WINDOW_BYTES =
+  public static final ConfigKey<Long> MESSAGE_CACHE_BYTES =
       new ConfigKey<>(
-          "memory.window_bytes",
+          "memory.message_cache_bytes",
           wholeNumber(MIB, 64 * GIB),
           64 * MIB,
           "Heap for caching the next messages of all fairness keys, in bytes. The rest of the backlog stays on disk. The payloads of new messages may use a quarter as much in addition.");
@@ -198,7 +198,7 @@ public final class ConfigKeys {
           SCRIPT_MEMORY_BYTES,
           SCRIPT_ON_ERROR,
           STORE_BYTES,
-          WINDOW_BYTES,
+          MESSAGE_CACHE_BYTES,
           REQUEST_BYTES,
           DISK_RESERVE_BYTES,
           STORAGE_BYTES,

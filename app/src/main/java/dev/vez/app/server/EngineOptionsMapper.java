@@ -38,14 +38,14 @@ public final class EngineOptionsMapper {
   static EngineOptions config(Config config) {
     return new EngineOptions(
         group(config.isInCluster()),
-        freshPayloadBytes(config),
+        payloadCacheBytes(config),
         limits(config, config.isInCluster()),
         hooks(config),
         new AdminOptions(
             config.isInCluster() ? config.get(ClusterKeys.NODE_ID) : AdminOptions.DEFAULT.nodeId(),
             AdminOptions.DEFAULT.config()),
         settings(config),
-        config.get(ConfigKeys.WINDOW_BYTES),
+        config.get(ConfigKeys.MESSAGE_CACHE_BYTES),
         config.get(ConfigKeys.DISK_RESERVE_BYTES),
         Math.max(1, config.get(ConfigKeys.DRAIN_TIMEOUT_MS)),
         MachineVersion.NEWEST);
@@ -74,13 +74,13 @@ public final class EngineOptionsMapper {
   /** Heap that the configuration allows for messages, in bytes. */
   public static long heapBytes(Config config) {
     // Settlements may use half as much as messages, and so may the keys that scripts choose.
-    return config.get(ConfigKeys.WINDOW_BYTES)
-        + freshPayloadBytes(config)
+    return config.get(ConfigKeys.MESSAGE_CACHE_BYTES)
+        + payloadCacheBytes(config)
         + 2 * config.get(ConfigKeys.REQUEST_BYTES);
   }
 
-  private static long freshPayloadBytes(Config config) {
-    return config.get(ConfigKeys.WINDOW_BYTES) / 4;
+  private static long payloadCacheBytes(Config config) {
+    return config.get(ConfigKeys.MESSAGE_CACHE_BYTES) / 4;
   }
 
   private static GroupOptions group(boolean inCluster) {
@@ -92,8 +92,8 @@ public final class EngineOptionsMapper {
         defaults.unappliedEntriesMax(),
         defaults.unappliedBytesMax(),
         defaults.repeatDelayMillis(),
-        defaults.patienceMillis(),
-        defaults.syncsOnLoop());
+        defaults.lingerMillis(),
+        defaults.syncsOnGroupThread());
   }
 
   private static RequestLimits limits(Config config, boolean inCluster) {

@@ -18,7 +18,7 @@ import java.nio.file.StandardCopyOption;
 /** Creates the data folder of a standalone broker from a checkpoint of another broker. */
 public final class RestoredFolder {
 
-  private static final long WINDOW_BYTES = 64 << 20;
+  private static final long MESSAGE_CACHE_BYTES = 64 << 20;
 
   private RestoredFolder() {}
 
@@ -58,7 +58,7 @@ public final class RestoredFolder {
   }
 
   private static void beginAnew(StateStore store, String digest) {
-    QueueStateMachine machine = QueueStateMachine.recover(store, WINDOW_BYTES);
+    QueueStateMachine machine = QueueStateMachine.recover(store, MESSAGE_CACHE_BYTES);
     if (!machine.digest().toString().equals(digest)) {
       throw new StartFailure(
           "the backup is damaged: the checksum of its state is "

@@ -72,7 +72,7 @@ final class Campaign implements AutoCloseable {
                     Map.entry("cluster.consensus", '"' + consensus + '"'),
                     Map.entry("cluster.snapshot_log_bytes", "1048576"),
                     Map.entry("memory.store_bytes", "33554432"),
-                    Map.entry("memory.window_bytes", "8388608"),
+                    Map.entry("memory.message_cache_bytes", "8388608"),
                     Map.entry("memory.request_bytes", "16777216")));
     this.cluster = new TestCluster(spec);
   }

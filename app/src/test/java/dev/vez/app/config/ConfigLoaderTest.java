@@ -78,7 +78,7 @@ final class ConfigLoaderTest {
             on_error = "default"
             [memory]
             store_bytes = 16777216
-            window_bytes = 1048577
+            message_cache_bytes = 1048577
             request_bytes = 8388609
             [storage]
             disk_reserve_bytes = 5

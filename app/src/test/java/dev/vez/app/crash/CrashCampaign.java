@@ -64,7 +64,7 @@ final class CrashCampaign {
             .withSettings(
                 Map.of(
                     "memory.store_bytes", "33554432",
-                    "memory.window_bytes", "8388608",
+                    "memory.message_cache_bytes", "8388608",
                     "memory.request_bytes", "16777216"));
   }
 

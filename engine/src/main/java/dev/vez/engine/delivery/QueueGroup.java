@@ -92,7 +92,7 @@ public final class QueueGroup {
   /**
    * Creates the replica. It must be started next.
    *
-   * @param freshPayloadBytesMax heap for cached payloads of new messages, 0 or greater
+   * @param payloadCacheBytesMax heap for cached payloads of new messages, 0 or greater
    * @param catalogue updated with the changes of the log
    * @param meter reports metrics of messages
    * @param onServing called on the group thread whenever this node becomes the leader and accepts
@@ -106,7 +106,7 @@ public final class QueueGroup {
       GroupDefinition<QueueStateMachine> definition,
       GroupPorts ports,
       GroupOptions groupOptions,
-      long freshPayloadBytesMax,
+      long payloadCacheBytesMax,
       Catalogue catalogue,
       QueueMetrics meter,
       Runnable onServing,
@@ -122,7 +122,7 @@ public final class QueueGroup {
     this.maxPerConsumer = maxPerConsumer;
     this.failureJudge = failureJudge;
     this.warnings = new DeliveryWarnings(catalogue.queues()::nameOf, ports.clock());
-    this.payloadCache = new PayloadCache(freshPayloadBytesMax);
+    this.payloadCache = new PayloadCache(payloadCacheBytesMax);
     this.replica =
         new GroupReplica<>(definition, ports, groupOptions, new Observer(), statusListener);
   }

@@ -17,7 +17,7 @@ final class ApplyBackpressure {
   private final int bytesMax;
 
   /**
-   * @param bytesMax at most {@link GroupOptions#HAND_OVER_BYTES_LIMIT}
+   * @param bytesMax at most {@link GroupOptions#UNAPPLIED_BYTES_LIMIT}
    */
   ApplyBackpressure(int entriesMax, int bytesMax) {
     entryRoom = new Semaphore(entriesMax);

@@ -14,12 +14,12 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
  * @param unappliedEntriesMax committed entries that wait to be applied before the consensus thread
  *     blocks, 1 or greater
  * @param unappliedBytesMax bytes of these entries, unless a single one is larger; from 1 to {@value
- *     #HAND_OVER_BYTES_LIMIT}
+ *     #UNAPPLIED_BYTES_LIMIT}
  * @param repeatDelayMillis delay before lost internal commands are proposed again, 1 or greater
- * @param patienceMillis maximum delay of acks and credit that enable no delivery at the moment.
- *     They share the entry of the next other command, which halves the number of entries under
- *     light load. 0 to propose them at once.
- * @param syncsOnLoop whether the group thread itself syncs an entry with few messages and no
+ * @param lingerMillis maximum delay of acks and credit that enable no delivery at the moment. They
+ *     share the entry of the next other command, which halves the number of entries under light
+ *     load. 0 to propose them at once.
+ * @param syncsOnGroupThread whether the group thread itself syncs an entry with few messages and no
  *     requests behind it, which saves a change of threads. Has no effect if commits are durable.
  */
 public record GroupOptions(
@@ -29,11 +29,11 @@ public record GroupOptions(
     int unappliedEntriesMax,
     int unappliedBytesMax,
     long repeatDelayMillis,
-    long patienceMillis,
-    boolean syncsOnLoop) {
+    long lingerMillis,
+    boolean syncsOnGroupThread) {
 
   /** Maximum of {@code unappliedBytesMax}. */
-  public static final int HAND_OVER_BYTES_LIMIT = 1 << 29;
+  public static final int UNAPPLIED_BYTES_LIMIT = 1 << 29;
 
   /** Defaults for a standalone node. */
   public static final GroupOptions DEFAULT =
@@ -46,11 +46,11 @@ public record GroupOptions(
     requirePositive("unappliedEntriesMax", unappliedEntriesMax);
     requirePositive("unappliedBytesMax", unappliedBytesMax);
     requirePositive("repeatDelayMillis", repeatDelayMillis);
-    requireNotNegative("patienceMillis", patienceMillis);
-    if (unappliedBytesMax > HAND_OVER_BYTES_LIMIT) {
+    requireNotNegative("lingerMillis", lingerMillis);
+    if (unappliedBytesMax > UNAPPLIED_BYTES_LIMIT) {
       throw new IllegalArgumentException(
           "Expected unappliedBytesMax of at most "
-              + HAND_OVER_BYTES_LIMIT
+              + UNAPPLIED_BYTES_LIMIT
               + ", but got "
               + unappliedBytesMax);
     }

@@ -457,7 +457,7 @@ public final class GroupReplica<M extends StateMachine> {
               ? null
               : () -> execute(() -> current.answered(waiting));
       boolean isAlone =
-          options.syncsOnLoop()
+          options.syncsOnGroupThread()
               && waiting != null
               && waiting.messages() <= MESSAGES_ALONE_MAX
               && inbox.isEmpty();

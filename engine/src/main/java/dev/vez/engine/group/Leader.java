@@ -108,7 +108,7 @@ final class Leader {
     this.canWait = canWait;
     this.delay =
         new CommandDelay(
-            logClock, timers, options.patienceMillis(), () -> loop.execute(this::delayEnded));
+            logClock, timers, options.lingerMillis(), () -> loop.execute(this::delayEnded));
   }
 
   long term() {

@@ -192,12 +192,12 @@ class ConfigServiceTest {
             new VirtualScheduler(),
             new EngineOptions(
                 GroupOptions.DEFAULT,
-                TestNode.OPTIONS.freshPayloadBytesMax(),
+                TestNode.OPTIONS.payloadCacheBytesMax(),
                 TestNode.OPTIONS.limits(),
                 TestNode.OPTIONS.hooks(),
                 new AdminOptions(1, ConfigLimits.DEFAULT),
                 TestNode.OPTIONS.initialSettings(),
-                TestNode.OPTIONS.windowBytesMax(),
+                TestNode.OPTIONS.messageCacheBytesMax(),
                 0,
                 TestNode.OPTIONS.drainMillis(),
                 TestNode.OPTIONS.newestMachineVersion()));

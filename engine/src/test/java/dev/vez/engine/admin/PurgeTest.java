@@ -160,12 +160,12 @@ class PurgeTest {
     EngineOptions usual = TestNode.OPTIONS;
     return new EngineOptions(
         usual.group(),
-        usual.freshPayloadBytesMax(),
+        usual.payloadCacheBytesMax(),
         usual.limits(),
         usual.hooks(),
         AdminOptions.DEFAULT,
         new GroupSettings(1, 1_000, 1_000, 100, 100, 4, 1),
-        usual.windowBytesMax(),
+        usual.messageCacheBytesMax(),
         usual.diskReserveBytes(),
         usual.drainMillis(),
         usual.newestMachineVersion());

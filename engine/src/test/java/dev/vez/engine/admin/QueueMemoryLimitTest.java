@@ -120,7 +120,7 @@ class QueueMemoryLimitTest {
     RequestLimits limits = usual.limits();
     return new EngineOptions(
         usual.group(),
-        usual.freshPayloadBytesMax(),
+        usual.payloadCacheBytesMax(),
         new RequestLimits(
             limits.messageBytesMax(),
             limits.headersMax(),
@@ -134,7 +134,7 @@ class QueueMemoryLimitTest {
         usual.hooks(),
         usual.admin(),
         usual.initialSettings(),
-        usual.windowBytesMax(),
+        usual.messageCacheBytesMax(),
         usual.diskReserveBytes(),
         usual.drainMillis(),
         usual.newestMachineVersion());

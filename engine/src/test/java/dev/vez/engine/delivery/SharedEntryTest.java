@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class SharedEntryTest {
 
-  private static final long DELAY_MILLIS = EngineOptions.DEFAULT.group().patienceMillis();
+  private static final long DELAY_MILLIS = EngineOptions.DEFAULT.group().lingerMillis();
 
   private final TestNode node = new TestNode(new VirtualScheduler(), EngineOptions.DEFAULT);
   private final RecordingSink sink = new RecordingSink().handingOver();

@@ -60,7 +60,7 @@ class ApplyBackpressureTest {
   @Test
   void shouldOpenHoweverMuchRoomThereIs() {
     ApplyBackpressure widest =
-        new ApplyBackpressure(Integer.MAX_VALUE / 2, GroupOptions.HAND_OVER_BYTES_LIMIT);
+        new ApplyBackpressure(Integer.MAX_VALUE / 2, GroupOptions.UNAPPLIED_BYTES_LIMIT);
     widest.enter(Integer.MAX_VALUE);
 
     widest.open();

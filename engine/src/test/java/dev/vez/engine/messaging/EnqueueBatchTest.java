@@ -333,12 +333,12 @@ class EnqueueBatchTest {
     EngineOptions options = TestNode.OPTIONS;
     return new EngineOptions(
         options.group(),
-        options.freshPayloadBytesMax(),
+        options.payloadCacheBytesMax(),
         options.limits(),
         new HookOptions(2, 100, 1 << 20, OnScriptError.REJECT, true),
         options.admin(),
         options.initialSettings(),
-        options.windowBytesMax(),
+        options.messageCacheBytesMax(),
         options.diskReserveBytes(),
         options.drainMillis(),
         options.newestMachineVersion());

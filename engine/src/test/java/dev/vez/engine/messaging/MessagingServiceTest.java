@@ -143,12 +143,12 @@ class MessagingServiceTest {
     HookOptions hooks = usual.hooks();
     return new EngineOptions(
         usual.group(),
-        usual.freshPayloadBytesMax(),
+        usual.payloadCacheBytesMax(),
         usual.limits(),
         new HookOptions(hooks.threads(), requests, hooks.keyBytesMax(), hooks.onError(), true),
         usual.admin(),
         usual.initialSettings(),
-        usual.windowBytesMax(),
+        usual.messageCacheBytesMax(),
         usual.diskReserveBytes(),
         usual.drainMillis(),
         usual.newestMachineVersion());

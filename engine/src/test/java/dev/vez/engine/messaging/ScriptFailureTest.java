@@ -168,12 +168,12 @@ class ScriptFailureTest {
     EngineOptions base = TestNode.OPTIONS;
     return new EngineOptions(
         base.group(),
-        base.freshPayloadBytesMax(),
+        base.payloadCacheBytesMax(),
         base.limits(),
         hooks,
         base.admin(),
         base.initialSettings(),
-        base.windowBytesMax(),
+        base.messageCacheBytesMax(),
         base.diskReserveBytes(),
         base.drainMillis(),
         base.newestMachineVersion());

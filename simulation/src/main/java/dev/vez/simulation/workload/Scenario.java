@@ -361,9 +361,9 @@ public record Scenario(
                 chance.skewed(5, 1_000) + chance.skewed(2_000L, 1_000_000L), chance.between(4, 16)),
             // Never reached: the simulated library checks only the number of entries before a
             // delivery.
-            GroupOptions.HAND_OVER_BYTES_LIMIT,
+            GroupOptions.UNAPPLIED_BYTES_LIMIT,
             chance.skewed(1L, 200L),
-            GroupOptions.DEFAULT.patienceMillis(),
+            GroupOptions.DEFAULT.lingerMillis(),
             after(chance.skewed(1L, 100L), chance.percent(50))),
         after(chance.skewed(12, 200), chance.skewed(0L, 100_000L)),
         RequestLimits.DEFAULT,
