@@ -429,7 +429,7 @@ public final class QueueGroup {
     }
 
     @Override
-    public @Nullable Runnable publication(LogEntry entry, ApplyResult applied) {
+    public @Nullable Runnable beforeAnswers(LogEntry entry, ApplyResult applied) {
       QueueStateMachine current = machine;
       if (current == null || applied.staleTerm()) {
         return null;
@@ -473,13 +473,13 @@ public final class QueueGroup {
       if (batch != null && !batch.isInMemory()) {
         runDelivery(() -> current.deliveries.readAhead(batch));
       }
-      Runnable told = meter.of(entry, applied);
+      Runnable metrics = meter.of(entry, applied);
       List<AttachConsumer> attached =
           entry.proposal().commands().stream()
               .filter(AttachConsumer.class::isInstance)
               .map(AttachConsumer.class::cast)
               .toList();
-      if (applied.effects().isEmpty() && told == null && attached.isEmpty()) {
+      if (applied.effects().isEmpty() && metrics == null && attached.isEmpty()) {
         return null;
       }
       return () -> {
@@ -496,8 +496,8 @@ public final class QueueGroup {
           failures.run();
         }
         reportCompleted(applied.effects());
-        if (told != null) {
-          told.run();
+        if (metrics != null) {
+          metrics.run();
         }
       };
     }

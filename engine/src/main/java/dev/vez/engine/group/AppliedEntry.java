@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param waiting commands and requests of the entry that are to be answered; null if this node did
  *     not propose it
  * @param outcomes one for each command
- * @param publication task of the group's listener to run before that, null if it has none
- * @param afterwards task of the group's listener, null if it has none
- * @param room called when the requests have been answered, so that the next entry can be proposed;
- *     null if {@code waiting} is null
+ * @param beforeAnswers makes the changes of the entry visible; null if there are none
+ * @param afterAnswers runs the effects of the entry; null if there are none
+ * @param onCompleted runs last, and lets the leader propose another entry; null if {@code waiting}
+ *     is null
  */
 record AppliedEntry(
     @Nullable ProposedEntry waiting,
     List<CommandOutcome> outcomes,
-    @Nullable Runnable publication,
-    @Nullable Runnable afterwards,
-    @Nullable Runnable room) {
+    @Nullable Runnable beforeAnswers,
+    @Nullable Runnable afterAnswers,
+    @Nullable Runnable onCompleted) {
 
   void complete() {
-    if (publication != null) {
+    if (beforeAnswers != null) {
       try {
-        publication.run();
+        beforeAnswers.run();
       } catch (RuntimeException | Error failure) {
         refuse(new Rejection.OutcomeUnknown("the replica has failed"));
         throw failure;
@@ -35,11 +35,11 @@ record AppliedEntry(
     if (waiting != null) {
       waiting.answer(outcomes);
     }
-    if (afterwards != null) {
-      afterwards.run();
+    if (afterAnswers != null) {
+      afterAnswers.run();
     }
-    if (room != null) {
-      room.run();
+    if (onCompleted != null) {
+      onCompleted.run();
     }
   }
 

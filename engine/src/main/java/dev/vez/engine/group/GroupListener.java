@@ -44,10 +44,10 @@ public interface GroupListener<M extends StateMachine> {
    *     durable, before its requests are answered, in log order; null if there is nothing to do. It
    *     runs on the group thread or on the sync thread, never concurrently.
    */
-  @Nullable Runnable publication(LogEntry entry, ApplyResult applied);
+  @Nullable Runnable beforeAnswers(LogEntry entry, ApplyResult applied);
 
   /**
-   * Called after {@link #publication}.
+   * Called after {@link #beforeAnswers}.
    *
    * @param ownTerm whether the entry belongs to the term in which this node leads. Only then may
    *     its effects be run.

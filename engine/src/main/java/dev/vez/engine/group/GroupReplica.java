@@ -446,13 +446,13 @@ public final class GroupReplica<M extends StateMachine> {
     boolean ownTerm = current != null && current.term() == entry.term() && !applied.staleTerm();
     boolean wasServing = current != null && current.isServing();
     ProposedEntry waiting = current == null ? null : current.applied(entry, applied);
-    Runnable publication = listener.publication(entry, applied);
-    Runnable afterwards = listener.onApplied(entry, applied, ownTerm);
+    Runnable beforeAnswers = listener.beforeAnswers(entry, applied);
+    Runnable afterAnswers = listener.onApplied(entry, applied, ownTerm);
     if (current != null && waiting != null) {
       current.appliedWithin(ports.clock().monotonicNanos() - startNanos);
     }
-    if (waiting != null || publication != null || afterwards != null) {
-      Runnable room =
+    if (waiting != null || beforeAnswers != null || afterAnswers != null) {
+      Runnable onCompleted =
           current == null || waiting == null
               ? null
               : () -> execute(() -> current.answered(waiting));
@@ -462,7 +462,8 @@ public final class GroupReplica<M extends StateMachine> {
               && waiting.messages() <= MESSAGES_ALONE_MAX
               && inbox.isEmpty();
       currentBatcher.written(
-          new AppliedEntry(waiting, applied.outcomes(), publication, afterwards, room), isAlone);
+          new AppliedEntry(waiting, applied.outcomes(), beforeAnswers, afterAnswers, onCompleted),
+          isAlone);
     }
     if (current != null && !wasServing && current.isServing()) {
       serve(current);

@@ -65,7 +65,7 @@ final class SyncBatcher {
     if (isDurableOnCommit) {
       entry.complete();
     } else if (isAlone && held.get() == 0) {
-      syncAndLetGo(List.of(entry));
+      syncAndComplete(List.of(entry));
     } else {
       held.incrementAndGet();
       written.add(entry);
@@ -88,7 +88,7 @@ final class SyncBatcher {
     syncExecutor.execute(
         () -> {
           if (!isDurableOnCommit) {
-            letGoOfWritten();
+            completeWritten();
           }
           then.run();
         });
@@ -99,20 +99,20 @@ final class SyncBatcher {
       syncExecutor.execute(
           () -> {
             scheduled.set(false);
-            letGoOfWritten();
+            completeWritten();
           });
     }
   }
 
-  private void letGoOfWritten() {
+  private void completeWritten() {
     List<AppliedEntry> entries = takeWritten();
     if (!entries.isEmpty()) {
-      syncAndLetGo(entries);
+      syncAndComplete(entries);
       held.addAndGet(-entries.size());
     }
   }
 
-  private void syncAndLetGo(List<AppliedEntry> entries) {
+  private void syncAndComplete(List<AppliedEntry> entries) {
     if (!failed) {
       failOnThrow(sync);
     }

@@ -172,7 +172,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
   }
 
   @Override
-  public @Nullable Runnable publication(LogEntry entry, ApplyResult applied) {
+  public @Nullable Runnable beforeAnswers(LogEntry entry, ApplyResult applied) {
     return null;
   }
 
