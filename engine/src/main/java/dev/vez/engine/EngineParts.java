@@ -21,6 +21,7 @@ import dev.vez.engine.group.GroupStatusListener;
 import dev.vez.engine.messaging.MessagingService;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.peers.PeerTransport;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,7 @@ final class EngineParts {
             ports.executors().serial("reclaim")));
   }
 
-  private Map<Object, Long> messageBytesByClient() {
+  private Map<Client, Long> messageBytesByClient() {
     return catalogue.queues().all().stream()
         .collect(
             Collectors.groupingBy(

@@ -5,6 +5,7 @@ import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueUpdate;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,8 @@ final class QueueMemoryLimit {
   private @Nullable Rejection check(long growth, boolean isRestricted, String clientId) {
     long used = queues.bytes();
     long left = bytesMax - used - growth;
-    long ofClient = (clientId.isEmpty() ? used : queues.bytesOfClient(clientId)) + growth;
+    long ofClient =
+        (clientId.isEmpty() ? used : queues.bytesOfClient(new Client.Named(clientId))) + growth;
     if (growth <= 0 || left >= (isRestricted ? ofClient : 0)) {
       return null;
     }

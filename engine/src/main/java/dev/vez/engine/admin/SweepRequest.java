@@ -7,6 +7,7 @@ import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ final class SweepRequest<T> extends PendingRequest<T> {
   }
 
   @Override
-  public Object client() {
+  public Client client() {
     return queue.client();
   }
 

@@ -1,5 +1,6 @@
 package dev.vez.engine.admission;
 
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SerialExecutor;
@@ -127,12 +128,8 @@ public final class DiskReserve {
     return refusal;
   }
 
-  /**
-   * Why the new messages of a client are rejected, null if they are accepted.
-   *
-   * @param client as in {@link dev.vez.engine.catalogue.QueueDescriptor#client}
-   */
-  public @Nullable Rejection refusal(Object client) {
+  /** Why the new messages of a client are rejected, null if they are accepted. */
+  public @Nullable Rejection refusal(Client client) {
     Rejection full = refusal;
     return full == null ? shares.refusal(client) : full;
   }

@@ -1,5 +1,6 @@
 package dev.vez.engine.admission;
 
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SerialExecutor;
@@ -23,10 +24,10 @@ public final class DiskShares {
   /** With many queues, measuring takes long. Its share of the time is at most one in ten. */
   private static final int PAUSE_FACTOR = 9;
 
-  private final Supplier<Map<Object, Long>> messageBytes;
+  private final Supplier<Map<Client, Long>> messageBytes;
   private final Clock clock;
   private final SerialExecutor executor;
-  private volatile Map<Object, Long> measured = Map.of();
+  private volatile Map<Client, Long> measured = Map.of();
   private volatile boolean isMeasuring;
   private volatile long nextNanos;
 
@@ -40,7 +41,7 @@ public final class DiskShares {
    * @param executor thread for these measurements
    */
   public DiskShares(
-      Supplier<Map<Object, Long>> messageBytes, Clock clock, SerialExecutor executor) {
+      Supplier<Map<Client, Long>> messageBytes, Clock clock, SerialExecutor executor) {
     this.messageBytes = messageBytes;
     this.clock = clock;
     this.executor = executor;
@@ -48,7 +49,7 @@ public final class DiskShares {
   }
 
   /** Why new messages of a client are rejected, null if they are accepted. */
-  @Nullable Rejection refusal(Object client) {
+  @Nullable Rejection refusal(Client client) {
     long threshold = thresholdBytes;
     if (threshold == Long.MAX_VALUE) {
       return null;

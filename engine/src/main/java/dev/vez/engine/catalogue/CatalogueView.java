@@ -6,6 +6,7 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.hooks.HookCompiler;
+import dev.vez.ports.limit.Client;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class CatalogueView {
   private final Set<QueueId> restricted = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong bytes = new AtomicLong();
-  private final Map<Object, Long> bytesByClient = new ConcurrentHashMap<>();
+  private final Map<Client, Long> bytesByClient = new ConcurrentHashMap<>();
   private final HookCompiler compiler;
 
   CatalogueView(HookCompiler compiler) {
@@ -71,12 +72,8 @@ public final class CatalogueView {
     return bytes.get();
   }
 
-  /**
-   * The part of {@link #bytes} for the queues of a client.
-   *
-   * @param client as in {@link QueueDescriptor#client}
-   */
-  public long bytesOfClient(Object client) {
+  /** The part of {@link #bytes} for the queues of a client. */
+  public long bytesOfClient(Client client) {
     return bytesByClient.getOrDefault(client, 0L);
   }
 

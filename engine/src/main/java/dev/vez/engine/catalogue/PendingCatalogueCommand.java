@@ -3,6 +3,7 @@ package dev.vez.engine.catalogue;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.engine.group.PendingRequest;
+import dev.vez.ports.limit.Client;
 import java.util.function.BiConsumer;
 
 /**
@@ -49,8 +50,8 @@ public final class PendingCatalogueCommand<T> extends PendingRequest<T> {
 
   /** All changes of the catalogue by clients keep their order. */
   @Override
-  public Object client() {
-    return isOfNode ? PendingCatalogueCommand.class : "";
+  public Client client() {
+    return isOfNode ? Client.OfCatalogue.NODES : Client.OfCatalogue.ADMINISTRATORS;
   }
 
   @Override

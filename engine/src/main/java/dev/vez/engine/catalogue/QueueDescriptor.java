@@ -5,6 +5,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.FailureHook;
+import dev.vez.ports.limit.Client;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,9 @@ public record QueueDescriptor(
     @Nullable QueueScript<FailureHook> onFailure) {
 
   /** Identifies the client. A queue without one counts as a client of its own. */
-  public Object client() {
-    return config.clientId().isEmpty() ? id : config.clientId();
+  public Client client() {
+    return config.clientId().isEmpty()
+        ? new Client.OfQueue(id)
+        : new Client.Named(config.clientId());
   }
 }

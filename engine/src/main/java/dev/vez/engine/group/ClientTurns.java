@@ -1,5 +1,6 @@
 package dev.vez.engine.group;
 
+import dev.vez.ports.limit.Client;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -29,7 +30,7 @@ final class ClientTurns {
   private final Queue<Waiting> requests = new PriorityQueue<>();
 
   /** Virtual time at which the last request of each client ends. */
-  private final Map<Object, Long> ends = new HashMap<>();
+  private final Map<Client, Long> ends = new HashMap<>();
 
   /** Virtual time: the start of the last request that was removed. */
   private long now;

@@ -2,6 +2,7 @@ package dev.vez.engine.group;
 
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 
 /**
@@ -18,7 +19,7 @@ public interface CommandRequest {
    * so every request for a queue belongs to the client of the queue: an operation on its messages
    * must not overtake those that wait.
    */
-  Object client();
+  Client client();
 
   /** Approximate size in a log entry in bytes, counted against the limit of an entry. */
   int bytes();

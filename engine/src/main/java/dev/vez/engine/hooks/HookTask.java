@@ -1,6 +1,7 @@
 package dev.vez.engine.hooks;
 
 import dev.vez.domain.id.QueueId;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 
 /**
@@ -12,8 +13,8 @@ public interface HookTask {
   /** The queue to which the script belongs. */
   QueueId queue();
 
-  /** Identifies the client who shares the script time of all its queues: its ID, or the queue. */
-  Object client();
+  /** The client whose script time the task uses. */
+  Client client();
 
   /**
    * Identifies the connection or other source. Tasks of one queue and one origin run in the order

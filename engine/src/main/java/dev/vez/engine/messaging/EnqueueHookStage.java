@@ -12,6 +12,7 @@ import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookResult;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +147,7 @@ final class EnqueueHookStage {
     }
 
     @Override
-    public Object client() {
+    public Client client() {
       return call.queue().client();
     }
 

@@ -16,6 +16,7 @@ import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookResult;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -162,7 +163,7 @@ final class FailureHookStage {
     }
 
     @Override
-    public Object client() {
+    public Client client() {
       return nack.queue.client();
     }
 

@@ -37,6 +37,7 @@ import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.FailureHook;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.SharedLimit;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -65,7 +66,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final QueueGroup group;
   private final RequestLimits limits;
   private final RequestValidator checks;
-  private final SharedLimit scriptKeys;
+  private final SharedLimit<Client> scriptKeys;
   private final Clock clock;
   private final ScriptRunner scripts;
   private final HookThreadPool hookThreads;
@@ -98,7 +99,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.limits = limits;
     this.checks = new RequestValidator(limits);
     this.scriptKeys =
-        new SharedLimit(
+        new SharedLimit<>(
             "script_key_bytes",
             "bytes for keys that scripts have chosen",
             hookOptions.keyBytesMax(),

@@ -17,6 +17,7 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.SharedLimit;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -51,7 +52,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
   private final EnqueueBatch batch;
   private final int bytesMax;
   private final long fairnessKeyBytesMax;
-  private final SharedLimit scriptKeys;
+  private final SharedLimit<Client> scriptKeys;
 
   /** The resolved messages. */
   private final List<NewMessage> messages;
@@ -68,7 +69,10 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
   private long keyBytes;
 
   PendingEnqueue(
-      QueueDescriptor queue, EnqueueBatch batch, RequestLimits limits, SharedLimit scriptKeys) {
+      QueueDescriptor queue,
+      EnqueueBatch batch,
+      RequestLimits limits,
+      SharedLimit<Client> scriptKeys) {
     this.queue = queue;
     this.batch = batch;
     this.scriptKeys = scriptKeys;
@@ -184,7 +188,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
   }
 
   @Override
-  public Object client() {
+  public Client client() {
     return queue.client();
   }
 

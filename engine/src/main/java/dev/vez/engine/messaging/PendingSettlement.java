@@ -15,6 +15,7 @@ import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -41,7 +42,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   }
 
   @Override
-  public final Object client() {
+  public final Client client() {
     return queue.client();
   }
 

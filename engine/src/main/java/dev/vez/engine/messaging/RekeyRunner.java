@@ -26,6 +26,7 @@ import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookResult;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Timers;
@@ -75,7 +76,7 @@ public final class RekeyRunner {
   private final Timers timers;
   private final RekeyFailures failures;
   private final OperationLimit batches = new OperationLimit(BATCHES_MAX);
-  private final KeyedOperationLimit<Object> batchesOfClients =
+  private final KeyedOperationLimit<Client> batchesOfClients =
       new KeyedOperationLimit<>(BATCHES_PER_CLIENT_MAX);
 
   /**
@@ -131,7 +132,7 @@ public final class RekeyRunner {
     Turn turn = new Turn(id, new CompletableFuture<>());
     CompletionStage<Void> _ =
         batchesOfClients.run(
-            queue == null ? id : queue.client(),
+            queue == null ? new Client.OfQueue(id) : queue.client(),
             () -> {
               batches.enter(() -> begin(turn));
               return turn.over();
@@ -259,7 +260,7 @@ public final class RekeyRunner {
     }
 
     @Override
-    public Object client() {
+    public Client client() {
       return queue.client();
     }
 

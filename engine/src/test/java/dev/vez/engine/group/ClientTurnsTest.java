@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ class ClientTurnsTest {
     }
     poll(10);
     add("quiet", 0, 100);
-    assertThat(poll(2)).extracting(Request::client).contains("quiet");
+    assertThat(poll(2)).extracting(Request::name).contains("quiet");
   }
 
   @Test
@@ -34,7 +35,7 @@ class ClientTurnsTest {
       add("small", i, 9_000);
     }
     // Each of the large requests is worth about a hundred small ones.
-    assertThat(poll(300)).filteredOn(each -> each.client().equals("large")).hasSizeBetween(3, 4);
+    assertThat(poll(300)).filteredOn(each -> each.name().equals("large")).hasSizeBetween(3, 4);
   }
 
   @Test
@@ -47,7 +48,7 @@ class ClientTurnsTest {
     for (int i = 1; i <= 50; i++) {
       add("idle", i, 100);
     }
-    assertThat(poll(50)).filteredOn(each -> each.client().equals("busy")).hasSizeBetween(24, 26);
+    assertThat(poll(50)).filteredOn(each -> each.name().equals("busy")).hasSizeBetween(24, 26);
   }
 
   @Test
@@ -59,7 +60,7 @@ class ClientTurnsTest {
     List<Request> all = poll(200);
     for (String client : List.of("a", "b")) {
       assertThat(all)
-          .filteredOn(each -> each.client().equals(client))
+          .filteredOn(each -> each.name().equals(client))
           .extracting(Request::number)
           .hasSize(100)
           .isSorted();
@@ -80,7 +81,12 @@ class ClientTurnsTest {
     return requests;
   }
 
-  private record Request(String client, int number, int bytes) implements CommandRequest {
+  private record Request(String name, int number, int bytes) implements CommandRequest {
+
+    @Override
+    public Client client() {
+      return new Client.Named(name);
+    }
 
     @Override
     public Command command() {

@@ -3,6 +3,7 @@ package dev.vez.engine.group;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeleteQueue;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,8 @@ final class TestRequest implements CommandRequest {
   }
 
   @Override
-  public Object client() {
-    return "";
+  public Client client() {
+    return new Client.Named("");
   }
 
   @Override

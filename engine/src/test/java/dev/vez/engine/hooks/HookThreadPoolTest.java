@@ -3,6 +3,7 @@ package dev.vez.engine.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.id.QueueId;
+import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -143,8 +144,8 @@ class HookThreadPoolTest {
   private HookTask taskOfGreedyClient(int queue) {
     return new TestTask(new QueueId(10, queue), "g" + queue, 1, SLOW_NANOS) {
       @Override
-      public Object client() {
-        return "greedy";
+      public Client client() {
+        return new Client.Named("greedy");
       }
     };
   }
@@ -252,8 +253,8 @@ class HookThreadPoolTest {
       threads.enter(
           new TestTask(new QueueId(10, i), "g" + i, 1, 0) {
             @Override
-            public Object client() {
-              return "greedy";
+            public Client client() {
+              return new Client.Named("greedy");
             }
 
             @Override
@@ -472,8 +473,8 @@ class HookThreadPoolTest {
     }
 
     @Override
-    public Object client() {
-      return queue;
+    public Client client() {
+      return new Client.OfQueue(queue);
     }
 
     @Override

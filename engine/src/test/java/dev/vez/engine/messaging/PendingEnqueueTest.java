@@ -80,6 +80,6 @@ class PendingEnqueueTest {
         new QueueDescriptor("orders", new QueueId(1, 1), QueueConfig.DEFAULT, null, null),
         new EnqueueBatch("orders", Collections.nCopies(600, message), 1, stream),
         RequestLimits.DEFAULT,
-        new SharedLimit("script_key_bytes", "bytes", 0, 1));
+        new SharedLimit<>("script_key_bytes", "bytes", 0, 1));
   }
 }

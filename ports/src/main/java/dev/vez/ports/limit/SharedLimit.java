@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large request may exceed the share of its client, because it could never be accepted
  * otherwise. So all clients together can exceed the limit, but not twofold. Thread-safe.
+ *
+ * @param <C> identifies a client
  */
-public final class SharedLimit {
+public final class SharedLimit<C> {
 
   private static final long RETRY_MILLIS = 100;
 
@@ -29,10 +31,10 @@ public final class SharedLimit {
   private final long equalShare;
 
   // The fields below are guarded by this object.
-  private final Map<Object, Long> usedBy = new HashMap<>();
+  private final Map<C, Long> usedBy = new HashMap<>();
 
   /** Tasks with the amounts that they wait for. The client whose turn is next comes first. */
-  private final SequencedMap<Object, SequencedMap<Runnable, Long>> waiting = new LinkedHashMap<>();
+  private final SequencedMap<C, SequencedMap<Runnable, Long>> waiting = new LinkedHashMap<>();
 
   private long used;
   private boolean isRunningTasks;
@@ -50,7 +52,7 @@ public final class SharedLimit {
   }
 
   /** Charges a client. Returns false, and charges nothing, if its share is used up. */
-  public synchronized boolean take(Object client, long amount) {
+  public synchronized boolean take(C client, long amount) {
     if (!hasRoom(client, amount)) {
       return false;
     }
@@ -59,18 +61,18 @@ public final class SharedLimit {
   }
 
   /** Charges a client even if its share is used up, for what can no longer be rejected. */
-  public synchronized void overdraw(Object client, long amount) {
+  public synchronized void overdraw(C client, long amount) {
     add(client, amount);
   }
 
   /** Whether a client can be charged an amount. With 0, whether it has not exceeded its share. */
-  public synchronized boolean hasRoom(Object client, long amount) {
+  public synchronized boolean hasRoom(C client, long amount) {
     long ofClient = usedBy.getOrDefault(client, 0L);
     return ofClient + amount <= equalShare || ofClient < max - used;
   }
 
   /** Returns an amount that a client was charged, and runs tasks that have waited for it. */
-  public void release(Object client, long amount) {
+  public void release(C client, long amount) {
     boolean isAnyWaiting;
     synchronized (this) {
       add(client, -amount);
@@ -81,7 +83,7 @@ public final class SharedLimit {
     }
   }
 
-  private void add(Object client, long amount) {
+  private void add(C client, long amount) {
     used += amount;
     long ofClient = usedBy.getOrDefault(client, 0L) + amount;
     if (ofClient == 0) {
@@ -98,7 +100,7 @@ public final class SharedLimit {
    * @param task runs on this thread, or on the one that releases something; must be short, and must
    *     not throw
    */
-  public void await(Object client, long amount, Runnable task) {
+  public void await(C client, long amount, Runnable task) {
     synchronized (this) {
       waiting.computeIfAbsent(client, _ -> new LinkedHashMap<>()).put(task, amount);
     }
@@ -106,7 +108,7 @@ public final class SharedLimit {
   }
 
   /** Removes a task. Returns false if it does not wait any more. */
-  public synchronized boolean forget(Object client, Runnable task) {
+  public synchronized boolean forget(C client, Runnable task) {
     SequencedMap<Runnable, Long> tasks = waiting.get(client);
     if (tasks == null || tasks.remove(task) == null) {
       return false;
@@ -132,7 +134,7 @@ public final class SharedLimit {
 
   private synchronized @Nullable Runnable nextTask() {
     for (int left = Math.min(waiting.size(), EXAMINED_MAX); left > 0; left--) {
-      Map.Entry<Object, SequencedMap<Runnable, Long>> client = waiting.pollFirstEntry();
+      Map.Entry<C, SequencedMap<Runnable, Long>> client = waiting.pollFirstEntry();
       SequencedMap<Runnable, Long> tasks = client.getValue();
       Map.Entry<Runnable, Long> first = tasks.firstEntry();
       boolean isReady = take(client.getKey(), first.getValue());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SharedLimitTest {
 
   /** Each of 10 clients can always use 100. */
-  private final SharedLimit limit = new SharedLimit("limits.x_max", "things", 1_000, 10);
+  private final SharedLimit<String> limit = new SharedLimit<>("limits.x_max", "things", 1_000, 10);
 
   private final List<String> started = new ArrayList<>();
 

@@ -18,8 +18,8 @@ public final class ClientMemory {
 
   private final WireBudgets budgets;
   private final String client;
-  private final SharedLimit requests;
-  private final SharedLimit transport;
+  private final SharedLimit<String> requests;
+  private final SharedLimit<String> transport;
 
   /** Starts the waiting request of a stream. Written after its size. */
   private volatile @Nullable Runnable waiting;
@@ -30,7 +30,11 @@ public final class ClientMemory {
    * @param requests memory for requests until they are answered
    * @param transport memory for what the transport has not received or sent completely
    */
-  ClientMemory(WireBudgets budgets, String client, SharedLimit requests, SharedLimit transport) {
+  ClientMemory(
+      WireBudgets budgets,
+      String client,
+      SharedLimit<String> requests,
+      SharedLimit<String> transport) {
     this.budgets = budgets;
     this.client = client;
     this.requests = requests;

@@ -10,7 +10,7 @@ final class Connection {
 
   private final Channel channel;
   private final String address;
-  private final SharedLimit inUse;
+  private final SharedLimit<String> inUse;
   private final SequencedSet<Connection> idle;
 
   private volatile String client;
@@ -31,7 +31,8 @@ final class Connection {
    * @param inUse limits the connections with calls
    * @param idle the connections without calls; guarded by itself
    */
-  Connection(Channel channel, String address, SharedLimit inUse, SequencedSet<Connection> idle) {
+  Connection(
+      Channel channel, String address, SharedLimit<String> inUse, SequencedSet<Connection> idle) {
     this.channel = channel;
     this.address = address;
     this.inUse = inUse;

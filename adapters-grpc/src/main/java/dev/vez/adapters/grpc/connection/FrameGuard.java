@@ -155,7 +155,7 @@ final class FrameGuard extends Http2FrameListenerDecorator {
 
     private final long size;
     private final String client = connection.client();
-    private final SharedLimit memory = budgets.memoryFor(connection);
+    private final SharedLimit<String> memory = budgets.memoryFor(connection);
     private boolean isCharged;
 
     Part(ByteBufAllocator allocator, byte[] bytes) {

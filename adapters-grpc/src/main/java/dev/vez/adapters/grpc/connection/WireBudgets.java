@@ -48,19 +48,19 @@ public final class WireBudgets implements ServerInterceptor {
           VezServiceGrpc.getSubscribeMethod().getFullMethodName(),
           VezServiceGrpc.getReceiveMethod().getFullMethodName());
 
-  private final SharedLimit connections;
-  private final SharedLimit calls;
-  private final SharedLimit transport;
-  private final SharedLimit publishing;
+  private final SharedLimit<String> connections;
+  private final SharedLimit<String> calls;
+  private final SharedLimit<String> transport;
+  private final SharedLimit<String> publishing;
 
   /** Settlements have a limit of their own, so that they never wait for messages. */
-  private final SharedLimit settling;
+  private final SharedLimit<String> settling;
 
   /**
    * For health checks, which need no API key, and for all that arrives before the first accepted
    * call of a connection.
    */
-  private final SharedLimit strangers;
+  private final SharedLimit<String> strangers;
 
   private final int streamWindowBytes;
   private final Map<String, LogThrottle> rejected = new ConcurrentHashMap<>();
@@ -69,18 +69,18 @@ public final class WireBudgets implements ServerInterceptor {
   public WireBudgets(WireLimits limits, Clock clock) {
     int clients = limits.connectionsMax();
     this.connections =
-        new SharedLimit("limits.connections_max", "connections with calls", clients, clients);
+        new SharedLimit<>("limits.connections_max", "connections with calls", clients, clients);
     this.calls =
-        new SharedLimit(
+        new SharedLimit<>(
             "limits.connections_max", "open calls", (long) CALLS_PER_CONNECTION * clients, clients);
     this.transport =
-        new SharedLimit(
+        new SharedLimit<>(
             "transport_bytes",
             "bytes for incomplete requests and unsent responses",
             limits.transportBytesMax(),
             clients);
     this.strangers =
-        new SharedLimit(
+        new SharedLimit<>(
             "transport_bytes",
             "bytes for health checks",
             limits.transportBytesMax() / STRANGERS_PARTS,
@@ -91,17 +91,17 @@ public final class WireBudgets implements ServerInterceptor {
     this.clock = clock;
   }
 
-  private static SharedLimit ofRequests(long bytesMax, int clients) {
-    return new SharedLimit("memory.request_bytes", "bytes for requests", bytesMax, clients);
+  private static SharedLimit<String> ofRequests(long bytesMax, int clients) {
+    return new SharedLimit<>("memory.request_bytes", "bytes for requests", bytesMax, clients);
   }
 
   /** Returns the limit of connections with calls. */
-  SharedLimit connections() {
+  SharedLimit<String> connections() {
     return connections;
   }
 
   /** Returns what limits the requests that arrive over a connection. */
-  SharedLimit memoryFor(Connection connection) {
+  SharedLimit<String> memoryFor(Connection connection) {
     return connection.isTrusted() ? transport : strangers;
   }
 
@@ -170,14 +170,14 @@ public final class WireBudgets implements ServerInterceptor {
     }
   }
 
-  private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, SharedLimit limit) {
+  private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, SharedLimit<String> limit) {
     onTooMuch(call, () -> {});
     RejectionStatus.of(exceeded(limit)).close(call);
     return new ServerCall.Listener<>() {};
   }
 
   /** Returns the rejection for a client that has used up its share, and logs it. */
-  ResourceExhausted exceeded(SharedLimit limit) {
+  ResourceExhausted exceeded(SharedLimit<String> limit) {
     ResourceExhausted reason = limit.exceeded();
     rejected
         .computeIfAbsent(reason.problem(), _ -> new LogThrottle())

@@ -16,7 +16,8 @@ class ConnectionTest {
 
   private static final String NO_KEY = "";
 
-  private final SharedLimit inUse = new SharedLimit("limits.connections_max", "connections", 8, 8);
+  private final SharedLimit<String> inUse =
+      new SharedLimit<>("limits.connections_max", "connections", 8, 8);
   private final SequencedSet<Connection> idle = new LinkedHashSet<>();
 
   @Test

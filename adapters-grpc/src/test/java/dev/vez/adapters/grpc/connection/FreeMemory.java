@@ -11,12 +11,12 @@ public final class FreeMemory {
 
   /** Adds it to the attributes of a call. */
   public static Attributes addTo(Attributes call) {
-    return addTo(call, new SharedLimit("memory", "bytes", Long.MAX_VALUE, 1));
+    return addTo(call, new SharedLimit<>("memory", "bytes", Long.MAX_VALUE, 1));
   }
 
   /** Likewise, with a limit for unsent deliveries. */
-  public static Attributes addTo(Attributes call, SharedLimit transport) {
-    SharedLimit requests = new SharedLimit("memory", "bytes", Long.MAX_VALUE, 1);
+  public static Attributes addTo(Attributes call, SharedLimit<String> transport) {
+    SharedLimit<String> requests = new SharedLimit<>("memory", "bytes", Long.MAX_VALUE, 1);
     return call.toBuilder()
         .set(
             ClientMemory.KEY,

@@ -20,7 +20,7 @@ class MeteredCallTest {
 
   private static final int MIB = 1 << 20;
 
-  private final SharedLimit unsent = new SharedLimit("transport_bytes", "bytes", MIB, 1);
+  private final SharedLimit<String> unsent = new SharedLimit<>("transport_bytes", "bytes", MIB, 1);
   private final ClientMemory memory =
       new ClientMemory(
           new WireBudgets(WireLimits.DEFAULT, new ManualTime()), "client", unsent, unsent);

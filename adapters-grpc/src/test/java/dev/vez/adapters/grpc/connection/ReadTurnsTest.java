@@ -196,7 +196,7 @@ class ReadTurnsTest {
         new Connection(
             new EmbeddedChannel(),
             "a",
-            new SharedLimit("limits.connections_max", "connections", 8, 1),
+            new SharedLimit<>("limits.connections_max", "connections", 8, 1),
             new LinkedHashSet<>());
     if (!key.isEmpty()) {
       assertThat(

@@ -36,7 +36,7 @@ public final class RequestReader {
   private static final int TOKENS_MAX = 100_000;
 
   private final int bytesMax;
-  private final SharedLimit memory;
+  private final SharedLimit<String> memory;
 
   /**
    * @param bytesMax maximum size of a body
@@ -46,7 +46,7 @@ public final class RequestReader {
   public RequestReader(int bytesMax, long memoryBytesMax, int clientsMax) {
     this.bytesMax = bytesMax;
     this.memory =
-        new SharedLimit("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
+        new SharedLimit<>("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
   }
 
   /**
