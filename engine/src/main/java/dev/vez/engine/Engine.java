@@ -329,7 +329,9 @@ public final class Engine {
         ready.completeExceptionally(cause);
         // Clients of a cluster continue at another node.
         admission.close(
-            isStandalone ? new Rejection.NodeFailed(problem(cause)) : new Rejection.NotLeader(""));
+            isStandalone
+                ? new Rejection.NodeFailed(problem(cause))
+                : new Rejection.LeaderUnknown());
       }
       case GroupStatus.Starting(), GroupStatus.LeaderUnknown(), GroupStatus.Stopped() -> {}
     }

@@ -148,7 +148,7 @@ class EngineTest {
   @Test
   void shouldTakeCallsOnlyOnceItIsReady() {
     TestNode node = new TestNode();
-    assertThat(node.rejected(node.enqueue("orders", "x"))).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(node.rejected(node.enqueue("orders", "x"))).isEqualTo(new Rejection.LeaderUnknown());
 
     node.start();
 

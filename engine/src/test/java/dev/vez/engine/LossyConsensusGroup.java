@@ -46,7 +46,7 @@ final class LossyConsensusGroup extends SoleMemberGroup {
     }
     return switch (upTo(6)) {
       case 0 -> unknown();
-      case 1 -> CompletableFuture.completedFuture(new ProposalResult.NotLeader(""));
+      case 1 -> CompletableFuture.completedFuture(new ProposalResult.NotLeader());
       case 2 -> {
         late.add(() -> log.propose(expectedTerm, entry));
         yield unknown();

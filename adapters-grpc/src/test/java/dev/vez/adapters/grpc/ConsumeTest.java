@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.adapters.grpc.codec.Reader;
 import dev.vez.domain.message.Bytes;
-import dev.vez.ports.result.Rejection.NotLeader;
+import dev.vez.ports.result.Rejection.LeaderAt;
 import dev.vez.ports.result.Rejection.QueueNotFound;
 import dev.vez.protos.fila.v1.Message;
 import io.grpc.ManagedChannel;
@@ -87,7 +87,7 @@ class ConsumeTest {
     Reader reader = new Reader(server.connect(), "orders").read(1);
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
 
-    subscription.sink.end(new NotLeader("10.0.0.2:5555"));
+    subscription.sink.end(new LeaderAt("10.0.0.2:5555"));
 
     Failure end = value(reader.end);
     assertThat(end.code()).isEqualTo(Status.Code.UNAVAILABLE);

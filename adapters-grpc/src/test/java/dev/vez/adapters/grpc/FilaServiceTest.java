@@ -14,8 +14,8 @@ import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.InvalidArgument;
+import dev.vez.ports.result.Rejection.LeaderAt;
 import dev.vez.ports.result.Rejection.LeaseNotFound;
-import dev.vez.ports.result.Rejection.NotLeader;
 import dev.vez.ports.result.Rejection.OutcomeUnknown;
 import dev.vez.ports.result.Rejection.QueueNotFound;
 import dev.vez.ports.result.Rejection.ResourceExhausted;
@@ -129,7 +129,7 @@ class FilaServiceTest {
 
   @Test
   void shouldPointToTheLeader() {
-    server.messaging.rejectEverything(new NotLeader("127.0.0.1:7001"));
+    server.messaging.rejectEverything(new LeaderAt("127.0.0.1:7001"));
 
     Failure failure = Failure.of(() -> client.enqueue(enqueue("orders", "hello")));
 

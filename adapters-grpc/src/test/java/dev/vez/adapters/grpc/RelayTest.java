@@ -109,7 +109,7 @@ class RelayTest {
   @Test
   void shouldSendACallToTheNextLeaderIfNothingWasExecuted() {
     try (TestServer next = new TestServer(new CallRelay(new Leaders(), peers::forClients))) {
-      leader.messaging.rejectEverything(new Rejection.NotLeader(""));
+      leader.messaging.rejectEverything(new Rejection.LeaderUnknown());
       leaders.add(next);
 
       client.enqueue(enqueue("a"));
@@ -177,7 +177,7 @@ class RelayTest {
             .setSettle(SettleRequest.newBuilder().setSequence(7).addAcks(lease)));
     assertThat(Eventually.next(subscription.settled).batch().queue()).isEqualTo("orders");
 
-    subscription.sink.end(new Rejection.NotLeader("next:5555"));
+    subscription.sink.end(new Rejection.LeaderAt("next:5555"));
 
     Eventually.until("the stream has ended", subscriber.failure::isDone);
     assertThat(subscriber.failure.join().reason()).isEqualTo("NOT_LEADER");
@@ -282,7 +282,7 @@ class RelayTest {
         batch -> {
           Objects.requireNonNull(batch.stream()).breakOff();
           return CompletableFuture.completedFuture(
-              Result.rejected(new Rejection.NotLeader("next:5555")));
+              Result.rejected(new Rejection.LeaderAt("next:5555")));
         };
 
     Publisher publisher = new Publisher(channel).read(10).send(1, "orders", "a");

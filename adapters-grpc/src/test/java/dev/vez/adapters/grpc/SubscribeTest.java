@@ -384,7 +384,7 @@ class SubscribeTest {
     Subscriber subscriber = open();
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
     subscriber.headers.get(30, TimeUnit.SECONDS);
-    subscription.sink.end(new Rejection.NotLeader("10.0.0.7:5555"));
+    subscription.sink.end(new Rejection.LeaderAt("10.0.0.7:5555"));
 
     Failure failure = subscriber.failure.get(30, TimeUnit.SECONDS);
     assertThat(failure.reason()).isEqualTo("NOT_LEADER");

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class PendingProposal implements Closure {
 
-  static final ProposalResult NOT_APPENDED = new ProposalResult.NotLeader("");
+  static final ProposalResult NOT_APPENDED = new ProposalResult.NotLeader();
 
   private final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
 

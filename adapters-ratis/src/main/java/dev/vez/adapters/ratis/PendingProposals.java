@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingProposals {
 
-  private static final ProposalResult NOT_LEADER = new NotLeader("");
+  private static final ProposalResult NOT_LEADER = new NotLeader();
 
   /** A proposal in flight. */
   private static final class Waiting {

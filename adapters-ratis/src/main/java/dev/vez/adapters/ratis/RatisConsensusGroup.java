@@ -182,7 +182,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
   public CompletionStage<ProposalResult> propose(long expectedTerm, byte[] entry) {
     ConsensusGroup.checkEntry(entry, limits.entryBytesMax());
     if (gate == null || stopping.get()) {
-      return CompletableFuture.completedFuture(new ProposalResult.NotLeader(""));
+      return CompletableFuture.completedFuture(new ProposalResult.NotLeader());
     }
     long callId = proposals.nextCallId();
     CompletableFuture<ProposalResult> result = proposals.expect(callId, expectedTerm);

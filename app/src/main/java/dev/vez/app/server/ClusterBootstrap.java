@@ -196,8 +196,7 @@ final class ClusterBootstrap {
 
   private boolean hasLeftThrough(String address, String clusterId) {
     Result<Done> result = leave(address, clusterId);
-    if (result instanceof Result.Rejected<Done>(Rejection.NotLeader(var leader))
-        && !leader.isEmpty()) {
+    if (result instanceof Result.Rejected<Done>(Rejection.LeaderAt(var leader))) {
       result = leave(leader, clusterId);
     }
     if (!(result instanceof Result.Rejected<Done>(var reason))) {

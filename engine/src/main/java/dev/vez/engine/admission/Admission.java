@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admission {
 
-  private static final Rejection NOT_READY = new Rejection.NotLeader("");
+  private static final Rejection NOT_READY = new Rejection.LeaderUnknown();
 
   private final AtomicReference<@Nullable Rejection> refusal = new AtomicReference<>(NOT_READY);
 

@@ -412,7 +412,7 @@ final class ConsumerSession implements InternalCommand, Subscription {
       case GrantCredit.Granted _ -> State.ATTACHED;
       case GrantCredit.ConsumerNotFound() -> {
         // If the reason is known, an earlier effect has already reported it.
-        consumers.terminateLater(this, new Rejection.NotLeader(""));
+        consumers.terminateLater(this, new Rejection.LeaderUnknown());
         yield State.GONE;
       }
     };

@@ -188,7 +188,7 @@ final class DeliveryEffectRunner {
       session.terminate(
           switch (close.reason()) {
             case QUEUE_DELETED -> new Rejection.QueueNotFound(session.queueName());
-            case LEADER_CHANGED -> new Rejection.NotLeader("");
+            case LEADER_CHANGED -> new Rejection.LeaderUnknown();
           });
     }
   }

@@ -233,7 +233,7 @@ public final class QueueGroup {
       MessageSelection selection) {
     LeaderTerm current = leaderTerm;
     return current == null
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")))
+        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
         : current.messages.read(selection);
   }
 
@@ -266,7 +266,7 @@ public final class QueueGroup {
       Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settling) {
     LeaderTerm current = leaderTerm;
     return current == null
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")))
+        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
         : current.consumers.attach(
             queue, request, maxPerConsumer.applyAsInt(request.queue()), sink, settling);
   }

@@ -114,7 +114,7 @@ final class StoredMessageReader {
             hasBeenRead = !isClosed;
           } finally {
             if (!hasBeenRead) {
-              answer.complete(Result.rejected(new Rejection.NotLeader("")));
+              answer.complete(Result.rejected(new Rejection.LeaderUnknown()));
             }
           }
           if (hasBeenRead) {

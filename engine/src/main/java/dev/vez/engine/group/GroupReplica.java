@@ -47,7 +47,7 @@ public final class GroupReplica<M extends StateMachine> {
   /** Larger entries are synced on another thread, while this one applies the next. */
   private static final int MESSAGES_ALONE_MAX = 16;
 
-  private static final Rejection NOT_LEADING = new Rejection.NotLeader("");
+  private static final Rejection NOT_LEADING = new Rejection.LeaderUnknown();
 
   private final GroupDefinition<M> definition;
   private final GroupPorts ports;

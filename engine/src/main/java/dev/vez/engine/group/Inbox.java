@@ -34,7 +34,7 @@ final class Inbox<M> {
   private final Consumer<Boolean> signal;
 
   /** Why new requests are rejected; null while this node is the leader. */
-  private volatile @Nullable Rejection refusal = new Rejection.NotLeader("");
+  private volatile @Nullable Rejection refusal = new Rejection.LeaderUnknown();
 
   /** Set when the group thread no longer reads the inbox. */
   private volatile @Nullable Rejection closed;

@@ -181,7 +181,7 @@ final class Leader {
         proposal.expectedTerm() == term ? proposed.remove(proposal.sequence()) : null;
     if (applied.staleTerm()) {
       if (waiting != null) {
-        noEffect(waiting, new Rejection.NotLeader(""));
+        noEffect(waiting, new Rejection.LeaderUnknown());
       }
       return null;
     }
@@ -341,8 +341,7 @@ final class Leader {
       return; // The entry was already applied, or this node is no longer the leader.
     }
     switch (result) {
-      case Committed _ -> noEffect(entry, new Rejection.NotLeader(""));
-      case NotLeader(var leaderHint) -> noEffect(entry, new Rejection.NotLeader(leaderHint));
+      case Committed _, NotLeader _ -> noEffect(entry, new Rejection.LeaderUnknown());
       case Unknown(var why) -> {
         LOG.warn("Outcome of a proposal is unknown (term {}): {}", term, why);
         noEffect(entry, new Rejection.OutcomeUnknown("the entry may or may not be committed"));

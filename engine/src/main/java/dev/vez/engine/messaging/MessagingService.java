@@ -316,7 +316,7 @@ public final class MessagingService implements Messaging, FailureJudge {
               if (stream != null) {
                 stream.breakOff();
               }
-              return Result.rejected(new Rejection.NotLeader(""));
+              return Result.rejected(new Rejection.LeaderUnknown());
             });
   }
 

@@ -174,7 +174,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
   void submit(Consumer<CommandRequest> group) {
     BatchStream stream = batch.stream();
     if (stream != null && stream.isBroken()) {
-      refused(new Rejection.NotLeader(""));
+      refused(new Rejection.LeaderUnknown());
     } else if (messages.isEmpty()) {
       accept(results);
     } else {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandaloneConsensusGroup implements InProcessConsensusGroup {
 
-  private static final ProposalResult NOT_LEADER = new ProposalResult.NotLeader("");
+  private static final ProposalResult NOT_LEADER = new ProposalResult.NotLeader();
 
   private static final ChangeResult ALONE =
       new ChangeResult.Failed("a standalone node has no other members");

@@ -50,7 +50,7 @@ class AccessControlTest {
     return CompletableFuture.completedFuture(
         isReachable
             ? Result.accepted(Done.INSTANCE)
-            : Result.rejected(new Rejection.NotLeader("")));
+            : Result.rejected(new Rejection.LeaderUnknown()));
   }
 
   @Test
@@ -76,7 +76,7 @@ class AccessControlTest {
 
     isReachable = false;
 
-    assertThat(confirmed(caller)).isEqualTo(Result.rejected(new Rejection.NotLeader("")));
+    assertThat(confirmed(caller)).isEqualTo(Result.rejected(new Rejection.LeaderUnknown()));
     assertThat(confirmed(Objects.requireNonNull(access.find("bootstrap"))))
         .as("an operator who looks for the cause")
         .isEqualTo(Result.accepted(Done.INSTANCE));

@@ -98,7 +98,7 @@ class ClientAccessTest {
 
   private CompletionStage<Result<Done>> refresh() {
     if (!isReachable) {
-      return CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")));
+      return CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()));
     }
     ApiKeyViews.require(copy, isRequiredByCluster);
     return CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));

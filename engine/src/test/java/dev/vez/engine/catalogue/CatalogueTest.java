@@ -100,7 +100,7 @@ class CatalogueTest {
 
     node.process().resume(SYNC);
     assertThat(node.accepted(created)).isEqualTo("orders");
-    assertThat(node.rejected(tooEarly)).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(node.rejected(tooEarly)).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   @Test

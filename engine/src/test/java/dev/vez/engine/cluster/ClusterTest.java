@@ -335,7 +335,7 @@ class ClusterTest {
 
     cluster.lead(other);
     cluster.scheduler.runUntil(() -> sink.end() != null);
-    assertThat(sink.end()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   /** The producer sends them again, and later batches must not overtake them. */
@@ -459,7 +459,7 @@ class ClusterTest {
     cluster.scheduler.advanceMillis(2_900);
     assertThat(call).isNotDone();
     cluster.scheduler.advanceMillis(200);
-    assertThat(call).isCompletedWithValue(Result.rejected(new Rejection.NotLeader("")));
+    assertThat(call).isCompletedWithValue(Result.rejected(new Rejection.LeaderUnknown()));
   }
 
   @Test
@@ -471,7 +471,7 @@ class ClusterTest {
     cluster.scheduler.advanceMillis(100);
     CompletionStage<Void> _ = cluster.engine(2).stop();
     cluster.scheduler.runReady();
-    assertThat(call).isCompletedWithValue(Result.rejected(new Rejection.NotLeader("")));
+    assertThat(call).isCompletedWithValue(Result.rejected(new Rejection.LeaderUnknown()));
   }
 
   @Test

@@ -182,7 +182,7 @@ final class SharedLogs {
         return new CompletableFuture<>();
       }
       if (log.leader != nodeId) {
-        return CompletableFuture.completedFuture(new ProposalResult.NotLeader(""));
+        return CompletableFuture.completedFuture(new ProposalResult.NotLeader());
       }
       long index = log.entries.size() + 1L;
       log.entries.add(new LogEntry(index, log.term, Bytes.wrap(entry)));

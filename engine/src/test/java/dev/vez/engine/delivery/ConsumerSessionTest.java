@@ -155,10 +155,10 @@ class ConsumerSessionTest {
     Subscription subscription = attached();
     handOver(subscription, 1, 2);
 
-    proposed.remove().abandoned(new Rejection.NotLeader("other"));
+    proposed.remove().abandoned(new Rejection.LeaderAt("other"));
     handOver(subscription, 3, 4);
 
-    assertThat(sink.end()).isEqualTo(new Rejection.NotLeader("other"));
+    assertThat(sink.end()).isEqualTo(new Rejection.LeaderAt("other"));
     assertThat(proposed).isEmpty();
     assertThat(consumers.find(ID)).isNull();
   }
@@ -171,7 +171,7 @@ class ConsumerSessionTest {
 
     applied(new GrantCredit.ConsumerNotFound());
 
-    assertThat(sink.end()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(proposed).isEmpty();
   }
 

@@ -219,7 +219,7 @@ class DeliveryTest {
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).isEmpty();
-    assertThat(sink.end()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(node.engine().status())
         .isInstanceOfSatisfying(
             GroupStatus.Failed.class,
@@ -239,7 +239,7 @@ class DeliveryTest {
     node.scheduler.runReady();
 
     assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
-    assertThat(sink.end()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   @Test
@@ -252,7 +252,7 @@ class DeliveryTest {
         node.consumeLater("orders", 2, new RecordingSink());
     CompletableFuture<Result<MessageId>> enqueuing = node.enqueue("orders", "n");
 
-    assertThat(node.rejected(consuming)).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(node.rejected(consuming)).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(node.await(enqueuing)).isInstanceOf(Result.Rejected.class);
     assertThat(node.rejected(node.ack("orders", before))).isInstanceOf(Rejection.NodeFailed.class);
     assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);

@@ -27,7 +27,7 @@ class GroupReplicaBatchingTest {
     group.scheduler.runReady();
 
     TestRequest early = group.submit("early");
-    assertThat(early.answer()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(early.answer()).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(group.consensus.lastProposed().commands())
         .singleElement()
         .isInstanceOf(BecomeLeader.class);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Every failure stops the group, and no request succeeds after it. */
 class GroupReplicaFailureTest {
 
-  private static final Rejection NOT_LEADER = new Rejection.NotLeader("");
+  private static final Rejection NOT_LEADER = new Rejection.LeaderUnknown();
 
   private final TestGroup group =
       TestGroup.serving(new GroupOptions(1, 100, 2, 4, 1_000, 100, 0, false));
@@ -305,7 +305,7 @@ class GroupReplicaFailureTest {
         .isInstanceOfSatisfying(
             GroupStatus.Failed.class, it -> assertThat(it.cause()).hasMessage(cause));
     assertThat(group.consensus.stopCause()).isEqualTo("failed: " + cause);
-    assertThat(group.events).endsWith("ceased: NotLeader");
+    assertThat(group.events).endsWith("ceased: LeaderUnknown");
     int proposed = group.consensus.proposed().size();
     TestRequest late = group.submit("late");
     TestOwnCommand own = new TestOwnCommand("own");

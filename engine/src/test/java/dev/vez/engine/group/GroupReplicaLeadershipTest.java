@@ -26,7 +26,7 @@ class GroupReplicaLeadershipTest {
     group.consensus.commitInTerm(6);
     group.scheduler.runReady();
 
-    assertThat(request.answer()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(request.answer()).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(group.machine.commands()).hasSize(1);
     assertThat(group.events).contains("durable other [a]");
   }
@@ -39,7 +39,7 @@ class GroupReplicaLeadershipTest {
     group.consensus.answerBeforeEntry(6);
     group.scheduler.runReady();
 
-    assertThat(request.answer()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(request.answer()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   @Test
@@ -54,14 +54,14 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldPassOnWhoLeads() {
+  void shouldSayNotLeaderWhereTheLogRefusesTheEntry() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
-    group.consensus.refuse("other:5555");
+    group.consensus.refuse();
     group.scheduler.runReady();
 
-    assertThat(request.answer()).isEqualTo(new Rejection.NotLeader("other:5555"));
+    assertThat(request.answer()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   @Test
@@ -84,7 +84,7 @@ class GroupReplicaLeadershipTest {
     for (int i = 0; i < 5; i++) {
       group.submit("refused");
       group.scheduler.runReady();
-      group.consensus.refuse("");
+      group.consensus.refuse();
       group.submit("lost");
       group.scheduler.runReady();
       group.consensus.loseTrack();
@@ -113,10 +113,10 @@ class GroupReplicaLeadershipTest {
     assertThat(proposed)
         .allSatisfy(
             request -> assertThat(request.answer()).isInstanceOf(Rejection.OutcomeUnknown.class));
-    assertThat(waiting.answer()).isEqualTo(new Rejection.NotLeader(""));
-    assertThat(group.submit("late").answer()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(waiting.answer()).isEqualTo(new Rejection.LeaderUnknown());
+    assertThat(group.submit("late").answer()).isEqualTo(new Rejection.LeaderUnknown());
     assertThat(group.status()).isEqualTo(new GroupStatus.LeaderUnknown());
-    assertThat(group.events).endsWith("ceased: NotLeader");
+    assertThat(group.events).endsWith("ceased: LeaderUnknown");
   }
 
   @Test
@@ -178,7 +178,7 @@ class GroupReplicaLeadershipTest {
     fresh.scheduler.runReady();
     fresh.consensus.loseTrack();
     fresh.scheduler.advanceMillis(100);
-    fresh.consensus.refuse("");
+    fresh.consensus.refuse();
     fresh.scheduler.advanceMillis(100);
     assertThat(fresh.consensus.proposed())
         .hasSize(3)
@@ -200,7 +200,7 @@ class GroupReplicaLeadershipTest {
     fresh.replica.propose(own);
     fresh.scheduler.runReady();
 
-    fresh.consensus.refuse("");
+    fresh.consensus.refuse();
     fresh.scheduler.runReady();
     assertThat(fresh.consensus.undecided()).isZero();
     fresh.scheduler.advanceMillis(GroupOptions.DEFAULT.repeatDelayMillis());
@@ -225,7 +225,7 @@ class GroupReplicaLeadershipTest {
     fresh.scheduler.runReady();
 
     assertThat(fresh.statuses).containsOnly(new GroupStatus.Starting());
-    assertThat(fresh.submit("a").answer()).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(fresh.submit("a").answer()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
   @Test
@@ -252,7 +252,7 @@ class GroupReplicaLeadershipTest {
     group.scheduler.runReady();
     group.consensus.loseTrack();
     group.scheduler.advanceMillis(100);
-    group.consensus.refuse("");
+    group.consensus.refuse();
     group.scheduler.advanceMillis(100);
     group.consensus.commitInTerm(4);
     group.scheduler.advanceMillis(100);
@@ -270,7 +270,7 @@ class GroupReplicaLeadershipTest {
     TestOwnCommand command = new TestOwnCommand("own");
     group.replica.propose(command);
     group.scheduler.runReady();
-    group.consensus.refuse("");
+    group.consensus.refuse();
 
     group.scheduler.advanceMillis(99);
     assertThat(command.proposals()).isEqualTo(1);
@@ -292,8 +292,8 @@ class GroupReplicaLeadershipTest {
     group.consensus.loseLeadership();
     group.scheduler.advanceMillis(1_000);
 
-    assertThat(inFlight.ends()).containsExactly(new Rejection.NotLeader(""));
-    assertThat(lost.ends()).containsExactly(new Rejection.NotLeader(""));
+    assertThat(inFlight.ends()).containsExactly(new Rejection.LeaderUnknown());
+    assertThat(lost.ends()).containsExactly(new Rejection.LeaderUnknown());
     assertThat(lost.proposals()).isEqualTo(1);
   }
 

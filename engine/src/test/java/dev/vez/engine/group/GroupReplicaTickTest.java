@@ -76,7 +76,7 @@ class GroupReplicaTickTest {
   void shouldTickAgainWhereATickIsLost() {
     requestTickAt(0);
     decideOnTick(group.consensus::loseTrack);
-    decideOnTick(() -> group.consensus.refuse(""));
+    decideOnTick(() -> group.consensus.refuse());
     decideOnTick(() -> group.consensus.commitInTerm(4));
     assertThat(ticks()).isEqualTo(4);
 

@@ -165,8 +165,8 @@ final class ManualConsensusGroup extends SoleMemberGroup {
     listener().onCommitted(lastIndex, otherTerm, LogEntryCodec.encode(proposal));
   }
 
-  void refuse(String leaderHint) {
-    pending.remove().answer.complete(new ProposalResult.NotLeader(leaderHint));
+  void refuse() {
+    pending.remove().answer.complete(new ProposalResult.NotLeader());
   }
 
   /**

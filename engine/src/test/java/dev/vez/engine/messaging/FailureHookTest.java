@@ -341,7 +341,7 @@ class FailureHookTest {
     node.crashAndRestart();
     node.store().failNextRead();
 
-    assertThat(node.rejected(nack(delivery, ""))).isEqualTo(new Rejection.NotLeader(""));
+    assertThat(node.rejected(nack(delivery, ""))).isEqualTo(new Rejection.LeaderUnknown());
     node.scheduler.runReady();
 
     assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);

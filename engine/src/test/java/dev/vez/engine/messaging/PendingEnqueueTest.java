@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingEnqueueTest {
 
-  private static final Rejection NOT_LEADER = new Rejection.NotLeader("");
+  private static final Rejection NOT_LEADER = new Rejection.LeaderUnknown();
 
   private final List<CommandRequest> commands = new ArrayList<>();
   private final BatchStream stream = new BatchStream();

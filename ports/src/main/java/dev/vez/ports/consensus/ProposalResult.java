@@ -12,12 +12,8 @@ public sealed interface ProposalResult {
    */
   record Committed(long index, long term) implements ProposalResult {}
 
-  /**
-   * This node is not the leader. The entry was not appended.
-   *
-   * @param leaderHint client address of the leader as {@code host:port}, or empty if unknown
-   */
-  record NotLeader(String leaderHint) implements ProposalResult {}
+  /** This node is not the leader. The entry was not appended. */
+  record NotLeader() implements ProposalResult {}
 
   /**
    * The outcome is unknown. The entry may still be committed.

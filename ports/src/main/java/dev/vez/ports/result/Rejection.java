@@ -93,12 +93,24 @@ public sealed interface Rejection {
    */
   record NodeBehind(long nodeId, long entries) implements Rejection {}
 
+  /** This node is not the leader. Nothing was done. */
+  sealed interface NotLeader extends Rejection {
+
+    /** Returns the rejection for the address of the leader, which is empty if it is unknown. */
+    static NotLeader of(String address) {
+      return address.isEmpty() ? new LeaderUnknown() : new LeaderAt(address);
+    }
+  }
+
+  /** This node is not the leader, and does not know which node is. */
+  record LeaderUnknown() implements NotLeader {}
+
   /**
-   * This node is not the leader. Nothing was done.
+   * Another node is the leader.
    *
-   * @param leaderHint client address of the leader as {@code host:port}, or empty if unknown
+   * @param address where the caller reaches the leader, as {@code host:port}
    */
-  record NotLeader(String leaderHint) implements Rejection {}
+  record LeaderAt(String address) implements NotLeader {}
 
   /**
    * This node has failed, and there is no other one that could serve the call. Nothing was done.

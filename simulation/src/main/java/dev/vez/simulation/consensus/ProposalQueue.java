@@ -36,7 +36,7 @@ final class ProposalQueue {
   CompletionStage<ProposalResult> propose(long expectedTerm, byte[] entry) {
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
     if (!member.isAlive()) {
-      result.complete(new ProposalResult.NotLeader(""));
+      result.complete(new ProposalResult.NotLeader());
       return result;
     }
     World world = network.world();
@@ -84,7 +84,7 @@ final class ProposalQueue {
     if (leading == null
         || member.isHandingOff()
         || (isOtherTerm && network.world().chance().percent(50))) {
-      result.complete(new ProposalResult.NotLeader(""));
+      result.complete(new ProposalResult.NotLeader());
       return;
     }
     Faults faults = network.world().faults();

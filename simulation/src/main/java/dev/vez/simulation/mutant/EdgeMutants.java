@@ -68,7 +68,7 @@ final class EdgeMutants {
                             .thenApply(
                                 result ->
                                     number % 20 == 0
-                                        ? Result.rejected(new Rejection.NotLeader(""))
+                                        ? Result.rejected(new Rejection.LeaderUnknown())
                                         : result);
                       }
                     })),

@@ -49,7 +49,7 @@ final class ReplicationMutants {
                             .thenApply(
                                 result ->
                                     result instanceof ProposalResult.Unknown
-                                        ? new ProposalResult.NotLeader("")
+                                        ? new ProposalResult.NotLeader()
                                         : result);
                       }
                     })),

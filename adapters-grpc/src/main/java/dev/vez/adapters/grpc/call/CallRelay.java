@@ -122,7 +122,7 @@ public final class CallRelay {
             // The leader does not accept the certificate of this node.
             || (reason.isEmpty() && status.getCode() == Status.Code.UNAUTHENTICATED);
     if (isNotExecuted) {
-      return new Rejection.NotLeader(RejectionStatus.leaderOf(trailers));
+      return Rejection.NotLeader.of(RejectionStatus.leaderOf(trailers));
     }
     if (!reason.isEmpty()) {
       return null;

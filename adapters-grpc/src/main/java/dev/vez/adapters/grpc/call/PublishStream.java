@@ -107,7 +107,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
               RejectionStatus.of(
                   result instanceof Result.Rejected<?>(Rejection.NotLeader notLeader)
                       ? notLeader
-                      : new Rejection.NotLeader(""))));
+                      : new Rejection.LeaderUnknown())));
     }
     return result;
   }

@@ -244,7 +244,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
       return switch (CallRelay.rejection(status, trailers, sent)) {
         case null -> new CallFailure(status, trailers);
         case Rejection.OutcomeUnknown _ when !isAnswerMissing() ->
-            RejectionStatus.of(new Rejection.NotLeader(""));
+            RejectionStatus.of(new Rejection.LeaderUnknown());
         case Rejection rejection -> RejectionStatus.of(rejection);
       };
     }

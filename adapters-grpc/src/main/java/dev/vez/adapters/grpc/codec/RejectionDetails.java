@@ -107,12 +107,14 @@ record RejectionDetails(
               "node %d must apply %d more log entries before it can become the leader",
               nodeId,
               entries);
-      case Rejection.NotLeader(var leaderHint) ->
+      case Rejection.NotLeader notLeader ->
           of(
                   Code.UNAVAILABLE,
                   ErrorReason.NOT_LEADER,
                   "this node is not the leader, or the cluster has no leader; try again")
-              .retried(NOT_LEADER_RETRY_MILLIS, leaderHint);
+              .retried(
+                  NOT_LEADER_RETRY_MILLIS,
+                  notLeader instanceof Rejection.LeaderAt(var address) ? address : "");
       case Rejection.NodeFailed(var problem) ->
           of(Code.UNAVAILABLE, ErrorReason.NODE_FAILED, "%s", problem);
       case Rejection.Draining() ->

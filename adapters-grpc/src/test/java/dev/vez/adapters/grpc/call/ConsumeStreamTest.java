@@ -12,7 +12,7 @@ import dev.vez.adapters.grpc.codec.PlayedCall;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Rejection.NotLeader;
+import dev.vez.ports.result.Rejection.LeaderUnknown;
 import dev.vez.ports.result.Rejection.QueueNotFound;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.fila.v1.ConsumeRequest;
@@ -179,7 +179,7 @@ class ConsumeStreamTest {
 
   @Test
   void shouldEndWhenItIsNotAttached() {
-    attached.complete(Result.rejected(new NotLeader("")));
+    attached.complete(Result.rejected(new LeaderUnknown()));
 
     assertThat(closedCode()).isEqualTo(Status.Code.UNAVAILABLE);
     assertThat(call.headersSent()).isFalse();

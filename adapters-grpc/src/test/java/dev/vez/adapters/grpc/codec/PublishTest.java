@@ -153,7 +153,7 @@ class PublishTest {
             batch.queue().equals("mine")
                 ? CompletableFuture.completedStage(accepted(1))
                 : CompletableFuture.completedStage(
-                    Result.rejected(new Rejection.NotLeader("10.0.0.7:5555")));
+                    Result.rejected(new Rejection.LeaderAt("10.0.0.7:5555")));
     Publisher publisher =
         new Publisher(channel).read(10).send(1, "theirs", "a").send(3, "mine", "a");
 
@@ -293,7 +293,7 @@ class PublishTest {
   /** Otherwise, the client would send them again, and they would be enqueued twice. */
   @Test
   void shouldAnswerBatchesInProgressIfTheNodeLosesTheLeader() throws Exception {
-    assertThat(endAfterBatchesInProgress(new Rejection.NotLeader("")).getCode())
+    assertThat(endAfterBatchesInProgress(new Rejection.LeaderUnknown()).getCode())
         .isEqualTo(Status.Code.UNAVAILABLE);
   }
 

@@ -8,10 +8,11 @@ import dev.vez.ports.result.Rejection.AlreadyRunning;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Rejection.KeyBacklogFull;
+import dev.vez.ports.result.Rejection.LeaderAt;
+import dev.vez.ports.result.Rejection.LeaderUnknown;
 import dev.vez.ports.result.Rejection.LeaseNotFound;
 import dev.vez.ports.result.Rejection.NodeBehind;
 import dev.vez.ports.result.Rejection.NodeFailed;
-import dev.vez.ports.result.Rejection.NotLeader;
 import dev.vez.ports.result.Rejection.OutcomeUnknown;
 import dev.vez.ports.result.Rejection.ParentQueueNotFound;
 import dev.vez.ports.result.Rejection.QueueAlreadyExists;
@@ -95,7 +96,7 @@ class RejectionStatusTest {
             "the inbox is full (limit: engine.inbox)",
             "LIMIT_REACHED"),
         Arguments.of(
-            new NotLeader(""),
+            new LeaderUnknown(),
             Status.Code.UNAVAILABLE,
             "this node is not the leader, or the cluster has no leader; try again",
             "NOT_LEADER"),
@@ -123,7 +124,7 @@ class RejectionStatusTest {
 
   @Test
   void shouldTellWhenToRepeatOnlyWhatWasCertainlyNotDone() {
-    assertThat(failure(new NotLeader("")).retry()).isPresent();
+    assertThat(failure(new LeaderUnknown()).retry()).isPresent();
     assertThat(failure(new Draining()).retry()).isPresent();
     assertThat(failure(new ResourceExhausted("l", "p", 1)).retry()).isPresent();
 
@@ -151,8 +152,8 @@ class RejectionStatusTest {
 
   @Test
   void shouldGiveTheLeadersAddressOnlyWithNotLeader() {
-    assertThat(failure(new NotLeader("10.0.0.7:5555")).leader()).contains("10.0.0.7:5555");
-    assertThat(failure(new NotLeader("")).leader()).isEmpty();
+    assertThat(failure(new LeaderAt("10.0.0.7:5555")).leader()).contains("10.0.0.7:5555");
+    assertThat(failure(new LeaderUnknown()).leader()).isEmpty();
     assertThat(failure(new OutcomeUnknown("w")).leader()).isEmpty();
     assertThat(failure(new Draining()).leader()).isEmpty();
   }

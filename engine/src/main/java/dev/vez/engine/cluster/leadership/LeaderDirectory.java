@@ -64,9 +64,7 @@ public final class LeaderDirectory {
 
   /** Adds the leader's address to a rejection that lacks it. */
   public Rejection hinted(Rejection reason) {
-    return reason instanceof Rejection.NotLeader(var hint) && hint.isEmpty()
-        ? new Rejection.NotLeader(hint())
-        : reason;
+    return reason instanceof Rejection.LeaderUnknown ? Rejection.NotLeader.of(hint()) : reason;
   }
 
   /** Does the same for the result of a call. */
@@ -82,6 +80,6 @@ public final class LeaderDirectory {
   public <T> CompletionStage<Result<T>> ifHere(Supplier<CompletionStage<Result<T>>> call) {
     return isHere()
         ? hinted(call.get())
-        : CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader(hint())));
+        : CompletableFuture.completedFuture(Result.rejected(Rejection.NotLeader.of(hint())));
   }
 }

@@ -123,8 +123,10 @@ public final class JoinClient {
           joined.hasConflict()
               ? new Outcome.Refused(conflict(PeerCodec.member(joined.getConflict()), self))
               : new Outcome.Joined(joined.getClusterId());
-      case Result.Rejected<JoinResponse>(Rejection.NotLeader(var hint)) ->
-          new Outcome.NotNow(hint, "the node does not know the leader of the cluster");
+      case Result.Rejected<JoinResponse>(Rejection.NotLeader notLeader) ->
+          new Outcome.NotNow(
+              notLeader instanceof Rejection.LeaderAt(var leader) ? leader : "",
+              "the node does not know the leader of the cluster");
       case Result.Rejected<JoinResponse>(Rejection.InvalidArgument(_, var problem)) ->
           new Outcome.Refused(problem);
       case Result.Rejected<JoinResponse>(Rejection.OutcomeUnknown(var why)) ->

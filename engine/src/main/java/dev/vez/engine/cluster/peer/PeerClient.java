@@ -67,7 +67,7 @@ public final class PeerClient {
       Function<PeerReply, @Nullable T> reader) {
     String address = addressOf(node);
     return address.isEmpty()
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")))
+        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
         : peers
             .ask(address, Lane.ENGINE, PeerCodec.encode(question.build()), limitMillis)
             .thenApply(answer -> result(answer, reader));
@@ -93,7 +93,7 @@ public final class PeerClient {
           yield unknown("the leader's answer could not be decoded");
         }
       }
-      case PeerResponse.NotTaken _ -> Result.rejected(new Rejection.NotLeader(""));
+      case PeerResponse.NotTaken _ -> Result.rejected(new Rejection.LeaderUnknown());
       case PeerResponse.Unknown(var why) ->
           unknown("the node that was asked did not answer: " + why);
     };

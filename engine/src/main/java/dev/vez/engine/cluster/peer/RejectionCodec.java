@@ -11,9 +11,9 @@ public final class RejectionCodec {
   public static RejectionResponse encode(Rejection rejection) {
     RejectionResponse.Builder encoded = RejectionResponse.newBuilder();
     return switch (rejection) {
-      case Rejection.NotLeader(var leaderHint) -> encoded.setNotLeader(leaderHint).build();
+      case Rejection.LeaderAt(var address) -> encoded.setNotLeader(address).build();
       // This node can serve again soon, or another one leads.
-      case Rejection.Draining() -> encoded.setNotLeader("").build();
+      case Rejection.LeaderUnknown(), Rejection.Draining() -> encoded.setNotLeader("").build();
       case Rejection.OutcomeUnknown(var why) -> encoded.setOutcomeUnknown(why).build();
       case Rejection.InvalidArgument(var field, var problem) -> invalid(field, problem);
       default -> invalid("request", rejection.toString());
@@ -29,7 +29,7 @@ public final class RejectionCodec {
 
   static Rejection decode(RejectionResponse answer) {
     return switch (answer.getKindCase()) {
-      case NOT_LEADER -> new Rejection.NotLeader(answer.getNotLeader());
+      case NOT_LEADER -> Rejection.NotLeader.of(answer.getNotLeader());
       case OUTCOME_UNKNOWN -> new Rejection.OutcomeUnknown(answer.getOutcomeUnknown());
       case INVALID_ARGUMENT ->
           new Rejection.InvalidArgument(

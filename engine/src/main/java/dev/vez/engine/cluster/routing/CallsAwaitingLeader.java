@@ -135,7 +135,7 @@ public final class CallsAwaitingLeader {
     private final Predicate<Result<T>> isTooEarly;
     private final Supplier<CompletionStage<Result<T>>> attempt;
     private final CompletableFuture<Result<T>> answer = new CompletableFuture<>();
-    private volatile Result<T> refusal = Result.rejected(new Rejection.NotLeader(""));
+    private volatile Result<T> refusal = Result.rejected(new Rejection.LeaderUnknown());
 
     Call(
         long deadlineNanos,

@@ -91,11 +91,11 @@ public final class CatalogueReadIndex {
   private CompletionStage<Result<Long>> index() {
     if (leaders.isHere()) {
       return timers.within(
-          limitMillis, queueGroup.catalogueIndex(), Result.rejected(new Rejection.NotLeader("")));
+          limitMillis, queueGroup.catalogueIndex(), Result.rejected(new Rejection.LeaderUnknown()));
     }
     long leader = leaders.known();
     return leader == LeaderDirectory.NOBODY || leader == leaders.nodeId()
-        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")))
+        ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
         : peerClient.ask(
             leader,
             peerClient.question().setCatalogueIndex(CatalogueIndexRequest.getDefaultInstance()),
@@ -108,7 +108,7 @@ public final class CatalogueReadIndex {
     queueGroup.catalogue().whenShown(index, () -> shown.complete(Result.accepted(Done.INSTANCE)));
     CompletionStage<Void> _ =
         timers
-            .within(limitMillis, shown, Result.rejected(new Rejection.NotLeader("")))
+            .within(limitMillis, shown, Result.rejected(new Rejection.LeaderUnknown()))
             .thenAccept(then);
   }
 
@@ -117,6 +117,6 @@ public final class CatalogueReadIndex {
    * executed.
    */
   private static Rejection certain(Rejection reason) {
-    return reason instanceof Rejection.OutcomeUnknown ? new Rejection.NotLeader("") : reason;
+    return reason instanceof Rejection.OutcomeUnknown ? new Rejection.LeaderUnknown() : reason;
   }
 }

@@ -83,7 +83,7 @@ public final class ClusterAdminService implements ClusterAdmin {
   private static Result<Done> settled(ChangeResult result, long nodeId) {
     return switch (result) {
       case ChangeResult.Done() -> Result.accepted(Done.INSTANCE);
-      case ChangeResult.NotLeader() -> Result.rejected(new Rejection.NotLeader(""));
+      case ChangeResult.NotLeader() -> Result.rejected(new Rejection.LeaderUnknown());
       case ChangeResult.Behind(var entries) ->
           Result.rejected(new Rejection.NodeBehind(nodeId, entries));
       case ChangeResult.Failed(var why) -> Result.rejected(new Rejection.OutcomeUnknown(why));

@@ -73,7 +73,7 @@ public final class LeaderRouter implements CallRouter {
     }
     String address = leaders.addressOf(known);
     return address.isEmpty()
-        ? rejected(new Rejection.NotLeader(""))
+        ? rejected(new Rejection.LeaderUnknown())
         : outstandingCalls.follow(known, there.apply(new Leader(known, address)));
   }
 

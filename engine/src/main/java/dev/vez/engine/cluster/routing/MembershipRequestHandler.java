@@ -117,7 +117,7 @@ final class MembershipRequestHandler {
 
   /** Names the leader by its address for other nodes. */
   private CompletionStage<PeerReply> notLeader() {
-    return done(LeaderRouter.rejected(new Rejection.NotLeader(leaders.addressOf(leaders.known()))));
+    return done(LeaderRouter.rejected(Rejection.NotLeader.of(leaders.addressOf(leaders.known()))));
   }
 
   private static PeerReply notYet(MemberRecord member) {

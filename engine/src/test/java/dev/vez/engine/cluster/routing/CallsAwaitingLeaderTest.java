@@ -72,6 +72,6 @@ class CallsAwaitingLeaderTest {
   }
 
   private static CompletionStage<Result<String>> refused() {
-    return CompletableFuture.completedFuture(Result.rejected(new Rejection.NotLeader("")));
+    return CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()));
   }
 }
