@@ -37,18 +37,22 @@ public record EngineOptions(
     long drainMillis,
     int newestMachineVersion) {
 
-  /** Defaults for a standalone node. */
+  /**
+   * The options of a standalone broker without a configuration, on two cores with 2 GiB of heap.
+   * The configuration takes its defaults from here.
+   */
   public static final EngineOptions DEFAULT =
       new EngineOptions(
           GroupOptions.DEFAULT,
-          64 << 20,
+          /* payloadCacheBytesMax= */ 16 << 20,
           RequestLimits.DEFAULT,
           HookOptions.DEFAULT,
           AdminOptions.DEFAULT,
-          GroupSettings.DEFAULT,
-          128 << 20,
-          512 << 20,
-          10_000,
+          settings(
+              GroupSettings.DEFAULT.inFlightPerGroupMax(), GroupSettings.DEFAULT.maxAttempts()),
+          /* messageCacheBytesMax= */ 64 << 20,
+          /* diskReserveBytes= */ 512 << 20,
+          /* drainMillis= */ 10_000,
           MachineVersion.NEWEST);
 
   public EngineOptions {
@@ -56,6 +60,22 @@ public record EngineOptions(
     requirePositive("messageCacheBytesMax", messageCacheBytesMax);
     requireNotNegative("diskReserveBytes", diskReserveBytes);
     requirePositive("drainMillis", drainMillis);
+  }
+
+  /**
+   * Returns the settings of a new store.
+   *
+   * @param inFlightMax maximum number of messages in flight, of one queue and of all together
+   */
+  public static GroupSettings settings(int inFlightMax, int maxAttempts) {
+    return new GroupSettings(
+        GroupSettings.DEFAULT.quantum(),
+        /* inFlightPerQueueMax= */ inFlightMax,
+        /* inFlightPerGroupMax= */ inFlightMax,
+        GroupSettings.DEFAULT.deliveriesPerEntryMax(),
+        GroupSettings.DEFAULT.expiriesPerEntryMax(),
+        GroupSettings.DEFAULT.movesPerEntryMax(),
+        maxAttempts);
   }
 
   /** Returns the same options with another newest machine version. */

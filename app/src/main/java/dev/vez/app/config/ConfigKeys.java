@@ -8,6 +8,7 @@ import static dev.vez.app.config.ValueType.text;
 import static dev.vez.app.config.ValueType.url;
 import static dev.vez.app.config.ValueType.wholeNumber;
 
+import dev.vez.engine.EngineOptions;
 import dev.vez.engine.hooks.OnScriptError;
 import java.net.URI;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ public final class ConfigKeys {
   private static final long KIB = 1_024;
   private static final long MIB = 1_024 * KIB;
   private static final long GIB = 1_024 * MIB;
+  private static final EngineOptions ENGINE = EngineOptions.DEFAULT;
 
   public static final ConfigKey<HostAndPort> LISTEN_ADDR =
       new ConfigKey<>(
@@ -45,28 +47,28 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "server.drain_timeout_ms",
           wholeNumber(0, 600_000),
-          10_000L,
+          ENGINE.drainMillis(),
           "Maximum time to complete open calls on shutdown, in milliseconds.");
 
   public static final ConfigKey<Long> MAX_IN_FLIGHT =
       new ConfigKey<>(
           "queue.max_in_flight",
           wholeNumber(1, 100_000_000),
-          400_000L,
+          (long) ENGINE.initialSettings().inFlightPerGroupMax(),
           "Maximum number of in-flight messages of all queues together. Deliveries pause at the limit. At most one for each 4 KiB of heap that the broker has when it creates the data folder, or 8 KiB in a cluster. [Shared by the queues](#what-queues-share).");
 
   public static final ConfigKey<Long> MAX_ATTEMPTS =
       new ConfigKey<>(
           "queue.max_attempts",
           wholeNumber(0, 1_000_000_000),
-          20L,
+          (long) ENGINE.initialSettings().maxAttempts(),
           "Number of failed attempts after which a message moves to the dead-letter queue; 0 for no limit.");
 
   public static final ConfigKey<Boolean> SCRIPTS_ENABLED =
       new ConfigKey<>(
           "lua.enabled",
           flag(),
-          true,
+          ENGINE.hooks().isEnabled(),
           "Whether scripts run. `false`, the same as `vez server --scripts off`, is for emergencies: messages for queues with an `on_enqueue` script are rejected.");
 
   public static final ConfigKey<Long> SCRIPT_TIMEOUT_MS =
@@ -87,7 +89,7 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "lua.on_error",
           choice(OnScriptError.class),
-          OnScriptError.REJECT,
+          ENGINE.hooks().onError(),
           "What to do if an `on_enqueue` script fails: reject the message, or accept it with the default fairness key and without rate limits. With `default`, a tenant that can make the script fail evades its rate limits.");
 
   public static final ConfigKey<Long> STORE_BYTES =
@@ -101,7 +103,7 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "memory.message_cache_bytes",
           wholeNumber(MIB, 64 * GIB),
-          64 * MIB,
+          ENGINE.messageCacheBytesMax(),
           "Heap for caching the next messages of all fairness keys, in bytes. The rest of the backlog stays on disk. The payloads of new messages may use a quarter as much in addition.");
 
   public static final ConfigKey<Long> REQUEST_BYTES =
@@ -115,7 +117,7 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "storage.disk_reserve_bytes",
           wholeNumber(0, 1_024 * 1_024 * GIB),
-          512 * MIB,
+          ENGINE.diskReserveBytes(),
           "Free disk space in bytes below which new messages are rejected; 0 for none. Operations that free space continue.");
 
   public static final ConfigKey<Long> STORAGE_BYTES =
@@ -129,7 +131,7 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "limits.script_bytes_max",
           wholeNumber(1, MIB),
-          64 * KIB,
+          (long) ENGINE.limits().scriptBytesMax(),
           "Maximum size of a script, in bytes.");
 
   public static final ConfigKey<Long> CONNECTIONS =

@@ -8,6 +8,7 @@ import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class ConsensusLibraries {
    * older entries gets the snapshot, which is cheaper than applying all entries before it.
    */
   private static int entriesKept(long snapshotBytes) {
-    return Math.clamp(snapshotBytes / EngineOptionsMapper.ENTRY_BYTES, 0, SNAPSHOT_ENTRIES);
+    return Math.clamp(snapshotBytes / GroupOptions.CLUSTER.entryBytesMax(), 0, SNAPSHOT_ENTRIES);
   }
 
   private static JraftSettings jraft(ClusterMember member, Config config, Path folder) {

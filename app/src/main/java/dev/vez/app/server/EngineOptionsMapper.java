@@ -18,15 +18,6 @@ public final class EngineOptionsMapper {
 
   private EngineOptionsMapper() {}
 
-  /**
-   * Maximum size of a log entry in a cluster, where entries stay in memory for a while. Less than
-   * half a region of the G1 garbage collector, which wastes up to a region for each larger object.
-   */
-  static final int ENTRY_BYTES = 384 << 10;
-
-  /** Concurrent log entries per group in a cluster, where each takes a round trip. */
-  private static final int ENTRIES_IN_FLIGHT = 4;
-
   private static final int API_KEYS_MAX = 100_000;
 
   /** Approximate heap for an API key. */
@@ -36,18 +27,24 @@ public final class EngineOptionsMapper {
   private static final int LEASE_BYTES = 1_024;
 
   static EngineOptions config(Config config) {
+    return config(
+        config, Runtime.getRuntime().maxMemory(), Runtime.getRuntime().availableProcessors());
+  }
+
+  static EngineOptions config(Config config, long heapBytes, int cores) {
+    boolean inCluster = config.isInCluster();
     return new EngineOptions(
-        group(config.isInCluster()),
+        inCluster ? GroupOptions.CLUSTER : GroupOptions.DEFAULT,
         payloadCacheBytes(config),
-        limits(config, config.isInCluster()),
-        hooks(config),
-        new AdminOptions(
-            config.isInCluster() ? config.get(ClusterKeys.NODE_ID) : AdminOptions.DEFAULT.nodeId(),
-            AdminOptions.DEFAULT.config()),
-        settings(config),
+        limits(config, heapBytes),
+        hooks(config, cores),
+        inCluster
+            ? new AdminOptions(config.get(ClusterKeys.NODE_ID), AdminOptions.DEFAULT.config())
+            : AdminOptions.DEFAULT,
+        settings(config, heapBytes),
         config.get(ConfigKeys.MESSAGE_CACHE_BYTES),
         config.get(ConfigKeys.DISK_RESERVE_BYTES),
-        Math.max(1, config.get(ConfigKeys.DRAIN_TIMEOUT_MS)),
+        /* drainMillis= */ Math.max(1, config.get(ConfigKeys.DRAIN_TIMEOUT_MS)),
         MachineVersion.NEWEST);
   }
 
@@ -61,12 +58,12 @@ public final class EngineOptionsMapper {
         LuaLimits.DEFAULT.throttleKeysMax());
   }
 
-  private static HookOptions hooks(Config config) {
+  private static HookOptions hooks(Config config, int cores) {
     return new HookOptions(
         // At least two, so that a queue with slow scripts cannot occupy all threads.
-        Math.max(2, Runtime.getRuntime().availableProcessors()),
+        /* threads= */ Math.max(2, cores),
         HookOptions.DEFAULT.backlogRequestsMax(),
-        config.get(ConfigKeys.REQUEST_BYTES) / 2,
+        /* keyBytesMax= */ config.get(ConfigKeys.REQUEST_BYTES) / 2,
         config.get(ConfigKeys.SCRIPT_ON_ERROR),
         config.get(ConfigKeys.SCRIPTS_ENABLED));
   }
@@ -83,33 +80,17 @@ public final class EngineOptionsMapper {
     return config.get(ConfigKeys.MESSAGE_CACHE_BYTES) / 4;
   }
 
-  private static GroupOptions group(boolean inCluster) {
-    GroupOptions defaults = GroupOptions.DEFAULT;
-    return new GroupOptions(
-        defaults.entryMessagesMax(),
-        inCluster ? ENTRY_BYTES : defaults.entryBytesMax(),
-        inCluster ? ENTRIES_IN_FLIGHT : defaults.entriesInFlightMax(),
-        defaults.unappliedEntriesMax(),
-        defaults.unappliedBytesMax(),
-        defaults.repeatDelayMillis(),
-        defaults.lingerMillis(),
-        defaults.syncsOnGroupThread());
+  private static RequestLimits limits(Config config, long heapBytes) {
+    return RequestLimits.of(
+        CallLimits.maxEnqueueBytes(config.number(ConfigKeys.MAX_MESSAGE_BYTES)),
+        config.number(ConfigKeys.SCRIPT_BYTES),
+        /* queueBytesMax= */ heapBytes / 4,
+        /* fairnessKeyBytesMax= */ shareOfHeap(config, heapBytes));
   }
 
-  private static RequestLimits limits(Config config, boolean inCluster) {
-    RequestLimits defaults = RequestLimits.DEFAULT;
-    long quarterOfHeap = Runtime.getRuntime().maxMemory() / 4;
-    return new RequestLimits(
-        CallLimits.maxEnqueueBytes(config.number(ConfigKeys.MAX_MESSAGE_BYTES)),
-        defaults.headersMax(),
-        defaults.headerNameBytesMax(),
-        defaults.headerValueBytesMax(),
-        defaults.keyBytesMax(),
-        defaults.throttleKeysMax(),
-        config.number(ConfigKeys.SCRIPT_BYTES),
-        quarterOfHeap,
-        // In a cluster, the consensus library needs heap, too.
-        inCluster ? quarterOfHeap / 2 : quarterOfHeap);
+  /** Heap for fairness keys, and as much for leases. A cluster needs heap for its log, too. */
+  private static long shareOfHeap(Config config, long heapBytes) {
+    return heapBytes / (config.isInCluster() ? 8 : 4);
   }
 
   /** Maximum number of API keys. They can use at most a quarter of the heap. */
@@ -117,18 +98,13 @@ public final class EngineOptionsMapper {
     return (int) Math.min(API_KEYS_MAX, Runtime.getRuntime().maxMemory() / 4 / API_KEY_BYTES);
   }
 
-  /** Initial settings of a new group. Messages in flight are in the heap of each replica. */
-  static GroupSettings settings(Config config) {
-    long heap = Runtime.getRuntime().maxMemory();
-    long ofHeap = heap / (config.isInCluster() ? 8 : 4) / LEASE_BYTES;
-    int inFlightMax = (int) Math.min(config.get(ConfigKeys.MAX_IN_FLIGHT), Math.max(1, ofHeap));
-    return new GroupSettings(
-        GroupSettings.DEFAULT.quantum(),
-        inFlightMax,
-        inFlightMax,
-        GroupSettings.DEFAULT.deliveriesPerEntryMax(),
-        GroupSettings.DEFAULT.expiriesPerEntryMax(),
-        GroupSettings.DEFAULT.movesPerEntryMax(),
-        config.number(ConfigKeys.MAX_ATTEMPTS));
+  /** Settings of a new store. Messages in flight are in the heap of each replica. */
+  private static GroupSettings settings(Config config, long heapBytes) {
+    int inFlightMax =
+        Math.clamp(
+            shareOfHeap(config, heapBytes) / LEASE_BYTES,
+            1,
+            config.number(ConfigKeys.MAX_IN_FLIGHT));
+    return EngineOptions.settings(inFlightMax, config.number(ConfigKeys.MAX_ATTEMPTS));
   }
 }

@@ -6,6 +6,7 @@ import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.statemachine.LogEntry;
+import dev.vez.engine.EngineOptions;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.storage.StateStore;
@@ -17,8 +18,6 @@ import java.nio.file.StandardCopyOption;
 
 /** Creates the data folder of a standalone broker from a checkpoint of another broker. */
 public final class RestoredFolder {
-
-  private static final long MESSAGE_CACHE_BYTES = 64 << 20;
 
   private RestoredFolder() {}
 
@@ -58,7 +57,8 @@ public final class RestoredFolder {
   }
 
   private static void beginAnew(StateStore store, String digest) {
-    QueueStateMachine machine = QueueStateMachine.recover(store, MESSAGE_CACHE_BYTES);
+    QueueStateMachine machine =
+        QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
     if (!machine.digest().toString().equals(digest)) {
       throw new StartFailure(
           "the backup is damaged: the checksum of its state is "

@@ -11,5 +11,6 @@ import dev.vez.domain.config.ConfigLimits;
 public record AdminOptions(long nodeId, ConfigLimits config) {
 
   /** Defaults for a standalone node. */
-  public static final AdminOptions DEFAULT = new AdminOptions(1, ConfigLimits.DEFAULT);
+  public static final AdminOptions DEFAULT =
+      new AdminOptions(/* nodeId= */ 1, ConfigLimits.DEFAULT);
 }

@@ -26,8 +26,13 @@ public record RequestLimits(
     long queueBytesMax,
     long fairnessKeyBytesMax) {
 
+  /** A message leaves 32 KiB of a request of 4 MiB for what a delivery adds. */
   public static final RequestLimits DEFAULT =
-      new RequestLimits(4 << 20, 128, 256, 8 << 10, 1_024, 16, 64 << 10, 256 << 20, 1 << 30);
+      of(
+          /* messageBytesMax= */ (4 << 20) - (32 << 10),
+          /* scriptBytesMax= */ 64 << 10,
+          /* queueBytesMax= */ 512 << 20,
+          /* fairnessKeyBytesMax= */ 512 << 20);
 
   public RequestLimits {
     requirePositive("messageBytesMax", messageBytesMax);
@@ -39,5 +44,20 @@ public record RequestLimits(
     requirePositive("scriptBytesMax", scriptBytesMax);
     requirePositive("queueBytesMax", queueBytesMax);
     requirePositive("fairnessKeyBytesMax", fairnessKeyBytesMax);
+  }
+
+  /** Returns the limits for the values that depend on the configuration and the heap. */
+  public static RequestLimits of(
+      int messageBytesMax, int scriptBytesMax, long queueBytesMax, long fairnessKeyBytesMax) {
+    return new RequestLimits(
+        messageBytesMax,
+        /* headersMax= */ 128,
+        /* headerNameBytesMax= */ 256,
+        /* headerValueBytesMax= */ 8 << 10,
+        /* keyBytesMax= */ 1_024,
+        /* throttleKeysMax= */ 16,
+        scriptBytesMax,
+        queueBytesMax,
+        fairnessKeyBytesMax);
   }
 }

@@ -35,9 +35,17 @@ public record GroupOptions(
   /** Maximum of {@code unappliedBytesMax}. */
   public static final int UNAPPLIED_BYTES_LIMIT = 1 << 29;
 
-  /** Defaults for a standalone node. */
+  /** Options of a standalone node. */
   public static final GroupOptions DEFAULT =
-      new GroupOptions(512, 1 << 20, 2, 64, 8 << 20, 100, 5, true);
+      of(/* entryBytesMax= */ 1 << 20, /* entriesInFlightMax= */ 2);
+
+  /**
+   * Options of a node in a cluster. Each entry takes a round trip, so more are in flight. They stay
+   * in memory for a while, so each is smaller than half a region of the G1 garbage collector, which
+   * wastes up to a region for each larger object.
+   */
+  public static final GroupOptions CLUSTER =
+      of(/* entryBytesMax= */ 384 << 10, /* entriesInFlightMax= */ 4);
 
   public GroupOptions {
     requirePositive("entryMessagesMax", entryMessagesMax);
@@ -61,6 +69,18 @@ public record GroupOptions(
               + " and "
               + entriesInFlightMax);
     }
+  }
+
+  private static GroupOptions of(int entryBytesMax, int entriesInFlightMax) {
+    return new GroupOptions(
+        /* entryMessagesMax= */ 512,
+        entryBytesMax,
+        entriesInFlightMax,
+        /* unappliedEntriesMax= */ 64,
+        /* unappliedBytesMax= */ 8 << 20,
+        /* repeatDelayMillis= */ 100,
+        /* lingerMillis= */ 5,
+        /* syncsOnGroupThread= */ true);
   }
 
   /** Returns the {@linkplain CommandRequest#work work} of a full entry. */

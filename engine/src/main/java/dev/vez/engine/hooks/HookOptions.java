@@ -20,7 +20,12 @@ public record HookOptions(
     boolean isEnabled) {
 
   public static final HookOptions DEFAULT =
-      new HookOptions(2, 4_096, 32 << 20, OnScriptError.REJECT, true);
+      new HookOptions(
+          /* threads= */ 2,
+          /* backlogRequestsMax= */ 4_096,
+          /* keyBytesMax= */ 32 << 20,
+          OnScriptError.REJECT,
+          /* isEnabled= */ true);
 
   public HookOptions {
     requirePositive("threads", threads);
