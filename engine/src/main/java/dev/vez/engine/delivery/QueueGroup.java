@@ -15,6 +15,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
@@ -182,7 +183,7 @@ public final class QueueGroup {
    * Returns the command that acknowledges a message whose lease has expired, or null if the message
    * is not among those that have recently returned to this queue.
    */
-  public @Nullable AckReturnedMessage findReturned(QueueId queue, MessageId message) {
+  public @Nullable AckReturnedMessage findReturned(QueueId queue, LeasedMessage message) {
     LeaderTerm current = leaderTerm;
     return current == null ? null : current.returnedMessages.find(queue, message);
   }

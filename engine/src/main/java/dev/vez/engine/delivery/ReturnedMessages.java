@@ -4,6 +4,7 @@ import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.queue.scheduling.UnkeyedMessages;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -25,10 +26,13 @@ final class ReturnedMessages {
 
   private static final int MESSAGES_MAX = 10_000;
 
-  private final Map<MessageId, AckReturnedMessage> latest =
+  /** The command that acks a message, and the log index at which the message has returned. */
+  private record Returned(AckReturnedMessage ack, long index) {}
+
+  private final Map<MessageId, Returned> latest =
       new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<MessageId, AckReturnedMessage> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<MessageId, Returned> eldest) {
           return size() > MESSAGES_MAX;
         }
       };
@@ -42,17 +46,19 @@ final class ReturnedMessages {
       if (mutation instanceof Mutation.Put(StateRecord record, _)) {
         if (record instanceof MessageRecord(var queue, var key, var position, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(new AckReturnedMessage(queue, message.id(), key, position, 0));
+          put(entry, new AckReturnedMessage(queue, message.id(), key, position, 0));
         } else if (record
                 instanceof UnkeyedMessageRecord(var queue, var position, var key, var message)
             && (isReleasing || message.attempts() > 0)) {
           put(
+              entry,
               new AckReturnedMessage(
                   queue, message.id(), key, position, UnkeyedMessages.NEVER_MICROS));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
             && !delayed.isDeadLetter()) {
           put(
+              entry,
               new AckReturnedMessage(
                   delayed.queue(),
                   delayed.message().id(),
@@ -64,14 +70,21 @@ final class ReturnedMessages {
     }
   }
 
-  private synchronized void put(AckReturnedMessage message) {
+  private synchronized void put(LogEntry entry, AckReturnedMessage message) {
     latest.remove(message.message()); // So that it becomes the latest one.
-    latest.put(message.message(), message);
+    latest.put(message.message(), new Returned(message, entry.index()));
   }
 
-  /** Returns the command that acks a message, or null if it was not returned to this queue. */
-  synchronized @Nullable AckReturnedMessage find(QueueId queue, MessageId message) {
-    AckReturnedMessage found = latest.get(message);
-    return found == null || !found.queue().equals(queue) ? null : found;
+  /**
+   * Returns the command that acks a message, or null if the message has not returned to this queue
+   * since its lease began.
+   */
+  synchronized @Nullable AckReturnedMessage find(QueueId queue, LeasedMessage message) {
+    Returned found = latest.get(message.id());
+    return found != null
+            && found.ack().queue().equals(queue)
+            && found.index() > message.lease().index()
+        ? found.ack()
+        : null;
   }
 }

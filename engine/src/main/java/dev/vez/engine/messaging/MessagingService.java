@@ -197,7 +197,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     }
     return BatchSettlement.settle(
         batch.settlements(),
-        acks -> submitted(new PendingSettlement.Acks(queue, acks, batch.isFromStream(), group)),
+        acks -> new PendingSettlement.Acks(queue, acks, batch.isFromStream(), group).submit(),
         settlement -> settle(queue, settlement));
   }
 

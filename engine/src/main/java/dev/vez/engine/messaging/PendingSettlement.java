@@ -20,9 +20,10 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A request to settle messages with one command: any number of acks, or one other settlement; or to
@@ -76,6 +77,10 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     return bytes;
   }
 
+  /**
+   * Acks of messages in flight. An ack whose lease has expired is <em>late</em>: it removes the
+   * message from wherever it waits, unless the message has been delivered again.
+   */
   static final class Acks extends PendingSettlement<List<Result<Done>>> {
 
     private static final Result<Done> ACKED = Result.accepted(Done.INSTANCE);
@@ -90,11 +95,33 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     private final boolean canWait;
     private final QueueGroup group;
 
+    /** The late acks among them, by their index. */
+    private final Map<Integer, LateAck> late = new HashMap<>(0);
+
+    private boolean isRepeated;
+
     Acks(QueueDescriptor queue, List<Settlement.Ack> acks, boolean canWait, QueueGroup group) {
       super(queue, command(queue, acks));
       this.acks = acks;
       this.canWait = canWait;
       this.group = group;
+    }
+
+    /**
+     * Submits the acks. Late acks go first, so that the credit that a consumer grants together with
+     * them cannot deliver the same messages again.
+     */
+    CompletionStage<Result<List<Result<Done>>>> submit() {
+      for (int i = 0; i < acks.size(); i++) {
+        AckReturnedMessage returned = group.findReturned(queue().id(), acks.get(i).message());
+        if (returned != null) {
+          LateAck request = new LateAck(queue(), returned);
+          late.put(i, request);
+          group.submit(request);
+        }
+      }
+      group.submit(this);
+      return this;
     }
 
     @Override
@@ -129,55 +156,60 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     public void answered(CommandOutcome outcome) {
       switch ((AckMessages.Outcome) outcome) {
         case AckMessages.PerMessage(var outcomes) -> {
-          List<Result<Done>> results = results(outcomes);
-          List<CompletableFuture<?>> late = new ArrayList<>(0);
+          List<Result<Done>> results = new ArrayList<>(outcomes.size());
+          List<Integer> missed = new ArrayList<>(0);
           for (int i = 0; i < outcomes.size(); i++) {
-            if (outcomes.get(i) instanceof CommandOutcome.LeaseNotFound) {
-              ackReturned(i, results).ifPresent(late::add);
+            results.add(result(i, outcomes.get(i)));
+            if (results.getLast() instanceof Result.Rejected(Rejection.LeaseNotFound _)) {
+              missed.add(i);
             }
           }
-          if (late.isEmpty()) {
+          if (missed.isEmpty() || isRepeated) {
             accept(results);
           } else {
-            CompletableFuture<Void> _ =
-                CompletableFuture.allOf(late.toArray(CompletableFuture[]::new))
-                    .thenRun(() -> accept(results));
+            ackAgain(missed, results);
           }
         }
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());
       }
     }
 
-    /** Acks a message whose lease has expired, if nobody else has it. */
-    private Optional<CompletableFuture<?>> ackReturned(int at, List<Result<Done>> results) {
-      AckReturnedMessage command = group.findReturned(queue().id(), acks.get(at).message().id());
-      if (command == null) {
-        return Optional.empty();
-      }
-      LateAck call = new LateAck(queue(), command);
-      CompletableFuture<Void> answered =
-          call.thenAccept(
-              result -> {
-                synchronized (results) {
-                  results.set(at, result);
-                }
-              });
-      group.submit(call);
-      return Optional.of(answered);
+    private Result<Done> result(int at, AckMessages.MessageOutcome outcome) {
+      MessageId message = acks.get(at).message().id();
+      return switch (outcome) {
+        case AckMessages.Acked() -> ACKED;
+        // A late ack precedes this request in the log, so it has been answered.
+        case CommandOutcome.LeaseNotFound() ->
+            late.containsKey(at)
+                ? late.get(at).getNow(Result.rejected(leaseNotFound(message)))
+                : Result.rejected(leaseNotFound(message));
+        case CommandOutcome.LeaseLost _ -> Result.rejected(leaseLost(message));
+      };
     }
 
-    private List<Result<Done>> results(List<AckMessages.MessageOutcome> outcomes) {
-      List<Result<Done>> results = new ArrayList<>(outcomes.size());
-      for (int i = 0; i < outcomes.size(); i++) {
-        MessageId message = acks.get(i).message().id();
-        results.add(
-            switch (outcomes.get(i)) {
-              case AckMessages.Acked() -> ACKED;
-              case CommandOutcome.LeaseNotFound() -> Result.rejected(leaseNotFound(message));
-              case CommandOutcome.LeaseLost _ -> Result.rejected(leaseLost(message));
-            });
-      }
-      return results;
+    /**
+     * Repeats the acks that have found nothing. Their leases may have ended after they were
+     * submitted, so that the messages now wait or have been delivered again.
+     */
+    private void ackAgain(List<Integer> indexes, List<Result<Done>> results) {
+      List<Settlement.Ack> missed = indexes.stream().map(acks::get).toList();
+      Acks repeated = new Acks(queue(), missed, /* canWait= */ false, group);
+      repeated.isRepeated = true;
+      var _ =
+          repeated
+              .submit()
+              .thenAccept(
+                  again -> {
+                    for (int i = 0; i < indexes.size(); i++) {
+                      results.set(
+                          indexes.get(i),
+                          switch (again) {
+                            case Result.Accepted(var each) -> each.get(i);
+                            case Result.Rejected(var reason) -> Result.rejected(reason);
+                          });
+                    }
+                    accept(results);
+                  });
     }
   }
 

@@ -17,6 +17,7 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,51 @@ class WorkerLeasesTest {
 
     assertThat(node.summary("jobs").depth()).isZero();
     assertThat(node.rejected(node.ack(job))).isInstanceOf(Rejection.LeaseNotFound.class);
+  }
+
+  /** Clients send an ack and the credit for the next message in one request. */
+  @Test
+  void shouldNotDeliverAMessageAgainWithTheCreditThatAccompaniesItsLateAck() {
+    enqueue(1);
+    Subscription worker = subscribe(1, sink);
+    expire();
+
+    var answer = node.ack(sink.deliveries().getFirst());
+    worker.grant(1);
+
+    node.accepted(answer);
+    node.scheduler.runReady();
+    assertThat(sink.deliveries()).hasSize(1);
+    assertThat(node.summary("jobs").depth()).isZero();
+  }
+
+  /** The ack arrives at any moment around the end of its lease. */
+  @Test
+  void shouldAcceptAnAckOrSayThatTheLeaseIsLost() {
+    for (int steps = 0; steps < 20; steps++) {
+      RecordingSink to = new RecordingSink().handingOver();
+      enqueue(1);
+      Subscription worker = subscribe(2, to);
+      node.scheduler.advanceMillis(VISIBILITY_MILLIS + GRACE_MILLIS - 1);
+      AtomicInteger left = new AtomicInteger(steps);
+      node.scheduler.runUntil(() -> left.getAndDecrement() == 0 || to.deliveries().size() > 1);
+
+      Result<Done> answer = node.await(node.ack(to.deliveries().getFirst()));
+
+      node.scheduler.runReady();
+      if (to.deliveries().size() > 1) {
+        assertThat(answer)
+            .isEqualTo(
+                Result.rejected(
+                    new Rejection.LeaseLost(
+                        "jobs", to.deliveries().getFirst().message().id().toString())));
+        node.accepted(node.ack(to.deliveries().getLast()));
+      } else {
+        assertThat(answer).isEqualTo(Result.accepted(Done.INSTANCE));
+      }
+      assertThat(node.summary("jobs").depth()).isZero();
+      worker.close();
+    }
   }
 
   @Test
