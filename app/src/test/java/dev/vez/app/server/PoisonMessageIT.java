@@ -45,7 +45,7 @@ class PoisonMessageIT extends SharedBroker {
 
   @Test
   void shouldDeadLetterItAtTheLimitIfWorkersSubscribe(@TempDir Path folder) throws Exception {
-    fill("subscribed", Duration.ofSeconds(30));
+    fill("subscribed", Duration.ofSeconds(10));
     Path log = Files.createFile(folder.resolve("processed"));
 
     int crashes = 0;

@@ -5,7 +5,7 @@ import dev.vez.domain.message.LeasedMessage;
 import java.util.List;
 
 /**
- * Sets the deadline of leases to {@code durationMillis} after this entry's log time. Their consumer
+ * Keeps leases until at least {@code durationMillis} after this entry's log time. Their consumer
  * cannot extend them now: its connection broke, or its protocol has no such request. Leases that
  * are no longer current are ignored, and so are attempts that have already failed. Idempotent.
  *

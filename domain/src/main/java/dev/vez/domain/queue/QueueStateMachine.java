@@ -570,7 +570,8 @@ public class QueueStateMachine implements StateMachine {
         continue;
       }
       if (command.isDisconnected()) {
-        parts.leases.await(lease, LeaseRecord.State.DISCONNECTED, deadlineMicros);
+        parts.leases.await(
+            lease, LeaseRecord.State.DISCONNECTED, Math.max(deadlineMicros, lease.deadlineMicros));
       } else {
         parts.leases.extend(lease, deadlineMicros, /* isExact= */ false);
       }

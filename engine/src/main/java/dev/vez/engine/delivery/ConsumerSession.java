@@ -47,8 +47,9 @@ final class ConsumerSession implements InternalCommand, Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
 
   /**
-   * How long a consumer whose connection broke keeps the messages that it is working on, so that it
-   * can connect again and extend their leases.
+   * How long a consumer whose connection broke keeps the messages that it is working on at least,
+   * so that it can connect again and extend their leases. Leases that last longer are not
+   * shortened.
    */
   static final long RECONNECT_MILLIS = 10_000;
 

@@ -208,8 +208,9 @@ class WorkerLeasesTest {
     node.accepted(node.ack(job));
   }
 
+  /** A job that blocks the event loop of its worker also keeps it from connecting again. */
   @Test
-  void shouldCountAFailedAttemptIfTheWorkerDoesNotReturn() {
+  void shouldCountAFailedAttemptAtTheDeadlineIfTheWorkerDoesNotReturn() {
     enqueue(2);
     Subscription broken = subscribe(3, sink);
     broken.disconnected();
@@ -217,7 +218,11 @@ class WorkerLeasesTest {
     subscribe(10, next);
     assertThat(next.deliveries()).hasSize(1);
 
-    node.scheduler.advanceMillis(RECONNECT_MILLIS + 100);
+    node.accepted(node.ack(next.deliveries().getFirst()));
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS - 100);
+    assertThat(next.deliveries()).hasSize(1);
+
+    node.scheduler.advanceMillis(200);
 
     assertThat(next.deliveries())
         .extracting(each -> each.message().attempts())

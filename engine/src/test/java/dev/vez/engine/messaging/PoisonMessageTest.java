@@ -38,7 +38,7 @@ class PoisonMessageTest {
   private static final int DEFAULT_LIMIT = 20;
 
   /** How long a consumer keeps the messages that it works on after its connection broke. */
-  private static final long RECONNECT_MILLIS = 10_100;
+  private static final long RECONNECT_MILLIS = VISIBILITY_MILLIS + 100;
 
   private static final long RETRY_MILLIS_MAX = 600_000;
 

@@ -53,8 +53,8 @@ public interface Subscription {
   /**
    * Ends the subscription because the connection to the consumer broke, or because this node has
    * ended it. Unlike after {@link #close}, the consumer keeps the messages that handlers had
-   * started for some seconds, so that it can connect again and extend their leases. Otherwise, this
-   * counts as a failed attempt. Idempotent.
+   * started until their leases end, and for some seconds at least, so that it can connect again and
+   * extend their leases. Otherwise, this counts as a failed attempt. Idempotent.
    */
   void disconnected();
 }

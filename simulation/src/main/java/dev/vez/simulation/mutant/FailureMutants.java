@@ -102,7 +102,7 @@ final class FailureMutants {
                 Patches.commands(
                     command ->
                         command instanceof KeepLeases keep && keep.isDisconnected()
-                            ? new KeepLeases(keep.queue(), keep.messages(), 1, true)
+                            ? new ReleaseLeases(keep.queue(), keep.messages())
                             : command))
             .foundBy(Invariant.JOB_DONE_ONCE),
         new Mutant(

@@ -247,7 +247,7 @@ class FailedDeliveriesTest {
     Deliver job = group.takeDelivered().getFirst();
     LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
     group.apply(disconnected(job));
-    group.advance(10 * SECOND);
+    group.advance(30 * SECOND);
     assertThat(group.apply(new Tick()).effects()).contains(new LeaseOverdue(QUEUE, leased, true));
     group.apply(new ExtendLease(QUEUE, leased.id(), leased.lease(), 30_000));
 
