@@ -10,16 +10,16 @@ final class Connection {
   private Connection() {}
 
   static VezClient open() {
+    String address = System.getenv().getOrDefault("VEZ_ADDR", "http://localhost:5555");
     ClientOptions options = ClientOptions.DEFAULT;
     String authorities = System.getenv("VEZ_TLS_CA_CERT");
-    if (authorities != null) { // Otherwise, those of Java.
+    if (authorities != null && !address.startsWith("http://")) { // Otherwise, those of Java.
       options = options.withTls(new TlsOptions(Path.of(authorities), null, null));
     }
     String apiKey = System.getenv("VEZ_API_KEY");
     if (apiKey != null) {
       options = options.withApiKey(apiKey);
     }
-    String address = System.getenv().getOrDefault("VEZ_ADDR", "http://localhost:5555");
     return VezClient.of(BrokerAddress.parseAll(address), options);
   }
 }

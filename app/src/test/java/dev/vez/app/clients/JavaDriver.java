@@ -6,6 +6,8 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.vez.app.cli.support.Json;
+import dev.vez.app.config.LogFormat;
+import dev.vez.app.logging.Logs;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
@@ -36,12 +38,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.slf4j.event.Level;
 
 /** Runs the Java client for the conformance suite, as the drivers of the other languages do. */
 final class JavaDriver {
@@ -51,28 +54,47 @@ final class JavaDriver {
   private JavaDriver() {}
 
   public static void main(String[] args) throws IOException {
-    VezClient client =
-        VezClient.of(
-            BrokerAddress.parseAll(variable("VEZ_ADDR")),
-            ClientOptions.DEFAULT
-                .withApiKey(variable("VEZ_API_KEY"))
-                .withTls(new TlsOptions(Path.of(variable("VEZ_TLS_CA_CERT")), null, null)));
-    Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true));
+    Logs.start(Level.WARN, LogFormat.TEXT); // The command line's classes turn logging off.
+    List<BrokerAddress> addresses = BrokerAddress.parseAll(variable("VEZ_ADDR", ""));
+    Duration timeout = millis("DRIVER_TIMEOUT_MS", ProducerOptions.DEFAULT.timeout());
+    ClientOptions defaults = ClientOptions.DEFAULT;
+    ClientOptions options =
+        new ClientOptions(defaults.connectTimeout(), timeout, defaults.maxMessageBytes())
+            .withApiKey(variable("VEZ_API_KEY", ""));
+    String authorities = variable("VEZ_TLS_CA_CERT", "");
+    if (addresses.getFirst().secure() && !authorities.isEmpty()) {
+      options = options.withTls(new TlsOptions(Path.of(authorities), null, null));
+    }
+    VezClient client = VezClient.of(addresses, options);
+    Producer producer =
+        client.producer(
+            ProducerOptions.DEFAULT
+                .withTimeout(timeout)
+                .withIdempotency(Boolean.parseBoolean(variable("DRIVER_IDEMPOTENT", "true"))));
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
       Struct command = parse(line);
-      switch (command.getFieldsOrThrow("do").getStringValue()) {
-        case "consume" -> consume(client, command);
-        case "cancel" -> cancel(client, command);
-        default -> publish(producer, command);
+      try {
+        switch (command.getFieldsOrThrow("do").getStringValue()) {
+          case "consume" -> consume(client, command);
+          case "cancel" -> cancel(client, command);
+          default -> publish(producer, command);
+        }
+      } catch (IllegalArgumentException invalid) {
+        say(Map.of("rejected", "INVALID_ARGUMENT"));
       }
     }
     Runtime.getRuntime().halt(1); // The test has ended.
   }
 
-  private static String variable(String name) {
-    return Objects.requireNonNull(System.getenv(name), name);
+  private static String variable(String name, String otherwise) {
+    return System.getenv().getOrDefault(name, otherwise);
+  }
+
+  private static Duration millis(String name, Duration otherwise) {
+    String value = variable(name, "");
+    return value.isEmpty() ? otherwise : Duration.ofMillis(Long.parseLong(value));
   }
 
   private static void cancel(VezClient client, Struct command) {
@@ -91,10 +113,11 @@ final class JavaDriver {
     Consumer consumer =
         client.subscribe(
             command.getFieldsOrThrow("queue").getStringValue(),
-            SubscribeOptions.DEFAULT.withConcurrency(
-                (int) command.getFieldsOrThrow("concurrency").getNumberValue()),
+            SubscribeOptions.DEFAULT
+                .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
+                .withShutdownTimeout(
+                    millis("DRIVER_SHUTDOWN_MS", SubscribeOptions.DEFAULT.shutdownTimeout())),
             JavaDriver::handle);
-    Runtime.getRuntime().addShutdownHook(new Thread(consumer::close));
     var _ =
         consumer
             .ended()
@@ -124,24 +147,57 @@ final class JavaDriver {
       TimeUnit.MILLISECONDS.sleep(10);
     }
     TimeUnit.MILLISECONDS.sleep(Integer.parseInt(headers.getOrDefault("takes_ms", "0")));
+    new CompletableFuture<Void>() // Unlike sleep, join ignores interruption.
+        .completeOnTimeout(
+            null, Long.parseLong(headers.getOrDefault("blocks_ms", "0")), TimeUnit.MILLISECONDS)
+        .join();
+    switch (headers.getOrDefault("fails_with", "")) {
+      case "invalid_text" -> throw new IllegalStateException("Ann " + (char) 0xD83D);
+      case "huge_text" -> throw new IllegalStateException("\u20ac".repeat(3_500_000));
+      case "no_text" -> throw new Unprintable();
+      case "fatal" -> {
+        Thread.currentThread().interrupt();
+        throw new StackOverflowError("fatal");
+      }
+      default -> {}
+    }
     if (headers.containsKey("fails")) {
       throw new IllegalStateException(headers.get("fails"));
     }
     say(Map.of("finished", name));
   }
 
+  private static final class Unprintable extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public String getMessage() {
+      throw new UnsupportedOperationException();
+    }
+  }
+
   /** The producer always sends in batches, so all ways to publish are the same. */
   private static void publish(Producer producer, Struct command) {
     Map<String, String> headers =
         command.getFieldsOrThrow("headers").getStructValue().getFieldsMap().entrySet().stream()
-            .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().getStringValue()));
+            .collect(
+                Collectors.toMap(
+                    Map.Entry::getKey,
+                    each -> each.getValue().getStringValue(),
+                    (a, _) -> a,
+                    HashMap::new));
     SendOptions options =
         SendOptions.DEFAULT
             .withDelay(Duration.ofMillis(Long.parseLong(headers.getOrDefault("delay_ms", "0"))))
-            .withName(headers.getOrDefault("name", ""));
+            .withName(headers.getOrDefault("name", ""))
+            .withIdempotencyKey(headers.getOrDefault("key", ""));
+    boolean reuses = command.getFieldsOrThrow("how").getStringValue().equals("reuse");
     List<CompletionStage<SentMessage>> answers = new ArrayList<>();
     try (Scope _ = trace(headers.getOrDefault("trace", "")).makeCurrent()) {
       for (Value payload : command.getFieldsOrThrow("payloads").getListValue().getValuesList()) {
+        if (reuses) { // A ByteString is immutable, so only the map can be reused.
+          headers.put("index", Integer.toString(answers.size()));
+        }
         answers.add(
             producer.send(
                 command.getFieldsOrThrow("queue").getStringValue(),
@@ -150,10 +206,16 @@ final class JavaDriver {
                 options));
       }
     }
+    headers.clear();
     try {
-      List<String> ids =
-          answers.stream().map(each -> each.toCompletableFuture().join().id()).toList();
-      say(Map.of("published", ids));
+      List<SentMessage> sent =
+          answers.stream().map(each -> each.toCompletableFuture().join()).toList();
+      say(
+          Map.of(
+              "published",
+              sent.stream().map(SentMessage::id).toList(),
+              "duplicates",
+              sent.stream().map(SentMessage::isDuplicate).toList()));
     } catch (CompletionException failure) {
       say(Map.of("rejected", reasonOf(failure)));
     }

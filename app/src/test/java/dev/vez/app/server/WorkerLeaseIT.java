@@ -192,7 +192,9 @@ class WorkerLeaseIT extends SharedBroker {
     CountDownLatch never = new CountDownLatch(1);
     try (Consumer _ =
             client.subscribe(
-                "endless", WITHOUT_EXTENSIONS.withCloseTimeout(Duration.ZERO), _ -> never.await());
+                "endless",
+                WITHOUT_EXTENSIONS.withShutdownTimeout(Duration.ZERO),
+                _ -> never.await());
         Consumer _ =
             client.subscribe(
                 "unsettled",

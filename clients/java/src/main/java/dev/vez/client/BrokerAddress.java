@@ -41,7 +41,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
     try {
       URI uri = new URI(text.contains("://") ? text : "http://" + text);
       boolean secure = "https".equals(uri.getScheme());
-      boolean bare = uri.getPath().isEmpty() || uri.getPath().equals("/");
+      boolean bare = "".equals(uri.getPath()) || "/".equals(uri.getPath());
       if ((secure || "http".equals(uri.getScheme()))
           && uri.getHost() != null
           && uri.getRawUserInfo() == null
@@ -83,6 +83,11 @@ public record BrokerAddress(String host, int port, boolean secure) {
 
   private static String withoutBrackets(String host) {
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+  }
+
+  /** Whether the host is this machine, as far as can be told without DNS. */
+  boolean isLoopback() {
+    return host.matches("(?i)(.+\\.)?localhost\\.?|127(\\.\\d+){3}|[0:]+:0*1");
   }
 
   /** Returns {@code host:port}. */

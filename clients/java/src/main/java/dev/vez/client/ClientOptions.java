@@ -1,6 +1,7 @@
 package dev.vez.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +25,13 @@ public record ClientOptions(
       new ClientOptions(Duration.ofSeconds(5), Duration.ofSeconds(30), 64 * 1024 * 1024);
 
   public ClientOptions {
-    if (connectTimeout.toMillis() < 1 || callTimeout.toMillis() < 1 || maxMessageBytes < 1) {
+    Arguments.positive("connectTimeout", connectTimeout);
+    Arguments.positive("callTimeout", callTimeout);
+    if (maxMessageBytes < 1) {
       throw new IllegalArgumentException(
-          "Expected timeouts of 1 ms or more and a positive maxMessageBytes, but got %s, %s, %d"
-              .formatted(connectTimeout, callTimeout, maxMessageBytes));
+          "maxMessageBytes: expected 1 or more, but got " + maxMessageBytes);
     }
-    if (!apiKey.chars().allMatch(c -> c > ' ' && c <= '~')) {
+    if (!Objects.requireNonNull(apiKey, "apiKey").chars().allMatch(c -> c > ' ' && c <= '~')) {
       throw new IllegalArgumentException(
           "Expected an API key of printable ASCII characters, but got another character");
     }

@@ -3,6 +3,7 @@ package dev.vez.client;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Delivery {
 
   private static final int USED_KEYS_MAX = 100;
+
+  /** For all keys together, so that any broker can read the request. */
+  private static final int USED_KEY_CHARS_MAX = 16_384;
+
   private static final long AMOUNT_MAX = 1_000_000_000;
+  static final int ERROR_CODE_POINTS_MAX = 1_000;
+  private static final Duration LEASE_MAX = Duration.ofHours(12);
+
+  /** How long the broker keeps the leases of a connection that has broken. */
+  private static final long GRACE_MILLIS = 10_000;
 
   /**
    * Maximum time between extensions. When a connection breaks, the broker ends its leases after 10
@@ -29,6 +39,7 @@ public final class Delivery {
   private final boolean isTimed;
   private final AtomicBoolean settled = new AtomicBoolean();
   private volatile boolean lost;
+  private volatile boolean abandoned;
 
   /** When a handler started to work on the message. */
   private volatile long startedNanos;
@@ -44,6 +55,12 @@ public final class Delivery {
   /** When the lease is due for its next automatic extension. */
   private long extendNanos;
 
+  /** When the broker last granted or extended the lease. */
+  private long confirmedNanos;
+
+  /** Whether the ack or nack was sent more than once. */
+  private boolean isRepeated;
+
   Delivery(Subscriber subscriber, dev.vez.protos.vez.v1.Delivery delivery, long receivedNanos) {
     this.subscriber = subscriber;
     this.message = ReceivedMessage.of(delivery.getMessage());
@@ -58,6 +75,7 @@ public final class Delivery {
     leaseMillis = delivery.getLeaseMs();
     receivedNanos = nowNanos;
     expiryNanos = nowNanos;
+    confirmedNanos = nowNanos;
     lost = false;
     extended(nowNanos, leaseMillis);
   }
@@ -68,6 +86,26 @@ public final class Delivery {
     expiryNanos = expiry - expiryNanos > 0 ? expiry : expiryNanos;
     // The other half is for delays.
     extendNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(millis / 2, EXTEND_MILLIS_MAX));
+  }
+
+  /** Notes that the broker has extended the lease. */
+  void confirmed(long nowNanos) {
+    confirmedNanos = nowNanos;
+  }
+
+  /** Notes that the ack or nack is sent again, because the first one was not answered. */
+  void repeated() {
+    isRepeated = true;
+  }
+
+  /**
+   * Whether a refused ack or nack only means that an earlier attempt has succeeded: it is a
+   * repetition, and the lease cannot have expired yet.
+   */
+  boolean wasSettledBefore(long nowNanos) {
+    return isRepeated
+        && TimeUnit.NANOSECONDS.toMillis(nowNanos - confirmedNanos)
+            < Math.min(leaseMillis, GRACE_MILLIS);
   }
 
   /** Whether the message was delivered again after this time. */
@@ -104,7 +142,8 @@ public final class Delivery {
   /**
    * Nacks the message after a failed attempt.
    *
-   * @param error what went wrong, for the queue's {@code on_failure} script; may be empty
+   * @param error what went wrong, for the queue's {@code on_failure} script; may be empty. Only its
+   *     first 1,000 characters are sent
    */
   public CompletionStage<SettleResult> nack(String error) {
     return nack(error, Map.of());
@@ -115,7 +154,8 @@ public final class Delivery {
    * has used, as {@link #done} does. For example, a call that a provider rejects may have used
    * nothing.
    *
-   * @param error what went wrong, for the queue's {@code on_failure} script; may be empty
+   * @param error what went wrong, for the queue's {@code on_failure} script; may be empty. Only its
+   *     first 1,000 characters are sent
    * @param used amounts from 0 to 1,000,000,000, for at most 100 throttle keys of the message
    * @throws IllegalArgumentException if there are more, or an amount is out of range
    */
@@ -125,6 +165,17 @@ public final class Delivery {
 
   private CompletionStage<SettleResult> settle(
       Settling.Kind kind, String error, Map<String, Long> used) {
+    Objects.requireNonNull(error, "error");
+    int keyChars = 0;
+    for (Map.Entry<String, Long> each : Objects.requireNonNull(used, "used").entrySet()) {
+      keyChars += Arguments.text("used (a key)", each.getKey()).length();
+      Objects.requireNonNull(each.getValue(), "used[" + each.getKey() + "]");
+    }
+    if (keyChars > USED_KEY_CHARS_MAX) {
+      throw new IllegalArgumentException(
+          "used: expected keys of at most %d characters together, but got %d"
+              .formatted(USED_KEY_CHARS_MAX, keyChars));
+    }
     if (used.size() > USED_KEYS_MAX
         || used.values().stream().anyMatch(amount -> amount < 0 || amount > AMOUNT_MAX)) {
       throw new IllegalArgumentException(
@@ -139,14 +190,17 @@ public final class Delivery {
    * Extends the lease.
    *
    * @param duration how long the lease should last from now, 1 millisecond to 12 hours
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public CompletionStage<SettleResult> extend(Duration duration) {
+    Arguments.positive("duration", duration);
+    Arguments.upTo("duration", duration, LEASE_MAX, "12 hours");
     return subscriber.settle(
         new Settling(
             this,
             Settling.Kind.EXTEND,
             "",
-            Math.max(1, duration.toMillis()),
+            Arguments.millis(duration),
             Map.of(),
             new CompletableFuture<>()));
   }
@@ -163,6 +217,16 @@ public final class Delivery {
     lost = true;
   }
 
+  /** Gives the message up unless it is settled, so that it never is. Returns whether it did. */
+  boolean abandon() {
+    abandoned = isFirstToSettle();
+    return abandoned;
+  }
+
+  boolean isAbandoned() {
+    return abandoned;
+  }
+
   /** Notes that a handler starts to work on the message. */
   void start(long nowNanos) {
     startedNanos = nowNanos;
@@ -173,7 +237,7 @@ public final class Delivery {
     return new Settling(
         this,
         kind == Settling.Kind.ACK && isTimed ? Settling.Kind.DONE : kind,
-        error,
+        error.isEmpty() ? "" : Arguments.sanitized(error, ERROR_CODE_POINTS_MAX),
         // Rounded up: no message is free.
         isTimed ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos) + 1 : 0,
         Map.copyOf(used),
@@ -232,6 +296,15 @@ public final class Delivery {
       EXTEND,
       /** An ack with a report of the work. */
       DONE
+    }
+
+    /** Returns an upper bound of the size on the wire. */
+    int bytes() {
+      int bytes = 64 + 3 * error.length();
+      for (String key : used.keySet()) {
+        bytes += 16 + 3 * key.length();
+      }
+      return bytes;
     }
 
     boolean isAck() {

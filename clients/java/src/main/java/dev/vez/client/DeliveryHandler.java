@@ -10,7 +10,8 @@ public interface DeliveryHandler {
    *
    * <p>With automatic settling, the consumer acks the message when this method returns. If the
    * method throws, the consumer nacks the message with the text of the exception. It does neither
-   * if the handler has already settled the message.
+   * if the handler has already settled the message. So the work must be finished when the method
+   * returns. To finish it on another thread, use {@link SubscribeOptions.Settling#BY_HANDLER}.
    */
   void handle(Delivery delivery) throws Exception;
 }

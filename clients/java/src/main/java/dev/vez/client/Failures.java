@@ -116,6 +116,10 @@ final class Failures {
         last);
   }
 
+  static VezException closed() {
+    return of(Status.Code.UNAVAILABLE, "the client is closed", "", null);
+  }
+
   /** Returns the failure of a message that the broker cannot accept. */
   static VezException invalid(String problem) {
     return of(Status.Code.INVALID_ARGUMENT, problem, "INVALID_ARGUMENT", null);

@@ -3,6 +3,7 @@ package dev.vez.client;
 import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.QueueConfig;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * The settings of a queue to create.
@@ -16,6 +17,15 @@ import java.time.Duration;
  */
 public record NewQueue(
     String name, String onEnqueueScript, String onFailureScript, Duration visibilityTimeout) {
+
+  public NewQueue {
+    Arguments.text("name", name);
+    Arguments.text("onEnqueueScript", onEnqueueScript);
+    Arguments.text("onFailureScript", onFailureScript);
+    if (!Objects.requireNonNull(visibilityTimeout, "visibilityTimeout").isZero()) {
+      Arguments.positive("visibilityTimeout", visibilityTimeout);
+    }
+  }
 
   /** A queue without scripts, with the default visibility timeout. */
   public static NewQueue named(String name) {
@@ -44,7 +54,7 @@ public record NewQueue(
             QueueConfig.newBuilder()
                 .setOnEnqueueScript(onEnqueueScript)
                 .setOnFailureScript(onFailureScript)
-                .setVisibilityTimeoutMs(visibilityTimeout.toMillis()))
+                .setVisibilityTimeoutMs(Arguments.millis(visibilityTimeout)))
         .build();
   }
 }

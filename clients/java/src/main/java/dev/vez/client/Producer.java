@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -42,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each message succeeds or fails on its own. Its stage completes with the message's ID once the
- * message is durable, or fails with a {@link VezException}.
+ * message is durable, or fails with a {@link VezException}. Failures are also logged, at most one
+ * every 10 seconds. If the program ends without closing the producer, a shutdown hook waits for the
+ * messages sent so far.
  *
  * <p>The producer sends a message again if it was certainly not accepted and a retry can help: if
  * the queue's group has a new leader, a node is shutting down, a limit is reached, or no broker can
@@ -75,8 +78,8 @@ public final class Producer implements AutoCloseable {
   private static final long OVERDUE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
-   * How much longer than the message timeout the producer waits for an answer. Normally, the server
-   * answers before this.
+   * How much longer than the message timeout a stream may be silent before the producer opens
+   * another one.
    */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -87,6 +90,9 @@ public final class Producer implements AutoCloseable {
 
   private final ManagedChannel channel;
   private final ProducerOptions options;
+  private final long timeoutNanos;
+  private final Warnings warnings;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Prefix of the idempotency keys that this producer generates. */
   private final String keyPrefix = UUID.randomUUID() + "-";
@@ -109,6 +115,11 @@ public final class Producer implements AutoCloseable {
   private long unansweredBytes;
   private boolean closing;
 
+  /** The number of the last message that {@link #drain} waits for, and how many it still does. */
+  private long drainNumber;
+
+  private int draining;
+
   /** Whether a thread is sending a batch. */
   private boolean isSending;
 
@@ -120,9 +131,11 @@ public final class Producer implements AutoCloseable {
 
   private @Nullable VezException lastFailure;
 
-  Producer(ManagedChannel channel, ProducerOptions options) {
+  Producer(ManagedChannel channel, ProducerOptions options, Warnings warnings) {
     this.channel = channel;
     this.options = options;
+    this.timeoutNanos = Arguments.nanos(options.timeout());
+    this.warnings = warnings;
     this.unsent = new UnsentMessages(options.batchesInFlight());
     VezClient.daemon(this::sendAll, "vez-producer").start();
   }
@@ -133,6 +146,7 @@ public final class Producer implements AutoCloseable {
    *
    * @return completes with the message's ID once the message is durable. Completes on a gRPC
    *     thread: run slow continuations on another thread.
+   * @throws IllegalArgumentException if the queue name or a header is not valid Unicode
    */
   public CompletionStage<String> send(
       String queue, Map<String, String> headers, ByteString payload) {
@@ -149,9 +163,14 @@ public final class Producer implements AutoCloseable {
    */
   public CompletionStage<SentMessage> send(
       String queue, Map<String, String> headers, ByteString payload, SendOptions sendOptions) {
+    Arguments.text("queue", queue);
+    Arguments.headers(headers);
+    Objects.requireNonNull(payload, "payload");
+    Objects.requireNonNull(sendOptions, "sendOptions");
     if (queue.length() > TEXT_MAX || headers.size() > TEXT_MAX) {
       // The broker could not read a request that contains the message, and would end the stream.
-      return CompletableFuture.failedFuture(
+      return rejected(
+          queue.substring(0, Math.min(queue.length(), TEXT_MAX)),
           Failures.invalid(
               "expected a queue name of at most 255 characters and at most 128 headers, but got"
                   + " %d and %d".formatted(queue.length(), headers.size())));
@@ -165,19 +184,21 @@ public final class Producer implements AutoCloseable {
                     ? keyPrefix + Long.toString(lastKey.incrementAndGet(), Character.MAX_RADIX)
                     : sendOptions.idempotencyKey())
             .setDelayMs(sendOptions.delayMillis())
-            .setTtlMs(SendOptions.millis(sendOptions.ttl()))
+            .setTtlMs(Arguments.millis(sendOptions.ttl()))
             .setName(sendOptions.name())
-            .setMaxDelayMs(SendOptions.millis(sendOptions.maxDelay()))
+            .setMaxDelayMs(Arguments.millis(sendOptions.maxDelay()))
             .build();
     long bytes = message.getSerializedSize();
-    long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
+    long deadlineNanos = System.nanoTime() + timeoutNanos;
     lock.lock();
     try {
       while (!closing && !hasRoom(bytes)) {
-        room.await();
+        if (room.awaitNanos(deadlineNanos - System.nanoTime()) <= 0) {
+          return rejected(queue, Failures.tooLate(options.timeout(), lastFailure));
+        }
       }
       if (closing) {
-        return CompletableFuture.failedFuture(new IllegalStateException("The producer is closed"));
+        return rejected(queue, new IllegalStateException("The producer is closed"));
       }
       unanswered++;
       unansweredBytes += bytes;
@@ -190,11 +211,16 @@ public final class Producer implements AutoCloseable {
       return answer;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return CompletableFuture.failedFuture(
-          new CancellationException("Interrupted while waiting for unanswered messages"));
+      return rejected(
+          queue, new CancellationException("Interrupted while waiting for unanswered messages"));
     } finally {
       lock.unlock();
     }
+  }
+
+  private CompletionStage<SentMessage> rejected(String queue, RuntimeException failure) {
+    warnings.publishFailed(queue, failure);
+    return CompletableFuture.failedFuture(failure);
   }
 
   private boolean hasRoom(long bytes) {
@@ -248,6 +274,29 @@ public final class Producer implements AutoCloseable {
       lock.unlock();
     }
     flush();
+    warnings.flush();
+  }
+
+  /**
+   * Waits for the messages sent so far, which takes at most the timeout. Unlike {@link #flush}, it
+   * also returns if other threads keep sending, or if a continuation has called System.exit.
+   */
+  void drain() throws InterruptedException {
+    lock.lock();
+    try {
+      drainNumber = unsent.lastNumber();
+      draining = unanswered;
+      for (long nanos = timeoutNanos + 2 * SLEEP_NANOS; draining > 0 && nanos > 0; ) {
+        nanos = room.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Completes when the producer is closed and all its messages are answered. */
+  CompletionStage<Void> ended() {
+    return ended;
   }
 
   // Sender thread
@@ -273,6 +322,7 @@ public final class Producer implements AutoCloseable {
       throw new IllegalStateException("Expected that nobody interrupts this thread", e);
     } finally {
       lock.unlock();
+      ended.complete(null);
     }
   }
 
@@ -330,10 +380,16 @@ public final class Producer implements AutoCloseable {
     if (!overdue.isEmpty()) {
       VezException failure = Failures.tooLate(options.timeout(), lastFailure);
       overdue.forEach(each -> fail(each, failure));
-      complete();
     }
+    List<Outgoing> silent = stream == null ? List.of() : stream.takeOverdue(now);
+    if (!silent.isEmpty()) {
+      VezException failure =
+          Failures.unknown("no answer within " + options.timeout().toMillis() + " ms", null);
+      silent.forEach(each -> fail(each, failure));
+    }
+    complete();
     PublishStream current = stream;
-    long patienceNanos = options.timeout().toNanos() + PATIENCE_NANOS;
+    long patienceNanos = timeoutNanos + PATIENCE_NANOS;
     if (current != null && current.isSilentSince(now - patienceNanos)) {
       stream = null;
       outsideLock(() -> current.cancel("no answer in time"));
@@ -378,11 +434,13 @@ public final class Producer implements AutoCloseable {
                     + failure.getMessage(),
                 failure)
             : failure;
+    warnings.publishFailed(message.queue(), told);
     answer(message, () -> message.answer().completeExceptionally(told));
   }
 
   private void answer(Outgoing message, Runnable completion) {
     unanswered--;
+    draining -= message.number() <= drainNumber ? 1 : 0;
     unansweredBytes -= message.bytes();
     completions.add(completion);
   }

@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Options of a {@link Producer}.
  *
- * @param timeout how long the producer tries to deliver a message, retries included, before it
- *     fails the message
+ * @param timeout how long the producer tries to deliver a message, before it fails the message.
+ *     This includes waiting for room, connecting, retries and waiting for the answer
  * @param isIdempotent whether the producer gives every message an idempotency key. The producer can
  *     then resend a message whose outcome is unknown, and the broker accepts it only once. Costs
  *     the broker some work and storage per message.
@@ -26,9 +26,7 @@ public record ProducerOptions(
       new ProducerOptions(Duration.ofSeconds(30), false, 8, 16_384);
 
   public ProducerOptions {
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("Expected a positive timeout, but got " + timeout);
-    }
+    Arguments.positive("timeout", timeout);
     if (batchesInFlight < 1 || unansweredMessages < 1) {
       throw new IllegalArgumentException(
           "Expected batchesInFlight and unansweredMessages of 1 or more, but got %d and %d"

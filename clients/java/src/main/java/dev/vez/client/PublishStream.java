@@ -14,6 +14,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,9 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
 
   /** Batches in the order in which the server answers them. */
   private final ArrayDeque<Batch> awaiting = new ArrayDeque<>();
+
+  /** Numbers of the messages in these batches that have timed out, so their answers are ignored. */
+  private final Set<Long> timedOut = new HashSet<>();
 
   private long messageBytesMax;
   private boolean hasAnswered;
@@ -107,6 +111,22 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     return oldest != null && oldest.sentNanos() - nanos < 0;
   }
 
+  /** Returns the messages that were sent and have timed out since the last call. */
+  List<Outgoing> takeOverdue(long now) {
+    List<Outgoing> overdue = new ArrayList<>();
+    for (Batch batch : awaiting) {
+      for (Outgoing message : batch.messages()) {
+        if (now - message.deadlineNanos() < 0) {
+          break; // The following messages are younger.
+        }
+        if (timedOut.add(message.number())) {
+          overdue.add(message);
+        }
+      }
+    }
+    return overdue;
+  }
+
   /** The server sends its headers first, before it reads any request. */
   @Override
   public void onHeaders(Metadata headers) {
@@ -126,6 +146,9 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     VezException last = null;
     for (int i = 0; i < batch.messages().size(); i++) {
       Outgoing message = batch.messages().get(i);
+      if (timedOut.remove(message.number())) {
+        continue;
+      }
       PublishResult result =
           response.hasFailure()
               ? PublishResult.newBuilder().setFailure(response.getFailure()).build()
@@ -172,6 +195,9 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     for (Batch batch : awaiting) {
       List<Outgoing> again = new ArrayList<>();
       for (Outgoing message : batch.messages()) {
+        if (timedOut.remove(message.number())) {
+          continue;
+        }
         if (isFinal || channel.isShutdown() || !(isCertain || message.isRepeatable())) {
           producer.fail(message, told);
         } else {

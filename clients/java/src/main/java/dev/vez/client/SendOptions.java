@@ -2,6 +2,7 @@ package dev.vez.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param idempotencyKey lets the broker detect duplicates, at most 128 bytes of UTF-8; empty for
  *     none, or for one that the producer generates ({@link ProducerOptions#withIdempotency})
- * @param delay how long the message waits before it can be delivered, up to ten years
+ * @param delay how long the message waits before it can be delivered, up to ten years; a negative
+ *     delay counts as zero
  * @param deliverAt when it can be delivered, by the clock of this machine; null to use {@code
- *     delay}. If the message is sent again, the remaining time is calculated again
+ *     delay}. A time in the past means now. If the message is sent again, the remaining time is
+ *     calculated again
  * @param ttl for how long it can be delivered after that, up to ten years; zero for ever. An
  *     expired message is removed
  * @param name a name for replacing and cancelling the message, at most 128 bytes of UTF-8; empty
@@ -33,15 +36,25 @@ public record SendOptions(
     String name,
     Duration maxDelay) {
 
+  private static final Duration TEN_YEARS = Duration.ofDays(3_650);
+
   /** Delivered as soon as possible, without an expiry, a name or an idempotency key. */
   public static final SendOptions DEFAULT =
       new SendOptions("", Duration.ZERO, null, Duration.ZERO, "", Duration.ZERO);
 
   public SendOptions {
-    if (delay.isNegative() || ttl.isNegative() || maxDelay.isNegative()) {
+    Arguments.text("idempotencyKey", idempotencyKey);
+    Arguments.text("name", name);
+    delay = Objects.requireNonNull(delay, "delay").isNegative() ? Duration.ZERO : delay;
+    Arguments.upTo("delay", delay, TEN_YEARS, "ten years");
+    Arguments.upTo("ttl", ttl, TEN_YEARS, "ten years");
+    Arguments.upTo("maxDelay", maxDelay, TEN_YEARS, "ten years");
+    if (deliverAt != null && !delay.isZero()) {
+      throw new IllegalArgumentException("Expected either a delay or deliverAt, but got both");
+    }
+    if (deliverAt != null && deliverAt.isAfter(Instant.now().plus(TEN_YEARS))) {
       throw new IllegalArgumentException(
-          "Expected durations of zero or more, but got a delay of %s, a ttl of %s and a maxDelay of %s"
-              .formatted(delay, ttl, maxDelay));
+          "deliverAt: expected a time within ten years, but got " + deliverAt);
     }
   }
 
@@ -57,6 +70,7 @@ public record SendOptions(
 
   /** Returns a copy that is delivered at a certain time, or as soon as possible after it. */
   public SendOptions withDeliverAt(Instant time) {
+    Objects.requireNonNull(time, "deliverAt");
     return new SendOptions(idempotencyKey, Duration.ZERO, time, ttl, name, maxDelay);
   }
 
@@ -75,15 +89,10 @@ public record SendOptions(
     return new SendOptions(idempotencyKey, delay, deliverAt, ttl, name, duration);
   }
 
-  /** Returns a duration in milliseconds, rounded up. */
-  static long millis(Duration duration) {
-    return duration.plusNanos(999_999).toMillis();
-  }
-
   /** Returns how long a message waits that is sent now, in milliseconds, rounded up. */
   long delayMillis() {
     Instant time = deliverAt;
     Duration left = time == null ? delay : Duration.between(Instant.now(), time);
-    return left.isNegative() ? 0 : millis(left);
+    return left.isNegative() ? 0 : Arguments.millis(left);
   }
 }

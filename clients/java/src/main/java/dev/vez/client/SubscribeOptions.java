@@ -2,13 +2,14 @@ package dev.vez.client;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 
 /**
  * Options of a consumer created with {@link VezClient#subscribe}.
  *
  * @param prefetch maximum number of messages that the consumer holds and has not settled, 1 to
  *     100,000, including those that handlers work on; or {@link #ADAPTIVE_PREFETCH}
- * @param concurrency number of handlers that run in parallel, 1 or greater; with Java 24 or later,
+ * @param concurrency number of handlers that run in parallel, 1 to 100,000; with Java 24 or later,
  *     each has a virtual thread
  * @param limit number of messages after which the consumer ends, 0 for no limit. The consumer never
  *     receives more messages than this.
@@ -19,7 +20,11 @@ import java.time.temporal.ChronoUnit;
  *     the process ends.
  * @param reconnects whether the consumer opens a new stream if the current one breaks. If false,
  *     the consumer ends.
- * @param closeTimeout how long {@link Consumer#close} waits for running handlers
+ * @param waitsForQueue whether a consumer that reconnects also keeps trying while its queue does
+ *     not exist. If false, the consumer ends.
+ * @param shutdownTimeout how long {@link Consumer#close} waits for running handlers. Jobs that
+ *     still run afterwards are abandoned: they are logged, interrupted and never acked, and the
+ *     broker delivers them again as after a crash.
  */
 public record SubscribeOptions(
     int prefetch,
@@ -28,7 +33,8 @@ public record SubscribeOptions(
     Settling settling,
     Duration extendFor,
     boolean reconnects,
-    Duration closeTimeout) {
+    boolean waitsForQueue,
+    Duration shutdownTimeout) {
 
   /** Who settles a message. */
   public enum Settling {
@@ -38,7 +44,8 @@ public record SubscribeOptions(
     AUTOMATIC,
     /**
      * The handler settles, before it returns or later. The message stays leased until then, unless
-     * {@code extendFor} sets a limit.
+     * {@code extendFor} sets a limit. Use this if the handler passes the work to another thread.
+     * {@link Consumer#close} waits only for handlers, so let such work finish first.
      */
     BY_HANDLER,
     /**
@@ -64,7 +71,7 @@ public record SubscribeOptions(
 
   /**
    * Adaptive prefetch, one handler, no limit, automatic settling, leases extended as long as
-   * handlers run, reconnects, 10 seconds to close.
+   * handlers run, reconnects, waits for its queue, 20 seconds to shut down.
    */
   public static final SubscribeOptions DEFAULT =
       new SubscribeOptions(
@@ -74,69 +81,100 @@ public record SubscribeOptions(
           Settling.AUTOMATIC,
           ChronoUnit.FOREVER.getDuration(),
           true,
-          Duration.ofSeconds(10));
+          true,
+          Duration.ofSeconds(20));
 
   public SubscribeOptions {
+    Objects.requireNonNull(settling, "settling");
+    Objects.requireNonNull(extendFor, "extendFor");
+    Objects.requireNonNull(shutdownTimeout, "shutdownTimeout");
     if (prefetch != ADAPTIVE_PREFETCH && (prefetch < 1 || prefetch > PREFETCH_MAX)) {
       throw new IllegalArgumentException(
           "Expected a prefetch from 1 to %d, or %d for an adaptive one, but got %d"
               .formatted(PREFETCH_MAX, ADAPTIVE_PREFETCH, prefetch));
     }
-    if (concurrency < 1 || limit < 0) {
+    if (concurrency < 1 || concurrency > PREFETCH_MAX || limit < 0) {
       throw new IllegalArgumentException(
-          "Expected a concurrency of 1 or more and a limit of 0 or more, but got "
+          "Expected a concurrency from 1 to 100000 and a limit of 0 or more, but got "
               + concurrency
               + " and "
               + limit);
     }
-    if (extendFor.isNegative() || closeTimeout.isNegative()) {
+    if (extendFor.isNegative() || shutdownTimeout.isNegative()) {
       throw new IllegalArgumentException(
-          "Expected extendFor and closeTimeout of zero or more, but got "
+          "Expected extendFor and shutdownTimeout of zero or more, but got "
               + extendFor
               + " and "
-              + closeTimeout);
+              + shutdownTimeout);
     }
   }
 
   /** Returns a copy with the given prefetch, or with {@link #ADAPTIVE_PREFETCH}. */
   public SubscribeOptions withPrefetch(int messages) {
     return new SubscribeOptions(
-        messages, concurrency, limit, settling, extendFor, reconnects, closeTimeout);
+        messages,
+        concurrency,
+        limit,
+        settling,
+        extendFor,
+        reconnects,
+        waitsForQueue,
+        shutdownTimeout);
   }
 
   /** Returns a copy with the given number of parallel handlers. */
   public SubscribeOptions withConcurrency(int handlers) {
     return new SubscribeOptions(
-        prefetch, handlers, limit, settling, extendFor, reconnects, closeTimeout);
+        prefetch, handlers, limit, settling, extendFor, reconnects, waitsForQueue, shutdownTimeout);
   }
 
   /** Returns a copy with the given limit. */
   public SubscribeOptions withLimit(long messages) {
     return new SubscribeOptions(
-        prefetch, concurrency, messages, settling, extendFor, reconnects, closeTimeout);
+        prefetch,
+        concurrency,
+        messages,
+        settling,
+        extendFor,
+        reconnects,
+        waitsForQueue,
+        shutdownTimeout);
   }
 
   /** Returns a copy with the given settling mode. */
   public SubscribeOptions withSettling(Settling by) {
     return new SubscribeOptions(
-        prefetch, concurrency, limit, by, extendFor, reconnects, closeTimeout);
+        prefetch, concurrency, limit, by, extendFor, reconnects, waitsForQueue, shutdownTimeout);
   }
 
   /** Returns a copy that extends the lease of a message for at most the given time. */
   public SubscribeOptions withExtendFor(Duration duration) {
     return new SubscribeOptions(
-        prefetch, concurrency, limit, settling, duration, reconnects, closeTimeout);
+        prefetch,
+        concurrency,
+        limit,
+        settling,
+        duration,
+        reconnects,
+        waitsForQueue,
+        shutdownTimeout);
   }
 
   /** Returns a copy that reconnects, or does not. */
   public SubscribeOptions withReconnects(boolean again) {
     return new SubscribeOptions(
-        prefetch, concurrency, limit, settling, extendFor, again, closeTimeout);
+        prefetch, concurrency, limit, settling, extendFor, again, waitsForQueue, shutdownTimeout);
+  }
+
+  /** Returns a copy that waits for a queue that does not exist, or ends. */
+  public SubscribeOptions withWaitsForQueue(boolean waits) {
+    return new SubscribeOptions(
+        prefetch, concurrency, limit, settling, extendFor, reconnects, waits, shutdownTimeout);
   }
 
   /** Returns a copy with the given time for running handlers on close. */
-  public SubscribeOptions withCloseTimeout(Duration duration) {
+  public SubscribeOptions withShutdownTimeout(Duration duration) {
     return new SubscribeOptions(
-        prefetch, concurrency, limit, settling, extendFor, reconnects, duration);
+        prefetch, concurrency, limit, settling, extendFor, reconnects, waitsForQueue, duration);
   }
 }

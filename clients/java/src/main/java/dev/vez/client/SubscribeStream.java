@@ -148,6 +148,12 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
     return unanswered.stream().flatMap(sent -> sent.settlings().stream()).toList();
   }
 
+  /** The broker sends its headers once the subscription is open. */
+  @Override
+  public void onHeaders(Metadata headers) {
+    subscriber.locked(subscriber::opened);
+  }
+
   @Override
   public void onReady() {
     subscriber.locked(subscriber::written);

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +47,7 @@ final class Subscriber implements Consumer {
 
   private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
 
-  /** Codes with which a stream ends if a retry cannot succeed. */
+  /** Codes with which a stream ends if a retry cannot succeed, unless the queue is created. */
   private static final Set<Status.Code> FINAL =
       Set.of(
           Status.Code.NOT_FOUND,
@@ -61,13 +62,20 @@ final class Subscriber implements Consumer {
   /** More messages than this are rarely late at the same time. */
   private static final int LATE_MAX = 1_000;
 
-  /** The broker's limit on the number of settlements in a request. */
-  private static final int REQUEST_MAX = 4_096;
+  /**
+   * Any broker accepts a request of this size. It holds fewer than the 4,096 settlements allowed.
+   */
+  private static final int REQUEST_BYTES = 60 << 10;
+
+  /** After this many failed streams in a row, which take about a second, a warning is logged. */
+  private static final int FAILURES_TO_WARN = 7;
+
+  /** Failures that are further apart than this are not in a row. */
+  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long GATHER_MILLIS = 2;
   private static final long LOOK_MILLIS = 200;
   private static final long END_SECONDS = 5;
-  private static final int ERROR_CHARS = 1_000;
 
   /** For automatic extensions. Already completed, because nobody waits for their result. */
   private static final CompletableFuture<SettleResult> IGNORED =
@@ -145,8 +153,14 @@ final class Subscriber implements Consumer {
   /** Number of messages that are settled or given up. */
   private long done;
 
+  private int failuresInARow;
+  private long failedNanos = System.nanoTime();
+  private boolean isQueueMissing;
   private boolean isGathering;
   private boolean closing;
+
+  /** Whether handlers were still running when the shutdown timeout ended. */
+  private boolean hasAbandoned;
 
   /** Whether nothing can be settled any more. */
   private boolean isOver;
@@ -212,10 +226,10 @@ final class Subscriber implements Consumer {
       closing = true;
       arrival.signalAll();
       if (handling.containsKey(Thread.currentThread())) {
-        handlers.execute(this::close); // This handler must return first.
+        VezClient.daemon(this::close, "vez-close").start(); // This handler must return first.
         return;
       }
-      long nanos = TimeUnit.NANOSECONDS.convert(options.closeTimeout());
+      long nanos = TimeUnit.NANOSECONDS.convert(options.shutdownTimeout());
       while (!handling.isEmpty() && nanos > 0) {
         nanos = idle.awaitNanos(nanos);
       }
@@ -224,20 +238,54 @@ final class Subscriber implements Consumer {
     } finally {
       lock.unlock();
     }
-    locked(this::finish);
+    locked(
+        () -> {
+          abandon("the shutdown timeout has ended; raise it to let such jobs finish");
+          finish();
+        });
     ended
         .handle((result, failure) -> null)
         .completeOnTimeout(null, isAwaitingAnswers() ? END_SECONDS : 1, TimeUnit.SECONDS)
         .join();
+    abort(null);
+  }
+
+  /** Ends at once, without waiting for handlers or for the broker. */
+  void abort(@Nullable VezException failure) {
     locked(
         () -> {
-          if (!isOver) {
-            if (stream != null) {
-              stream.cancel();
-            }
-            end(null);
+          SubscribeStream last = stream;
+          if (last != null) {
+            leave(last);
+            last.cancel();
+          }
+          end(failure);
+        });
+  }
+
+  /** Gives up the jobs that are running. Their handlers are interrupted, but may go on. */
+  private void abandon(String why) {
+    List<String> ids = new ArrayList<>();
+    handling.forEach(
+        (thread, delivery) -> {
+          if (delivery.abandon()) {
+            ids.add(delivery.message().id());
+            begun.remove(delivery.message().id());
+            thread.interrupt();
           }
         });
+    handling.values().removeIf(Delivery::isAbandoned);
+    idle.signalAll();
+    if (!ids.isEmpty()) {
+      hasAbandoned = true;
+      toReport = latest; // The broker returns messages at once unless it knows they were started.
+      warn("abandoned the running jobs " + ids + ", which will be delivered again: " + why);
+    }
+  }
+
+  /** Logs a warning as soon as the lock is released. */
+  private void warn(String text) {
+    completions.add(() -> Warnings.log("Queue " + queue + ": " + text));
   }
 
   /** Whether settlements are unanswered, so that it is worth waiting for a node that is slow. */
@@ -254,14 +302,31 @@ final class Subscriber implements Consumer {
   private void finish() {
     waiting.clear();
     flush();
-    if (stream != null) {
+    if (stream == null) {
+      if (settlings.isEmpty() || channel.isShutdown()) {
+        end(null);
+      }
+    } else if (!hasAbandoned) {
       stream.halfClose();
-    } else if (settlings.isEmpty() || channel.isShutdown()) {
-      end(null);
+    } else if (stream.unanswered().isEmpty()) {
+      // After a half-close, another worker would start the abandoned jobs at once.
+      stream.cancel();
     }
   }
 
   private void end(@Nullable Throwable failure) {
+    if (isOver) {
+      return;
+    }
+    abandon("the worker has ended");
+    List<String> unconfirmed =
+        settlings.stream()
+            .filter(Settling::isAck)
+            .map(ack -> ack.delivery().message().id())
+            .toList();
+    if (!unconfirmed.isEmpty()) {
+      warn("the broker has not confirmed the acks of " + unconfirmed + ", so they may run again");
+    }
     looking.cancel(false);
     closing = true;
     isOver = true;
@@ -307,6 +372,7 @@ final class Subscriber implements Consumer {
             lock.lock();
             prefetch.handled(nanos);
             handling.remove(Thread.currentThread());
+            boolean unusedFlag = Thread.interrupted(); // It would make the next job fail.
             idle.signalAll();
             if (settling != null) {
               var unused = settle(settling);
@@ -367,18 +433,25 @@ final class Subscriber implements Consumer {
     } catch (Throwable failure) {
       // Also catches errors: if the thread died, the consumer would hold messages without
       // processing them.
-      LOG.atLevel(failure instanceof Error ? Level.WARN : Level.DEBUG)
-          .setCause(failure)
-          .log("Queue {}: message handler failed", queue);
+      String text = report(delivery, failure);
       return options.settling() != SubscribeOptions.Settling.NOBODY && delivery.isFirstToSettle()
-          ? delivery.settling(Settling.Kind.NACK, textOf(failure), Map.of())
+          ? delivery.settling(Settling.Kind.NACK, text, Map.of())
           : null;
     }
   }
 
-  private static String textOf(Throwable failure) {
-    String text = String.valueOf(failure);
-    return text.length() > ERROR_CHARS ? text.substring(0, ERROR_CHARS) : text;
+  /** Logs the failure of a handler, and returns its text. */
+  private String report(Delivery delivery, Throwable failure) {
+    String text = failure.getClass().getName();
+    try {
+      text = Objects.requireNonNullElse(failure.toString(), text);
+      LOG.atLevel(failure instanceof Error ? Level.WARN : Level.DEBUG)
+          .setCause(failure)
+          .log("Queue {}: the handler failed for message {}", queue, delivery.message().id());
+    } catch (Throwable unprintable) {
+      // The exception is the program's code too, and its getMessage may throw.
+    }
+    return text;
   }
 
   // Settling
@@ -386,7 +459,7 @@ final class Subscriber implements Consumer {
   CompletionStage<SettleResult> settle(Settling settling) {
     lock.lock();
     try {
-      if (isOver) {
+      if (isOver || settling.delivery().isAbandoned()) {
         return CompletableFuture.failedFuture(Failures.unknown("the consumer has ended", null));
       }
       settlings.add(settling);
@@ -434,12 +507,26 @@ final class Subscriber implements Consumer {
       return;
     }
     do {
-      List<Settling> batch = settlings.subList(0, Math.min(settlings.size(), REQUEST_MAX));
-      current.send(batch, closing ? 0 : Math.max(0, wanted()), toReport);
+      List<Settling> batch = nextBatch();
+      // Credit comes last, or the broker could deliver messages that later requests settle.
+      boolean grants = !closing && batch.size() == settlings.size();
+      current.send(batch, grants ? Math.max(0, wanted()) : 0, toReport);
       batch.clear();
       reported = toReport == null ? reported : toReport;
       toReport = null;
     } while (!settlings.isEmpty());
+  }
+
+  /** Returns a view of the settlements that fit into the next request. */
+  private List<Settling> nextBatch() {
+    int count = 0;
+    for (int bytes = 0; count < settlings.size(); count++) {
+      bytes += settlings.get(count).bytes();
+      if (count > 0 && bytes > REQUEST_BYTES) {
+        break;
+      }
+    }
+    return settlings.subList(0, count);
   }
 
   /**
@@ -463,6 +550,9 @@ final class Subscriber implements Consumer {
   }
 
   private void extendLeases() {
+    if (hasAbandoned) {
+      finish(); // The last settlements may be answered by now.
+    }
     if (!handling.isEmpty() && latest != reported) {
       toReport = latest; // This handler may take longer than others before.
     }
@@ -503,6 +593,11 @@ final class Subscriber implements Consumer {
 
   // Called by the stream
 
+  /** Notes that the broker has accepted the subscription. */
+  void opened() {
+    isQueueMissing = false;
+  }
+
   /** Notes that everything that was sent has been written to the connection. */
   void written() {
     written.signalAll();
@@ -541,7 +636,10 @@ final class Subscriber implements Consumer {
 
   void settled(Settling settling, SettleResult result) {
     Delivery delivery = settling.delivery();
-    if (result != SettleResult.SETTLED) {
+    if (result == SettleResult.SETTLED) {
+      delivery.confirmed(System.nanoTime());
+    } else {
+      warnOfLostLease(settling);
       delivery.lose();
     }
     if (result == SettleResult.LEASE_LOST && settling.isAck()) {
@@ -556,6 +654,22 @@ final class Subscriber implements Consumer {
     completions.add(() -> settling.answer().complete(result));
   }
 
+  /** Warns once per lease, unless the refusal only shows that this consumer has settled it. */
+  private void warnOfLostLease(Settling refused) {
+    Delivery delivery = refused.delivery();
+    boolean isHarmless =
+        refused.kind() == Settling.Kind.EXTEND
+            ? delivery.isSettled()
+            : delivery.wasSettledBefore(System.nanoTime());
+    if (!isHarmless && !delivery.isLost() && begun.get(delivery.message().id()) == delivery) {
+      warn(
+          "lost the lease of message "
+              + delivery.message().id()
+              + ", so the job may run twice. If this worker was paused or cut off from the broker,"
+              + " raise the queue's visibility timeout");
+    }
+  }
+
   /**
    * Retries a failed settlement if that can help. A retry is harmless even if the first attempt
    * succeeded, because it names the lease.
@@ -564,13 +678,23 @@ final class Subscriber implements Consumer {
     if (!closing
         && (Failures.isRetryable(failure.reason())
             || failure.reason().equals(Failures.OUTCOME_UNKNOWN))) {
+      noteRepetition(settling);
       var unused = timer.schedule(() -> settle(settling), LOOK_MILLIS, TimeUnit.MILLISECONDS);
       return;
     }
     if (settling.kind() != Settling.Kind.EXTEND) {
+      warn(
+          "cannot settle message %s, so it may run again: %s"
+              .formatted(settling.delivery().message().id(), failure.getMessage()));
       over(settling.delivery());
     }
     completions.add(() -> settling.answer().completeExceptionally(failure));
+  }
+
+  private static void noteRepetition(Settling settling) {
+    if (settling.kind() != Settling.Kind.EXTEND) {
+      settling.delivery().repeated();
+    }
   }
 
   // Streams
@@ -596,33 +720,67 @@ final class Subscriber implements Consumer {
     // that they are settled or extended.
     grantMore();
     flush();
-    if (closing && handling.isEmpty()) {
+    if (isFinishing()) {
       finish();
     }
+  }
+
+  /** Whether the consumer is closing, and no longer waits for handlers. */
+  private boolean isFinishing() {
+    return closing && (handling.isEmpty() || hasAbandoned);
+  }
+
+  /** Takes back the settlements that a stream has not answered. */
+  private void leave(SubscribeStream over) {
+    stream = null;
+    // The broker returns these messages to the queue.
+    waiting.clear();
+    List<Settling> left = new ArrayList<>(over.unanswered());
+    // Without automatic extensions: the next stream extends all leases.
+    left.removeIf(each -> each.answer().isDone());
+    left.forEach(Subscriber::noteRepetition);
+    settlings.addAll(0, left);
   }
 
   void ended(SubscribeStream over, Status status, Metadata trailers) {
     if (stream != over) {
       return;
     }
-    stream = null;
-    // The broker has returned these messages to the queue.
-    waiting.clear();
-    List<Settling> left = new ArrayList<>(over.unanswered());
-    // Without automatic extensions: the next stream extends all leases.
-    left.removeIf(each -> each.answer().isDone());
-    settlings.addAll(0, left);
-    boolean isFinal = FINAL.contains(status.getCode());
+    leave(over);
+    VezException failure = Failures.of(status, trailers);
+    boolean waitsForQueue =
+        status.getCode() == Status.Code.NOT_FOUND && options.waitsForQueue() && !closing;
+    boolean isFinal = FINAL.contains(status.getCode()) && !waitsForQueue;
     if (status.isOk()
         || isFinal
         || channel.isShutdown()
         || !options.reconnects()
-        || (closing && handling.isEmpty() && settlings.isEmpty())) {
-      end(status.isOk() || (closing && !isFinal) ? null : Failures.of(status, trailers));
+        || (isFinishing() && settlings.isEmpty())) {
+      boolean isNormal = status.isOk() || (closing && !isFinal);
+      if (!isNormal) {
+        warn("the worker has ended and takes no more jobs: " + failure.getMessage());
+      }
+      end(isNormal ? null : failure);
     } else {
-      LOG.debug("Queue {}: consumer stream ended, reconnecting: {}", queue, status);
+      warnOfRetry(failure);
       var unused =
           timer.schedule(() -> locked(this::connect), backoff.next(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** Warns once per outage. */
+  private void warnOfRetry(VezException failure) {
+    long now = System.nanoTime();
+    failuresInARow = now - failedNanos > CALM_NANOS ? 1 : failuresInARow + 1;
+    failedNanos = now;
+    if (failure.code() == Status.Code.NOT_FOUND) {
+      if (!isQueueMissing) {
+        warn("the queue does not exist. The worker starts as soon as it is created");
+      }
+      isQueueMissing = true;
+      failuresInARow = 0;
+    } else if (failuresInARow == FAILURES_TO_WARN) {
+      warn("cannot receive messages, trying again: " + failure.getMessage());
     }
   }
 }

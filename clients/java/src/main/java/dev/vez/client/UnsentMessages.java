@@ -37,6 +37,7 @@ final class UnsentMessages {
    */
   record Outgoing(
       long number,
+      String queue,
       NewMessage message,
       SendOptions options,
       long deadlineNanos,
@@ -61,7 +62,7 @@ final class UnsentMessages {
 
     /** Returns a copy, marked as possibly accepted. */
     Outgoing unknown() {
-      return new Outgoing(number, message, options, deadlineNanos, answer, true);
+      return new Outgoing(number, queue, message, options, deadlineNanos, answer, true);
     }
   }
 
@@ -107,8 +108,13 @@ final class UnsentMessages {
     queues
         .computeIfAbsent(queue, name -> new OfQueue())
         .messages
-        .add(new Outgoing(++lastNumber, message, options, deadlineNanos, answer, false));
+        .add(new Outgoing(++lastNumber, queue, message, options, deadlineNanos, answer, false));
     return answer;
+  }
+
+  /** Returns the number of the latest message, 0 before the first. */
+  long lastNumber() {
+    return lastNumber;
   }
 
   boolean isEmpty() {

@@ -38,8 +38,11 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -53,6 +56,13 @@ import org.jspecify.annotations.Nullable;
  * thread: run slow continuations on another thread, for example with {@code thenApplyAsync}. A
  * stage that fails does so with a {@link VezException}. The client does not retry these calls;
  * {@link #producer} and {@link #subscribe} do retry.
+ *
+ * <p>An argument that is null, out of range or not valid Unicode is rejected at once, with a {@link
+ * NullPointerException} or {@link IllegalArgumentException} that names it.
+ *
+ * <p>The threads of the client do not keep a program running. If the program ends before it has
+ * closed the client, a shutdown hook closes the consumers of {@link #subscribe}, which lets running
+ * jobs finish, and waits for the messages that were sent.
  */
 public final class VezClient implements AutoCloseable {
 
@@ -79,6 +89,13 @@ public final class VezClient implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   private final ClientOptions options;
+  private final Warnings warnings = new Warnings();
+  private final Thread shutdownHook = new Thread(this::beforeExit, "vez-shutdown");
+
+  // What has not ended yet.
+  private final Set<Producer> producers = ConcurrentHashMap.newKeySet();
+  private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<?>> enqueues = ConcurrentHashMap.newKeySet();
 
   /** Creates a client over an existing channel. */
   VezClient(ManagedChannel channel, ClientOptions options) {
@@ -86,6 +103,11 @@ public final class VezClient implements AutoCloseable {
     this.options = options;
     this.handlers = newHandlers();
     this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "vez-timer"));
+    try {
+      Runtime.getRuntime().addShutdownHook(shutdownHook);
+    } catch (IllegalStateException exiting) {
+      // A shutdown hook of the program has created this client, and must close it.
+    }
   }
 
   /**
@@ -134,6 +156,12 @@ public final class VezClient implements AutoCloseable {
           "Expected addresses that all begin with http://, or all with https://, but got "
               + addresses);
     }
+    if (!options.apiKey().isEmpty()
+        && options.tls() == null
+        && addresses.stream().anyMatch(each -> !each.secure() && !each.isLoopback())) {
+      Warnings.log(
+          "The API key is sent in clear text to " + addresses + ". Use https:// to protect it");
+    }
     NameResolverRegistry names = new NameResolverRegistry();
     names.register(new NodeResolver.Provider(addresses.stream().distinct().toList()));
     ManagedChannel channel =
@@ -178,7 +206,7 @@ public final class VezClient implements AutoCloseable {
     CompletableFuture<Void> connected = new CompletableFuture<>();
     watch(connected);
     return connected
-        .orTimeout(options.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(Arguments.nanos(options.connectTimeout()), TimeUnit.NANOSECONDS)
         .exceptionallyCompose(
             cause -> CompletableFuture.failedFuture(Failures.unreachable(channel, cause)));
   }
@@ -215,10 +243,13 @@ public final class VezClient implements AutoCloseable {
    */
   public <Q, R> CompletionStage<R> call(
       MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    Objects.requireNonNull(request, "request");
+    Arguments.positive("timeout", timeout);
     CompletableFuture<R> answer = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
         channel.newCall(
-            method, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)),
+            method,
+            CallOptions.DEFAULT.withDeadlineAfter(Arguments.nanos(timeout), TimeUnit.NANOSECONDS)),
         request,
         new StreamObserver<R>() {
           private @Nullable R response;
@@ -255,7 +286,7 @@ public final class VezClient implements AutoCloseable {
   public CompletionStage<Void> deleteQueue(String queue) {
     return execute(
         FilaAdminGrpc.getDeleteQueueMethod(),
-        DeleteQueueRequest.newBuilder().setQueue(queue).build());
+        DeleteQueueRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build());
   }
 
   /** Lists all queues. */
@@ -266,7 +297,8 @@ public final class VezClient implements AutoCloseable {
   /** Returns statistics of one queue. */
   public CompletionStage<GetStatsResponse> queueStats(String queue) {
     return call(
-        FilaAdminGrpc.getGetStatsMethod(), GetStatsRequest.newBuilder().setQueue(queue).build());
+        FilaAdminGrpc.getGetStatsMethod(),
+        GetStatsRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build());
   }
 
   /**
@@ -277,7 +309,11 @@ public final class VezClient implements AutoCloseable {
    * @param value at most 1,024 bytes of UTF-8; empty to remove the entry
    */
   public CompletionStage<Void> setConfig(String key, String value) {
-    SetConfigRequest request = SetConfigRequest.newBuilder().setKey(key).setValue(value).build();
+    SetConfigRequest request =
+        SetConfigRequest.newBuilder()
+            .setKey(Arguments.text("key", key))
+            .setValue(Arguments.text("value", value))
+            .build();
     return execute(FilaAdminGrpc.getSetConfigMethod(), request);
   }
 
@@ -285,15 +321,28 @@ public final class VezClient implements AutoCloseable {
    * Sends a message in a call of its own. Completes with the message's ID once the message is
    * durable.
    */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity, as intended.
   public CompletionStage<String> enqueue(
       String queue, Map<String, String> headers, ByteString payload) {
     EnqueueRequest request =
         EnqueueRequest.newBuilder()
-            .setQueue(queue)
-            .putAllHeaders(headers)
-            .setPayload(payload)
+            .setQueue(Arguments.text("queue", queue))
+            .putAllHeaders(Arguments.headers(headers))
+            .setPayload(Objects.requireNonNull(payload, "payload"))
             .build();
-    return call(FilaServiceGrpc.getEnqueueMethod(), request)
+    CompletionStage<EnqueueResponse> answer = call(FilaServiceGrpc.getEnqueueMethod(), request);
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    enqueues.add(done);
+    return answer
+        .whenComplete(
+            (response, failure) -> {
+              if (failure != null) {
+                warnings.publishFailed(
+                    queue, Objects.requireNonNullElse(failure.getCause(), failure));
+              }
+              enqueues.remove(done);
+              done.complete(null);
+            })
         .thenApply(EnqueueResponse::getMessageId);
   }
 
@@ -305,9 +354,13 @@ public final class VezClient implements AutoCloseable {
    *     after a leader change
    */
   public CompletionStage<List<CancelResult>> cancel(String queue, List<String> names) {
+    Objects.requireNonNull(names, "names").forEach(name -> Arguments.text("names", name));
     return call(
             VezServiceGrpc.getCancelMethod(),
-            CancelRequest.newBuilder().setQueue(queue).addAllNames(names).build())
+            CancelRequest.newBuilder()
+                .setQueue(Arguments.text("queue", queue))
+                .addAllNames(names)
+                .build())
         .thenApply(CancelResponse::getResultsList);
   }
 
@@ -318,13 +371,15 @@ public final class VezClient implements AutoCloseable {
    * @param window maximum number of messages that the handler has at once, 1 or greater
    */
   public Consumer consume(String queue, int window, MessageHandler handler) {
+    Objects.requireNonNull(handler, "handler");
     if (window < 1) {
       throw new IllegalArgumentException("Expected a window of 1 or more, but got " + window);
     }
     StreamConsumer consumer = new StreamConsumer(window, handler);
     FilaServiceGrpc.newStub(channel)
         .withExecutor(handlers)
-        .consume(ConsumeRequest.newBuilder().setQueue(queue).build(), consumer);
+        .consume(
+            ConsumeRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build(), consumer);
     return consumer;
   }
 
@@ -335,13 +390,17 @@ public final class VezClient implements AutoCloseable {
 
   /** Creates a producer. It opens its own stream with the first message. */
   public Producer producer(ProducerOptions producerOptions) {
-    return new Producer(channel, producerOptions);
+    checkOpen();
+    Producer producer = new Producer(channel, producerOptions, warnings);
+    producers.add(producer);
+    var unused = producer.ended().thenRun(() -> producers.remove(producer));
+    return producer;
   }
 
   /**
    * Subscribes to a queue until the consumer is closed, its limit is reached, or the broker rejects
-   * the subscription for good, for example because the queue does not exist. If the stream breaks,
-   * the consumer opens a new one.
+   * the subscription for good, for example because the API key was revoked. If the stream breaks,
+   * the consumer opens a new one. If the queue does not exist, it logs a warning and waits for it.
    *
    * <pre>{@code
    * Consumer consumer =
@@ -352,20 +411,29 @@ public final class VezClient implements AutoCloseable {
    * }</pre>
    *
    * <p>{@link Consumer#close} waits for running handlers, up to {@link
-   * SubscribeOptions#closeTimeout}, and sends their settlements. Messages that no handler has
+   * SubscribeOptions#shutdownTimeout}, and sends their settlements. Messages that no handler has
    * started return to the queue.
    */
   public Consumer subscribe(
       String queue, SubscribeOptions subscribeOptions, DeliveryHandler handler) {
+    Arguments.text("queue", queue);
+    Objects.requireNonNull(handler, "handler");
+    checkOpen();
     Subscriber subscriber =
         new Subscriber(channel, queue, subscribeOptions, handler, handlers, timer);
+    subscribers.add(subscriber);
+    var unused = subscriber.ended().whenComplete((end, failure) -> subscribers.remove(subscriber));
     subscriber.start();
     return subscriber;
   }
 
   /** Acks a leased message. The broker removes it. */
   public CompletionStage<Void> ack(String queue, String messageId) {
-    AckRequest request = AckRequest.newBuilder().setQueue(queue).setMessageId(messageId).build();
+    AckRequest request =
+        AckRequest.newBuilder()
+            .setQueue(Arguments.text("queue", queue))
+            .setMessageId(messageId)
+            .build();
     return execute(FilaServiceGrpc.getAckMethod(), request);
   }
 
@@ -376,13 +444,24 @@ public final class VezClient implements AutoCloseable {
    */
   public CompletionStage<Void> nack(String queue, String messageId, String error) {
     NackRequest request =
-        NackRequest.newBuilder().setQueue(queue).setMessageId(messageId).setError(error).build();
+        NackRequest.newBuilder()
+            .setQueue(Arguments.text("queue", queue))
+            .setMessageId(messageId)
+            .setError(Arguments.sanitized(error, Delivery.ERROR_CODE_POINTS_MAX))
+            .build();
     return execute(FilaServiceGrpc.getNackMethod(), request);
   }
 
-  /** Ends all calls and consumers and closes the connections. */
+  /**
+   * Closes the producers, which waits for their messages. Then it ends all calls and consumers at
+   * once, and closes the connections. To let running jobs finish, close their consumers first.
+   * Idempotent.
+   */
   @Override
   public void close() {
+    producers.forEach(Producer::close);
+    awaitEnqueues();
+    subscribers.forEach(each -> each.abort(Failures.closed()));
     channel.shutdownNow();
     try {
       boolean unused = channel.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
@@ -391,6 +470,43 @@ public final class VezClient implements AutoCloseable {
     }
     handlers.shutdown();
     timer.shutdownNow();
+    warnings.flush();
+    try {
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    } catch (IllegalStateException exiting) {
+      // The hook is already running, and finds nothing left to do.
+    }
+  }
+
+  private void checkOpen() {
+    if (channel.isShutdown()) {
+      throw new IllegalStateException("The client is closed");
+    }
+  }
+
+  /** Leaves the client open, because other shutdown hooks may still use it. */
+  private void beforeExit() {
+    List<Thread> closers =
+        subscribers.stream().map(each -> daemon(each::close, "vez-close")).toList();
+    closers.forEach(Thread::start);
+    try {
+      for (Thread closer : closers) {
+        closer.join();
+      }
+      for (Producer producer : producers) {
+        producer.drain();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    awaitEnqueues();
+    warnings.flush();
+  }
+
+  private void awaitEnqueues() {
+    CompletableFuture.allOf(enqueues.toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, Arguments.nanos(options.callTimeout()), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   /** Makes a call whose response is empty. */

@@ -492,7 +492,8 @@ final class ProducerTest {
 
   /** Waits until the thread blocks or has ended. */
   private static void awaitWaiting(Thread thread) throws InterruptedException {
-    while (thread.getState() != State.WAITING && thread.isAlive()) {
+    while (!Set.of(State.WAITING, State.TIMED_WAITING, State.TERMINATED)
+        .contains(thread.getState())) {
       Thread.sleep(1);
     }
   }

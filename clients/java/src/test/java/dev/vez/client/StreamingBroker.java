@@ -71,6 +71,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   final List<SubscribeOpen> opened = new CopyOnWriteArrayList<>();
   final List<SettleRequest> settled = new CopyOnWriteArrayList<>();
 
+  /** Number of subscriptions that ended in the way that returns their messages at once. */
+  final AtomicInteger halfClosed = new AtomicInteger();
+
   /** Status with which settlements are answered. */
   volatile SettleStatus status = SettleStatus.SETTLE_STATUS_SETTLED;
 
@@ -332,6 +335,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
       @Override
       public void onCompleted() {
         forget();
+        halfClosed.incrementAndGet();
         responses.onCompleted();
       }
 

@@ -218,7 +218,7 @@ final class SubscriberTest {
     try (Consumer _ =
         client.subscribe(
             "orders",
-            SubscribeOptions.DEFAULT.withConcurrency(2).withCloseTimeout(Duration.ZERO),
+            SubscribeOptions.DEFAULT.withConcurrency(2).withShutdownTimeout(Duration.ZERO),
             delivery -> {
               if (delivery.message().payload().toStringUtf8().equals("m0")) {
                 never.await();
@@ -597,9 +597,10 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldEndWhereTheQueueIsNotThere() {
+  void shouldEndWithoutItsQueueIfItIsNotToWait() {
     broker.refusal = StreamingBroker.status(Status.Code.NOT_FOUND, "QUEUE_NOT_FOUND");
-    Consumer consumer = client.subscribe("orders", SubscribeOptions.DEFAULT, this::note);
+    Consumer consumer =
+        client.subscribe("orders", SubscribeOptions.DEFAULT.withWaitsForQueue(false), this::note);
 
     assertThatThrownBy(() -> consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS))
         .cause()
@@ -697,7 +698,7 @@ final class SubscriberTest {
     return IntStream.range(from, to).mapToObj(i -> "m" + i).toArray(String[]::new);
   }
 
-  private static void until(BooleanSupplier condition) {
+  static void until(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       if (Thread.currentThread().isInterrupted()) {
         throw new AssertionError("Expected a condition to hold in time");

@@ -147,6 +147,7 @@ public final class ConsumeCommand extends BrokerCommand {
    */
   private SubscribeOptions options() {
     return SubscribeOptions.DEFAULT
+        .withWaitsForQueue(false)
         .withLimit(count == null ? 0 : count)
         .withReconnects(!settlement.none)
         .withSettling(

@@ -122,6 +122,11 @@ public final class EnqueueCommand extends BrokerCommand {
       throw usageError("expected either --delay or --at");
     }
     deliverAt = at == null ? null : time(at);
+    try {
+      SendOptions _ = options();
+    } catch (IllegalArgumentException outOfRange) {
+      throw usageError(String.valueOf(outOfRange.getMessage()));
+    }
   }
 
   private SendOptions options() {

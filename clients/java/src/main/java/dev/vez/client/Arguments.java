@@ -1,0 +1,81 @@
+package dev.vez.client;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/** Validates and converts what a program passes to the client. Errors name the argument. */
+final class Arguments {
+
+  /** Longer than any program runs, and short enough to add to {@link System#nanoTime}. */
+  private static final Duration CENTURY = Duration.ofDays(36_500);
+
+  private Arguments() {}
+
+  /**
+   * Returns the text if it is valid Unicode. Protobuf would silently send a question mark for an
+   * unpaired surrogate, so that two different keys or names would be the same.
+   */
+  static String text(String name, String text) {
+    Objects.requireNonNull(text, name);
+    for (int i = 0; i < text.length(); ) {
+      int codePoint = text.codePointAt(i);
+      if (isSurrogate(codePoint)) {
+        throw new IllegalArgumentException(
+            name + ": expected valid Unicode, but got an unpaired surrogate at index " + i);
+      }
+      i += Character.charCount(codePoint);
+    }
+    return text;
+  }
+
+  /** Returns the headers if all names and values are valid Unicode. */
+  static Map<String, String> headers(Map<String, String> headers) {
+    Objects.requireNonNull(headers, "headers")
+        .forEach(
+            (name, value) -> {
+              text("headers (a name)", name);
+              text("headers[" + name + "]", value);
+            });
+    return headers;
+  }
+
+  /** Returns the first code points of a text, with U+FFFD for unpaired surrogates. */
+  static String sanitized(String text, int codePointsMax) {
+    StringBuilder valid = new StringBuilder();
+    text.codePoints()
+        .limit(codePointsMax)
+        .forEachOrdered(each -> valid.appendCodePoint(isSurrogate(each) ? 0xFFFD : each));
+    return valid.toString();
+  }
+
+  private static boolean isSurrogate(int codePoint) {
+    return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+  }
+
+  /** Checks that a duration is from zero to {@code max}, which {@code maxText} describes. */
+  static void upTo(String name, Duration duration, Duration max, String maxText) {
+    if (Objects.requireNonNull(duration, name).isNegative() || duration.compareTo(max) > 0) {
+      throw new IllegalArgumentException(
+          name + ": expected a duration from zero to " + maxText + ", but got " + duration);
+    }
+  }
+
+  /** Checks that a duration is greater than zero. */
+  static void positive(String name, Duration duration) {
+    if (Objects.requireNonNull(duration, name).isNegative() || duration.isZero()) {
+      throw new IllegalArgumentException(
+          name + ": expected a positive duration, but got " + duration);
+    }
+  }
+
+  /** Returns a duration in nanoseconds, but at most a century, so that nothing overflows. */
+  static long nanos(Duration duration) {
+    return (duration.compareTo(CENTURY) > 0 ? CENTURY : duration).toNanos();
+  }
+
+  /** Returns a duration in milliseconds, rounded up, because zero often means "no limit". */
+  static long millis(Duration duration) {
+    return (nanos(duration) + 999_999) / 1_000_000;
+  }
+}

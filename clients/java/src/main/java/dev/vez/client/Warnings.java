@@ -1,0 +1,49 @@
+package dev.vez.client;
+
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
+
+/** Logs warnings through SLF4J, or to standard error if the program has no SLF4J provider. */
+final class Warnings {
+
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  // Guarded by this object.
+  private long nextNanos = System.nanoTime();
+  private long suppressed;
+
+  static void log(String text) {
+    // Not a constant: a program that logs nothing need not start its logging library.
+    Logger logger = LoggerFactory.getLogger(VezClient.class);
+    if (logger instanceof NOPLogger) {
+      System.err.println("WARN vez - " + text);
+    } else {
+      logger.warn(text);
+    }
+  }
+
+  /**
+   * Logs that a message has failed, because the client cannot tell whether the program will look at
+   * the result. Logs one message every 10 seconds, and counts the others.
+   */
+  synchronized void publishFailed(String queue, Throwable failure) {
+    long now = System.nanoTime();
+    if (now - nextNanos < 0) {
+      suppressed++;
+      return;
+    }
+    nextNanos = now + INTERVAL_NANOS;
+    flush();
+    log("Queue " + queue + ": publishing a message failed: " + failure.getMessage());
+  }
+
+  /** Logs the number of failed messages that were only counted. */
+  synchronized void flush() {
+    if (suppressed > 0) {
+      log("Publishing failed for " + suppressed + " more messages since the last warning");
+      suppressed = 0;
+    }
+  }
+}
