@@ -1,11 +1,16 @@
+/// <reference types="node" />
+
 import type { Writable } from 'node:stream';
 
-/** A message to publish. */
+/** Text, which is encoded as UTF-8, or bytes. For other values, use `JSON.stringify`. */
+export type Payload = string | ArrayBufferView | ArrayBufferLike;
+
+/** A message to publish. All strings must be valid Unicode, without unpaired surrogates. */
 export interface Message {
   /** The content, which the broker never interprets. */
-  payload: Uint8Array | string;
+  payload: Payload;
 
-  /** For example the tenant, from which the `on_enqueue` script of the queue derives the fairness key. */
+  /** At most 128. For example the tenant, from which the `on_enqueue` script of the queue derives the fairness key. */
   headers?: Record<string, string>;
 
   /**
@@ -14,15 +19,15 @@ export interface Message {
    */
   idempotencyKey?: string;
 
-  /** How long the message waits before it can be delivered, up to ten years. */
+  /** How long the message waits before it can be delivered, up to ten years. If negative, it is due now. */
   delayMs?: number;
 
-  /** For how long it can be delivered after that; 0 for ever. An expired message is removed. */
+  /** For how long it can be delivered after that, up to ten years; 0 for ever. An expired message is removed. */
   ttlMs?: number;
 
   /**
-   * For replacing and cancelling it, unique in the queue, at most 128 bytes. If a message with this name waits, this one
-   * replaces it.
+   * For replacing and cancelling it, unique in the queue, 1 to 128 bytes. If a message with this name waits, this
+   * one replaces it.
    */
   name?: string;
 
@@ -31,6 +36,15 @@ export interface Message {
    * accepted; 0 for no limit.
    */
   maxDelayMs?: number;
+}
+
+/** A message that the broker has stored durably. */
+export interface Published {
+  /** The ID of the message, a UUID. */
+  id: string;
+
+  /** Whether the broker already had a message with this idempotency key. `id` is then the ID of that message. */
+  duplicate: boolean;
 }
 
 /** A message that was delivered to a handler. */
@@ -53,6 +67,8 @@ export interface Job {
   /**
    * Amounts that the work has used, by throttle key, such as the tokens of a language model. Set them before the
    * handler ends. The broker then corrects its limits by the difference to the estimated amounts.
+   *
+   * At most 100 numbers from 0 to 1,000,000,000, which are rounded up. An invalid report is logged and not sent.
    */
   used: Record<string, number>;
 }
@@ -86,13 +102,20 @@ export interface ClientOptions {
   apiKey?: string;
 
   /**
-   * Files in PEM format: the CA certificates to trust, a client certificate for brokers that require one, and its
-   * private key. By default, the client trusts those in `VEZ_TLS_CA_CERT`, or those that Node.js trusts.
+   * PEM files, as paths or as their content: the CA certificates to trust, a client certificate for brokers that
+   * require one, and its private key. Requires an `https://` address. By default, the client trusts the certificates in
+   * `VEZ_TLS_CA_CERT`, or those that Node.js trusts.
    */
-  tls?: { ca?: string; cert?: string; key?: string };
+  tls?: { ca?: string | Buffer; cert?: string | Buffer; key?: string | Buffer };
 
-  /** How long the client tries to publish or cancel a message, retries included; 30 seconds by default. */
+  /** How long publishing or cancelling a message may take, with connecting and retries; 30 seconds by default. */
   timeoutMs?: number;
+
+  /**
+   * How long running jobs have to finish when their consumer stops; 20 seconds by default. Jobs that take longer are
+   * abandoned: they are logged and never acked, and the broker delivers them again as after a crash.
+   */
+  shutdownTimeoutMs?: number;
 
   /**
    * Whether the client gives every message an idempotency key; false by default. It can then send a message again if
@@ -106,26 +129,29 @@ export interface ClientOptions {
 export interface Consumer {
   /**
    * Resolves when the consumer has stopped. Rejects with a VezError if the broker has rejected the subscription, for
-   * example because the queue does not exist.
+   * example because the API key was revoked. The client also logs that.
    */
   readonly ended: Promise<void>;
 
   /**
-   * Starts no further jobs. Running jobs have `timeoutMs` to finish, by default 10 seconds. The others return to the
-   * queue, and their attempt does not count.
+   * Starts no further jobs, and resolves when the running ones have finished or were abandoned (`shutdownTimeoutMs`).
+   * A handler may await this; it then does not wait for the end of the consumer.
    */
-  stop(timeoutMs?: number): Promise<void>;
+  stop(): Promise<void>;
 }
 
 /**
  * A client of a broker or cluster. Create one client and share it. It connects with the first call, to one of the
  * nodes, and continues at another one if that node fails.
+ *
+ * Invalid arguments and unknown options cause a TypeError or a RangeError, and nothing is sent. The client copies its
+ * arguments, so the caller may reuse buffers and objects as soon as a call returns.
  */
 export class Client {
   constructor(options?: ClientOptions);
 
   /**
-   * Publishes a message. Resolves with its ID once it is durable. Rejects with a VezError if the message was not
+   * Publishes a message. Resolves once it is durable. Rejects with a VezError if the message was not
    * accepted, or if its outcome is unknown (reason `OUTCOME_UNKNOWN`).
    *
    * Messages that are published at the same time go out in batches, and those of a queue in the order of the calls.
@@ -134,13 +160,13 @@ export class Client {
    * leader, a broker restarts, or a limit is reached. If the outcome is unknown, for example because a connection
    * breaks, it does so only if the message has an idempotency key. Otherwise, the broker might store it twice.
    */
-  publish(queue: string, message: Message | Uint8Array | string): Promise<string>;
+  publish(queue: string, message: Message | Payload): Promise<Published>;
 
   /**
-   * Publishes a batch. Resolves with the IDs once all messages are durable. Rejects if one was not accepted. The
+   * Publishes a batch. Resolves once all messages are durable. Rejects if one was not accepted. The
    * others may have been accepted.
    */
-  publishAll(queue: string, messages: readonly (Message | Uint8Array | string)[]): Promise<string[]>;
+  publishAll(queue: string, messages: readonly (Message | Payload)[]): Promise<Published[]>;
 
   /**
    * Cancels the message with a name. It is never delivered again, also after a leader change. `IN_FLIGHT` means that a
@@ -157,21 +183,29 @@ export class Client {
   /**
    * Calls a handler for each message of a queue, until the consumer is stopped.
    *
-   * If the handler returns, the message is acked. If it throws, or its promise rejects, this is a failed attempt: the
-   * broker delivers the message again later, and after 20 attempts moves it to the dead-letter queue `QUEUE.dlq`. A
-   * message stays leased as long as its handler runs.
+   * If the handler returns, the message is acked. The client first awaits a returned promise, or array of promises. If
+   * the handler throws, or returns an Error, a function or a generator, this is a failed attempt: the broker delivers
+   * the message again later, and after 20 attempts moves it to the dead-letter queue `QUEUE.dlq`. A message stays
+   * leased as long as its handler runs and the event loop is not blocked. Handlers with a callback are rejected.
    *
-   * `concurrency` is the number of handlers that run in parallel, by default 1. If they take only a few milliseconds,
-   * use 10 or more, because each fetches its next message after it has finished the last one.
+   * If the queue does not exist, the consumer logs a warning and waits for it.
+   *
+   * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. If they take only a few
+   * milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
    */
   consume(queue: string, handler: (job: Job) => unknown, options?: { concurrency?: number }): Consumer;
 
   /**
-   * Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. Also ends if a consumer ends.
-   * Rejects with a VezError if the broker has rejected it.
+   * Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. Also ends if the client is
+   * closed, or its last consumer has stopped. Rejects with a VezError if the broker has rejected a consumer.
+   *
+   * If jobs were abandoned after a signal, and the process still runs 5 seconds later, it exits with status 1.
    */
   run(): Promise<void>;
 
-  /** Stops all consumers, publishes what was passed to the client, and closes the connections. */
+  /**
+   * Stops all consumers as `Consumer.stop` does, waits for the results of all published messages, and closes the
+   * connections. Calling it again is harmless.
+   */
   close(): Promise<void>;
 }

@@ -1,19 +1,33 @@
 // Connections to the nodes of a cluster.
+'use strict';
 
-import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
-import grpc from '@grpc/grpc-js';
-import { VezError, ofStatus, root } from './errors.js';
+const { readFileSync } = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+const grpc = require('@grpc/grpc-js');
+const { VezError, noAnswer, ofStatus, warn } = require('./errors.js');
+const { root } = require('./protocol.js');
+const validate = require('./validate.js');
 
 /** Codes with which any stream ends if a retry cannot succeed. */
-export const REJECTED = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'UNIMPLEMENTED'];
+const REJECTED = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'UNIMPLEMENTED'];
+
+/** Any broker accepts a request of this size. */
+const SAFE_REQUEST_BYTES = 48 * 1024;
+
+const BATCH_ITEMS = 512;
 
 const DEFAULT_PORT = 5555;
 
 // A node that has not opened a stream after this time is replaced by another.
 const OPEN_MS = 5_000;
 
+// Enough for gRPC to write a request.
+const CANCEL_MS = 200;
+
+const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1\]):\d+$/i;
+
 const OPTIONS = {
+  'grpc.service_config_disable_resolution': 1, // Saves a DNS query, for which every call would wait.
   'grpc.max_receive_message_length': -1, // The broker has a limit. That of gRPC, 4 MiB, may be lower.
   // Without pings, consumers would never notice that the node hangs, or has lost its power or its network.
   'grpc.keepalive_time_ms': 10_000,
@@ -25,7 +39,7 @@ const OPTIONS = {
 };
 
 /** Delays between attempts, which double and have jitter, so that clients do not all connect at once. */
-export class Backoff {
+class Backoff {
   static #FIRST_MS = 20;
   static #LAST_MS = 1_000;
 
@@ -51,13 +65,17 @@ export class Backoff {
 
 /** A call with any number of requests and responses. */
 class Stream {
+  hasEnded = false;
   #call;
   #responses;
+  #method;
+  #cancelTimer;
 
   constructor(node, method, metadata) {
     const request = root.lookupType(`vez.v1.${method}Request`);
     const response = root.lookupType(`vez.v1.${method}Response`);
     this.node = node;
+    this.#method = method;
     this.#call = node.makeBidiStreamRequest(
       `/vez.v1.VezService/${method}`,
       (value) => request.encode(value).finish(),
@@ -69,12 +87,16 @@ class Stream {
 
     /** Why the stream has ended. */
     this.error = new Promise((resolve) => {
-      this.#call.once('status', (status) => resolve(ofStatus(status)));
+      this.#call.once('status', (status) => {
+        this.hasEnded = true;
+        clearTimeout(this.#cancelTimer);
+        resolve(this.#cancelTimer ? noAnswer() : ofStatus(status));
+      });
     });
 
     /** The response headers, which the broker sends as soon as the stream is open; undefined if it has ended. */
     this.headers = new Promise((resolve) => {
-      const timer = setTimeout(() => this.#call.cancel(), OPEN_MS);
+      const timer = setTimeout(() => this.cancel(), OPEN_MS);
       const end = (metadata) => {
         clearTimeout(timer);
         resolve(metadata);
@@ -105,8 +127,16 @@ class Stream {
     this.#call.end();
   }
 
+  /** Breaks the call off, with the same effect as a crash. */
   cancel() {
-    this.#call.cancel();
+    if (this.#method !== 'Subscribe') {
+      this.#call.cancel();
+    } else if (!this.#cancelTimer && !this.hasEnded) {
+      // Node.js half-closes a stream that it cancels, and the broker would release jobs that still run. So first make
+      // the broker end the call, by opening the subscription a second time.
+      this.send({ open: {} });
+      this.#cancelTimer = setTimeout(() => this.#call.cancel(), CANCEL_MS);
+    }
   }
 }
 
@@ -114,11 +144,11 @@ class Stream {
 const parse = (addresses) => {
   const targets = [];
   const protocols = [];
-  for (const part of addresses.split(',')) {
+  for (const part of validate.unicode('address', addresses).split(',')) {
     const text = part.trim();
     const match = /^(?:(https?):\/\/)?(\[[^\]]+\]|[^:/?#@\s]+)(?::(\d+))?\/?$/.exec(text);
-    if (!match) {
-      throw new TypeError(`Expected http://HOST:PORT, but got ${text}`);
+    if (!match || match[3] < 1 || match[3] > 65_535) {
+      validate.fail('address', 'http://HOST:PORT or https://HOST:PORT', text);
     }
     const [, protocol = protocols.at(-1) ?? 'http', host, port = DEFAULT_PORT] = match;
     targets.push(`${host}:${port}`);
@@ -130,7 +160,32 @@ const parse = (addresses) => {
   return { targets, isSecure: protocols[0] === 'https' };
 };
 
-const read = (file) => (file ? readFileSync(file) : null);
+/** Returns the content of a PEM file, or the value itself if it is such content. Errors never contain a private key. */
+const pem = (field, value) => {
+  if (value === undefined || Buffer.isBuffer(value)) {
+    return value;
+  }
+  if (typeof value !== 'string' || value === '') {
+    throw new TypeError(`Expected ${field} to be the path or the content of a PEM file`);
+  }
+  try {
+    return value.includes('-----BEGIN') ? Buffer.from(value) : readFileSync(value);
+  } catch (cause) {
+    throw new Error(`Cannot read ${field}: ${cause.message}`, { cause });
+  }
+};
+
+const credentialsOf = (tls, isSecure) => {
+  const { ca, cert, key } = validate.options('tls', tls, { ca: undefined, cert: undefined, key: undefined });
+  if (!isSecure) {
+    if ([ca, cert, key].some((each) => each !== undefined)) {
+      throw new TypeError('Expected an address that begins with https://, because the option tls is set');
+    }
+    return grpc.credentials.createInsecure();
+  }
+  const trusted = pem('tls.ca', ca) ?? pem('VEZ_TLS_CA_CERT', process.env.VEZ_TLS_CA_CERT || undefined);
+  return grpc.credentials.createSsl(trusted, pem('tls.key', key), pem('tls.cert', cert));
+};
 
 /**
  * The nodes of a cluster. New calls go to the same node until it fails, then to the next one.
@@ -138,19 +193,26 @@ const read = (file) => (file ? readFileSync(file) : null);
  * Each node has a channel of its own, because its certificate must match its own name. A channel connects with the
  * first call.
  */
-export class Nodes {
+class Nodes {
   #nodes;
   #metadata = new grpc.Metadata();
 
-  constructor(addresses, apiKey, { ca, cert, key }) {
+  constructor(addresses, apiKey, tls) {
     const { targets, isSecure } = parse(addresses);
-    if (!isSecure && (ca || cert || key)) {
-      throw new TypeError(`Expected an address that begins with https:// for TLS, but got ${addresses}`);
+    const credentials = credentialsOf(tls, isSecure);
+    if (typeof apiKey !== 'string' || /[^ -~]/.test(apiKey)) {
+      throw new TypeError('Expected apiKey to be a string of printable ASCII characters, without line breaks');
     }
-    const credentials = isSecure
-      ? grpc.credentials.createSsl(read(ca), read(key), read(cert))
-      : grpc.credentials.createInsecure();
-    this.#nodes = targets.map((target) => new grpc.Client(target, credentials, OPTIONS));
+    if (apiKey && !isSecure && !targets.every((target) => LOOPBACK.test(target))) {
+      warn(`The API key is sent to ${addresses} in clear text, so others on the network can read it. Use https://`);
+    }
+    this.#nodes = targets.map(
+      (target) =>
+        new grpc.Client(`dns:${target}`, credentials, {
+          ...OPTIONS,
+          'grpc.enable_http_proxy': LOOPBACK.test(target) ? 0 : 1,
+        }),
+    );
     // So that clients with the same addresses use all nodes.
     this.#nodes.unshift(...this.#nodes.splice(Math.floor(Math.random() * this.#nodes.length)));
     if (apiKey) {
@@ -158,25 +220,9 @@ export class Nodes {
     }
   }
 
-  /**
-   * Opens a stream for publishing, and waits for the answer of the broker.
-   *
-   * If this fails, throws a VezError. It is retryable unless the API key is invalid.
-   */
-  async publish() {
-    const stream = new Stream(this.#nodes[0], 'Publish', this.#metadata);
-    stream.messageBytesMax = Number((await stream.headers)?.get('vez-max-message-bytes')[0] ?? 0);
-    if (stream.messageBytesMax > 0) {
-      return stream;
-    }
-    this.leave(stream);
-    const error = await stream.error;
-    throw REJECTED.includes(error.code) || error.isRetryable ? error : new VezError('UNAVAILABLE', error.message);
-  }
-
-  /** Opens a stream for consuming without waiting. */
-  subscribe() {
-    return new Stream(this.#nodes[0], 'Subscribe', this.#metadata);
+  /** Opens a stream of the method `Publish` or `Subscribe`, without waiting. */
+  open(method) {
+    return new Stream(this.#nodes[0], method, this.#metadata);
   }
 
   /** Cancels a message. Throws a VezError if no node has done it in time. */
@@ -202,8 +248,11 @@ export class Nodes {
         return answer;
       }
       const delay = answer.retryAfterMs ?? backoff.next();
-      if (!answer.isRetryable || Date.now() + delay > deadline) {
+      if (!answer.isRetryable) {
         throw answer;
+      }
+      if (Date.now() + delay > deadline) {
+        throw new VezError('DEADLINE_EXCEEDED', `not cancelled within ${timeoutMs} ms: ${answer.message}`);
       }
       this.#leave(node);
       await sleep(delay);
@@ -228,3 +277,12 @@ export class Nodes {
     }
   }
 }
+
+/** Removes and returns the first items, at least one if there is any, as far as their `bytes` fit into a request. */
+const takeBatch = (items, bytesMax) => {
+  let bytes = 0;
+  const end = items.findIndex((item, index) => (bytes += item.bytes) > bytesMax || index === BATCH_ITEMS);
+  return items.splice(0, end < 0 ? items.length : Math.max(1, end));
+};
+
+module.exports = { Backoff, Nodes, REJECTED, SAFE_REQUEST_BYTES, takeBatch };

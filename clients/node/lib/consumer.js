@@ -1,12 +1,16 @@
 // Consuming with handlers that run in parallel.
+'use strict';
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Backoff, REJECTED } from './connection.js';
-import { OUTCOME_UNKNOWN, ofFailure } from './errors.js';
-import { extracted } from './tracing.js';
+const { AsyncLocalStorage } = require('node:async_hooks');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { types } = require('node:util');
+const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
+const { OUTCOME_UNKNOWN, describe, ofFailure, warn } = require('./errors.js');
+const { extracted } = require('./tracing.js');
+const validate = require('./validate.js');
 
 // Codes with which a subscription ends if a retry cannot succeed.
-const FINAL = [...REJECTED, 'NOT_FOUND', 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
+const FINAL = [...REJECTED, 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
 
 // How often the consumer looks for leases to extend.
 const LOOK_MS = 200;
@@ -18,21 +22,60 @@ const EXTEND_MS = 5_000;
 // How long a consumer that stops waits for the last answers of the broker.
 const END_MS = 5_000;
 
+// For extensions and for releases. With the acks and nacks, they fit into any request.
+const LEASES_PER_REQUEST = 256;
+
 // More messages than this are rarely late at the same time.
 const ACKED_MAX = 1_000;
 
+// Of a handler's error, for the broker and for the log.
 const ERROR_CHARS = 1_000;
+const LOGGED_CHARS = 4_000;
+
+// A handler that still runs this long after it has stopped its own consumer is taken to be waiting for that.
+const OWN_STOP_MS = 500;
+
+/** The consumer and the work of the handler that has made the current call, if any. */
+const caller = new AsyncLocalStorage();
+
+/** Waits until consumers have stopped, unless one of their handlers is waiting, which would be a deadlock. */
+const unlessCalledByJob = (consumers, stopped) => {
+  const { consumer, work } = caller.getStore() ?? {};
+  if (!consumers.includes(consumer)) {
+    return stopped;
+  }
+  const later = sleep(OWN_STOP_MS, undefined, { ref: false });
+  return Promise.race([stopped, later.then(() => (work.isSettled ? stopped : undefined))]);
+};
+
+/** Waits for what a handler has returned. Throws if that shows that the job has failed, or has not run. */
+const finished = async (returned) => {
+  const result = await returned;
+  if (typeof result === 'function' || types.isGeneratorObject(result)) {
+    throw new TypeError('The handler returned a function or a generator instead of running the job');
+  }
+  if (types.isNativeError(result)) {
+    throw result;
+  }
+  if (Array.isArray(result)) {
+    await Promise.allSettled(result); // As from `items.map(async ...)`. The job ends with the last one.
+    await Promise.all(result);
+  }
+};
 
 /** A message that a handler works on, and its lease. */
 class Work {
   isSettled = false;
+  isRepeated = false; // whether the broker may already have applied the settlement
   error = undefined; // of a failed attempt
+  used = {};
   #isTimed;
   #startedAt = performance.now();
   #workedMs = 0;
 
-  constructor({ message, timed }) {
-    const { id, headers, payload, metadata, timestamps } = message;
+  constructor(delivery) {
+    const { id, headers, payload, metadata, timestamps } = delivery.message;
+    this.id = id; // The handler may change the job.
     this.job = {
       id,
       queue: metadata.queueId,
@@ -43,32 +86,35 @@ class Work {
       enqueuedAt: new Date(timestamps.enqueuedAt.seconds * 1_000 + timestamps.enqueuedAt.nanos / 1e6),
       used: {},
     };
-    this.#isTimed = timed;
+    this.#isTimed = delivery.timed;
+    this.lease(delivery);
   }
 
   /** Works under this lease from now on. */
   lease({ leaseId, leaseMs }) {
     this.leaseId = leaseId;
     this.leaseMs = leaseMs;
+    this.isLost = false;
     this.extended();
-    return this;
   }
 
   extended() {
     // The other half of the lease is for delays.
     this.extendAt = performance.now() + Math.min(this.leaseMs / 2, EXTEND_MS);
+    this.expiresAt = performance.now() + this.leaseMs;
   }
 
   settle(error) {
     this.isSettled = true;
+    this.isLate = this.expiresAt < performance.now();
     this.error = error;
+    this.bytes = 64 + Buffer.byteLength(JSON.stringify([error, this.used])); // at most, in a request
     this.#workedMs = Math.ceil(performance.now() - this.#startedAt);
   }
 
   /** Returns the common fields of an ack and a nack. */
   report() {
-    const { leaseId, job } = this;
-    return { leaseId, used: job.used, ...(this.#isTimed && { workedMs: this.#workedMs }) };
+    return { leaseId: this.leaseId, used: this.used, ...(this.#isTimed && { workedMs: this.#workedMs }) };
   }
 }
 
@@ -78,11 +124,13 @@ class Work {
  * The broker gets credit for exactly as many messages as there are free handlers. So no message waits in the client
  * while another worker has nothing to do.
  */
-export class Consumer {
+class Consumer {
+  hasAbandonedJobs = false;
   #nodes;
   #queue;
   #handler;
   #concurrency;
+  #shutdownTimeoutMs;
   #stream;
   #credit = 0; // Messages that the broker may still send over the stream.
   #running = new Map(); // By message ID, until they are acked, or the broker confirms their nack.
@@ -90,56 +138,96 @@ export class Consumer {
   #acked = new Set(); // IDs whose ack is not confirmed, or came too late.
   #settled = []; // To ack or nack with the next request.
   #failed = []; // To ack or nack again soon.
-  #unanswered = []; // For each request: its acks and nacks, undefined for extensions.
+  #unwanted = []; // Leases to release, because they arrived during the shutdown.
+  #unanswered = []; // For each request: `{ work, leaseId, isExtension }` in the order of the results.
   #isSending = false;
-  #stopAt = Infinity; // When running handlers are given up.
+  #stopAt = Infinity; // When running handlers are abandoned.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
-  constructor(nodes, queue, handler, concurrency) {
+  constructor(nodes, queue, handler, concurrency, shutdownTimeoutMs) {
     this.#nodes = nodes;
     this.#queue = queue;
     this.#handler = handler;
     this.#concurrency = concurrency;
+    this.#shutdownTimeoutMs = shutdownTimeoutMs;
     const timer = setInterval(() => this.#look(), LOOK_MS);
     this.ended = this.#consume().finally(() => clearInterval(timer));
   }
 
-  stop(timeoutMs = 10_000) {
-    if (!this.#isStopping) {
-      this.#stopAt = performance.now() + timeoutMs;
-      this.#endAt = this.#stopAt + END_MS;
-      this.#send();
-    }
-    return this.ended;
+  async stop(...rest) {
+    validate.noMore('stop(), whose shutdownTimeoutMs is an option of the client', rest);
+    await unlessCalledByJob([this], this.shutDown());
+  }
+
+  /** Begins to stop. Resolves when the consumer has ended, also with an error. */
+  shutDown() {
+    this.#stopAt = Math.min(this.#stopAt, performance.now() + this.#shutdownTimeoutMs);
+    this.#send();
+    return this.ended.catch(() => {});
   }
 
   get #isStopping() {
     return this.#stopAt !== Infinity;
   }
 
+  /** Jobs whose handlers have not finished. */
+  get #unfinished() {
+    return [...this.#running.values()].filter((work) => !work.isSettled);
+  }
+
+  /** Acks and nacks that the broker has not confirmed. */
+  get #unconfirmed() {
+    const sent = this.#unanswered.flat().filter(({ isExtension }) => !isExtension);
+    return [...sent.map(({ work }) => work), ...this.#failed, ...this.#settled];
+  }
+
+  #warn(text) {
+    warn(`Queue ${this.#queue}: ${text}`);
+  }
+
   async #work(work) {
+    const handler = this.#handler;
+    const call = () => finished(extracted(work.job.headers, () => handler(work.job)));
     let error;
     try {
-      await extracted(work.job.headers, () => this.#handler(work.job));
-    } catch (failure) {
-      process.emitWarning(`Queue ${this.#queue}: the handler failed for message ${work.job.id}: ${failure?.stack}`);
-      error = String(failure).slice(0, ERROR_CHARS);
+      await caller.run({ consumer: this, work }, call);
+    } catch (thrown) {
+      this.#warn(`the handler failed for message ${work.id}: ${describe(thrown, LOGGED_CHARS, true)}`);
+      error = describe(thrown, ERROR_CHARS);
+    }
+    if (this.hasAbandonedJobs) {
+      return;
+    }
+    try {
+      work.used = validate.used(work.job.used);
+    } catch (thrown) {
+      this.#warn(`the usage of message ${work.id} is not reported: ${describe(thrown, ERROR_CHARS)}`);
     }
     this.#settle(work, error);
   }
 
   #settle(work, error) {
-    const { id } = work.job;
     work.settle(error);
     if (error === undefined) {
-      this.#running.delete(id);
-      this.#acked.add(id);
+      this.#running.delete(work.id);
+      this.#acked.add(work.id);
       if (this.#acked.size > ACKED_MAX + this.#concurrency) {
         this.#acked.delete(this.#acked.values().next().value);
       }
     }
     this.#settled.push(work);
     this.#send();
+  }
+
+  #lose(work) {
+    if (!work.isLost) {
+      work.isLost = true;
+      this.#warn(
+        `lost the lease of message ${work.id}, so the job may run twice. If the handler blocks the event loop, ` +
+          'move that work to a worker thread, or raise the visibility timeout of the queue. Otherwise, check the ' +
+          'connection to the broker',
+      );
+    }
   }
 
   // Requests
@@ -159,30 +247,38 @@ export class Consumer {
     if (!this.#stream) {
       return;
     }
-    const request = this.#nextRequest();
-    if (Object.keys(request).length > 0) {
+    for (let request = this.#nextRequest(); Object.keys(request).length > 0; request = this.#nextRequest()) {
       this.#stream.send(request);
     }
-    if (this.#isStopping && (this.#running.size === 0 || this.#stopAt <= performance.now())) {
-      this.#stream.end(); // Messages that were not settled return to the queue.
+    if (!this.#isStopping) {
+      return;
+    }
+    if (!this.hasAbandonedJobs && this.#running.size === 0) {
+      this.#stream.end(); // The broker answers all requests, and releases what is still on its way.
+    } else if (this.hasAbandonedJobs && this.#unconfirmed.length === 0) {
+      this.#stream.cancel(); // Ending the stream would release jobs that still run.
     }
   }
 
   #nextRequest() {
     const now = performance.now();
-    const nacked = this.#settled.filter(({ error }) => error !== undefined);
-    const acked = this.#settled.filter(({ error }) => error === undefined);
-    const due = [...this.#running.values()].filter((work) => !work.isSettled && work.extendAt <= now);
+    const settled = takeBatch(this.#settled, SAFE_REQUEST_BYTES / 2);
+    const nacked = settled.filter(({ error }) => error !== undefined);
+    const acked = settled.filter(({ error }) => error === undefined);
+    const due = this.#unfinished.filter((work) => !work.isLost && work.extendAt <= now).slice(0, LEASES_PER_REQUEST);
+    const releases = this.#unwanted.splice(0, LEASES_PER_REQUEST);
     const request = {};
-    if (nacked.length + acked.length + due.length > 0) {
+    if (settled.length + due.length + releases.length > 0) {
       // The broker answers in this order.
       request.settle = {
         nacks: nacked.map((work) => ({ error: work.error, ...work.report() })),
         extends: due.map(({ leaseId, leaseMs }) => ({ leaseId, durationMs: leaseMs })),
         done: acked.map((work) => work.report()),
+        releases,
       };
-      this.#unanswered.push([...nacked, ...due.map(() => undefined), ...acked]);
-      this.#settled = [];
+      this.#unanswered.push(
+        [...nacked, ...due, ...acked].map((work) => ({ work, leaseId: work.leaseId, isExtension: !work.isSettled })),
+      );
       due.forEach((work) => work.extended());
     }
     if (this.#started) {
@@ -201,66 +297,87 @@ export class Consumer {
   // Responses
 
   #receive({ settled, deliveries }) {
-    for (const response of settled) {
-      for (const [index, work] of this.#unanswered.shift().entries()) {
-        if (work) {
-          // Without a valid lease, a job still finishes: the broker accepts its ack if nobody else has it.
-          this.#answered(work, index, response);
+    for (const { results, failure, failures } of settled) {
+      for (const [index, { work, leaseId, isExtension }] of this.#unanswered.shift().entries()) {
+        const isRefused = ['SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(results[index]);
+        if (!isExtension) {
+          this.#answered(work, results[index], failure ?? failures.find((each) => each.index === index)?.failure);
+        } else if (isRefused && leaseId === work.leaseId && !work.isSettled) {
+          this.#lose(work); // The job still finishes: the broker accepts its ack if nobody else has it.
         }
       }
     }
     for (const delivery of deliveries) {
       this.#credit--;
-      this.#deliver(new Work(delivery).lease(delivery), delivery);
+      this.#deliver(new Work(delivery));
     }
     this.#sendNow();
   }
 
-  #deliver(work, delivery) {
-    const { id } = work.job;
-    const before = this.#running.get(id);
-    if (this.#acked.has(id)) {
+  #deliver(work) {
+    const before = this.#running.get(work.id);
+    if (this.#acked.has(work.id)) {
       this.#settle(work); // The work was done, but took longer than its lease.
     } else if (before && !before.isSettled) {
-      before.lease(delivery); // The handler continues under the new lease.
-    } else if (!this.#isStopping) {
-      this.#running.set(id, work);
+      this.#lose(before);
+      before.lease(work); // The handler continues under the new lease.
+    } else if (this.#isStopping) {
+      this.#unwanted.push(work.leaseId);
+    } else {
+      this.#running.set(work.id, work);
       this.#started = work;
       setImmediate(() => this.#work(work)); // After the broker was told.
     }
   }
 
-  #answered(work, index, { results, failure, failures }) {
-    const status = failure ? 'SETTLE_STATUS_FAILED' : results[index];
-    if (status === 'SETTLE_STATUS_FAILED') {
-      const error = ofFailure(failure ?? failures.find((each) => each.index === index).failure);
+  #answered(work, status, failure) {
+    if (failure) {
+      const error = ofFailure(failure);
       if (error.isRetryable || error.reason === OUTCOME_UNKNOWN) {
+        work.isRepeated = true;
         this.#failed.push(work); // A retry is harmless, because it names the lease.
         return;
       }
-      process.emitWarning(`Queue ${this.#queue}: message ${work.job.id} cannot be settled: ${error.message}`);
+      this.#warn(`message ${work.id} cannot be settled, and may be delivered again: ${error.message}`);
+    } else if (status !== 'SETTLE_STATUS_SETTLED') {
+      // A repeated settlement is also refused if the first one was applied.
+      const mayHaveCounted = work.error !== undefined || status === 'SETTLE_STATUS_NOT_FOUND';
+      if (work.isLate || !work.isRepeated || !mayHaveCounted) {
+        this.#lose(work);
+      }
     }
     if (work.error === undefined) {
       if (status !== 'SETTLE_STATUS_LEASE_LOST') {
-        this.#acked.delete(work.job.id);
+        this.#acked.delete(work.id);
       }
-    } else if (this.#running.get(work.job.id) === work) {
+    } else if (this.#running.get(work.id) === work) {
       // Only now, so that a consumer whose handler fails does not get messages faster than the on_failure script of the
       // queue runs.
-      this.#running.delete(work.job.id);
+      this.#running.delete(work.id);
     }
   }
 
   // Streams
 
-  /** Looks regularly for leases to extend, and for settlements to repeat or to give up. */
+  /** Looks regularly for leases to extend, for settlements to repeat, and for the deadlines of a shutdown. */
   #look() {
+    const now = performance.now();
+    if (this.#isStopping && this.#endAt === Infinity) {
+      const ids = this.#unfinished.map(({ id }) => id);
+      if (ids.length === 0 || this.#stopAt <= now) {
+        this.#endAt = now + END_MS;
+      }
+      if (ids.length > 0 && this.#stopAt <= now) {
+        this.hasAbandonedJobs = true;
+        this.#running.clear();
+        this.#warn(
+          `abandoned the jobs that still run after ${this.#shutdownTimeoutMs} ms of shutdown: ${ids.join(', ')}. ` +
+            'The broker delivers them again, as after a crash. Raise shutdownTimeoutMs to let such jobs finish',
+        );
+      }
+    }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();
-    const now = performance.now();
-    if (this.#isStopping && this.#running.size === 0) {
-      this.#endAt = Math.min(this.#endAt, now + END_MS);
-    }
     if (this.#endAt <= now) {
       this.#stream?.cancel();
     }
@@ -268,42 +385,76 @@ export class Consumer {
 
   async #consume() {
     const backoff = new Backoff();
-    while (true) {
-      const stream = this.#nodes.subscribe();
-      stream.send({ open: { queue: this.#queue } });
-      this.#stream = stream;
-      this.#sendNow();
-      for (let response = await stream.receive(); response; response = await stream.receive()) {
-        this.#receive(response);
+    let rejection;
+    let isMissing = false;
+    for (;;) {
+      const { error, wasOpen } = await this.#subscribe();
+      if (FINAL.includes(error.code) && !rejection) {
+        rejection = error;
+        this.#warn(`the worker stops, because the broker has rejected it: ${error.message}`);
+        this.shutDown();
       }
-      this.#leaveStream();
-      const error = await stream.error;
-      if (this.#isStopping && (this.#settled.length === 0 || this.#endAt <= performance.now())) {
-        return;
+      if (this.#isOver) {
+        break;
       }
-      if (FINAL.includes(error.code)) {
-        throw error;
-      }
-      this.#nodes.leave(stream);
       const delayMs = backoff.next();
-      if (backoff.hasPeaked) {
-        process.emitWarning(`Queue ${this.#queue}: cannot receive messages, trying again: ${error.message}`);
+      if (error.code === 'NOT_FOUND' && (wasOpen || !isMissing)) {
+        this.#warn(`the queue does not exist, so the worker waits for it. Create it: vez queue create ${this.#queue}`);
+      } else if (error.code !== 'NOT_FOUND' && !rejection && (backoff.hasPeaked || isMissing)) {
+        this.#warn(`cannot receive messages, trying again: ${error.message}`);
       }
+      isMissing = error.code === 'NOT_FOUND';
       await sleep(delayMs);
+      if (this.#isOver) {
+        break;
+      }
     }
+    if (this.#settled.length > 0) {
+      const ids = this.#settled.map(({ id }) => id).join(', ');
+      this.#warn(`the broker has not confirmed the results of these jobs, so they may run again: ${ids}`);
+    }
+    if (rejection) {
+      throw rejection;
+    }
+  }
+
+  /** Whether a consumer without a stream needs no other one. */
+  get #isOver() {
+    const isIdle = this.#unfinished.length === 0 && this.#settled.length === 0;
+    return this.#isStopping && (isIdle || this.#endAt <= performance.now());
+  }
+
+  /** Receives messages over one stream, until it ends. */
+  async #subscribe() {
+    const stream = this.#nodes.open('Subscribe');
+    stream.send({ open: { queue: this.#queue } });
+    this.#stream = stream;
+    this.#sendNow();
+    for (let response = await stream.receive(); response; response = await stream.receive()) {
+      this.#receive(response);
+    }
+    this.#leaveStream();
+    const error = await stream.error;
+    if (!this.#isOver && error.code !== 'NOT_FOUND') {
+      this.#nodes.leave(stream);
+    }
+    return { error, wasOpen: (await stream.headers) !== undefined };
   }
 
   /** Lets the next stream begin with what the broker must know to keep the messages of this consumer. */
   #leaveStream() {
     this.#stream = undefined;
     this.#credit = 0;
-    this.#settled.unshift(...this.#unanswered.flat().filter((work) => work), ...this.#failed.splice(0));
+    this.#settled = this.#unconfirmed;
+    this.#settled.forEach((work) => (work.isRepeated = true));
+    this.#failed = [];
     this.#unanswered = [];
-    for (const work of this.#running.values()) {
+    this.#unwanted = [];
+    for (const work of this.#unfinished) {
       work.extendAt = 0;
-      if (!work.isSettled) {
-        this.#started = work;
-      }
+      this.#started = work;
     }
   }
 }
+
+module.exports = { Consumer, unlessCalledByJob };

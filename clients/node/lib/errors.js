@@ -1,15 +1,15 @@
-import { readFileSync } from 'node:fs';
-import grpc from '@grpc/grpc-js';
-import protobuf from 'protobufjs';
+'use strict';
 
-export const root = protobuf.Root.fromJSON(JSON.parse(readFileSync(new URL('protos.json', import.meta.url), 'utf8')));
+const { inspect, types } = require('node:util');
+const grpc = require('@grpc/grpc-js');
+const { root } = require('./protocol.js');
 
-export const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN';
+const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN';
 
 // Reasons for which a retry may succeed. The broker has certainly not executed the request.
 const RETRYABLE = new Set(['NOT_LEADER', 'DRAINING', 'LIMIT_REACHED', 'TOO_MANY_IDEMPOTENCY_KEYS']);
 
-export class VezError extends Error {
+class VezError extends Error {
   constructor(code, message, reason = '', retryAfterMs = undefined) {
     super(message);
     this.name = 'VezError';
@@ -23,12 +23,14 @@ export class VezError extends Error {
   }
 }
 
+const noAnswer = () => new VezError('UNAVAILABLE', 'the node does not answer');
+
 /** Converts the failure of one message. */
-export const ofFailure = ({ code, message, reason, retryAfterMs }) =>
+const ofFailure = ({ code, message, reason, retryAfterMs }) =>
   new VezError(grpc.status[code] ?? 'UNKNOWN', message, reason, retryAfterMs || undefined);
 
 /** Converts the status with which a call has ended. */
-export const ofStatus = ({ code, details, metadata }) => {
+const ofStatus = ({ code, details, metadata }) => {
   let reason;
   let retryAfterMs;
   const read = (type, bytes) => root.lookupType(`vez.client.${type}`).decode(bytes);
@@ -43,10 +45,27 @@ export const ofStatus = ({ code, details, metadata }) => {
     }
   }
   if (code === grpc.status.CANCELLED) {
-    return new VezError('UNAVAILABLE', 'the node does not answer'); // So this client has cancelled the call.
+    return noAnswer(); // So this client has cancelled the call.
   }
   if (code === grpc.status.OK) {
     return new VezError('UNAVAILABLE', 'the node has ended the stream');
   }
   return new VezError(grpc.status[code], details, reason, retryAfterMs);
 };
+
+/** Describes any value that can be thrown, as valid Unicode of at most `charsMax` characters. Never throws. */
+const describe = (thrown, charsMax, withStack = false) => {
+  try {
+    const isText =
+      typeof thrown === 'string' || (!withStack && (thrown instanceof Error || types.isNativeError(thrown)));
+    // Buffer replaces unpaired surrogates, including one that slice has left.
+    return Buffer.from((isText ? String(thrown) : inspect(thrown)).slice(0, charsMax)).toString();
+  } catch {
+    return 'an error that cannot be converted to text';
+  }
+};
+
+/** Unlike process.emitWarning, this also works right before the process exits. */
+const warn = (text) => console.warn(`vez: ${text}`);
+
+module.exports = { OUTCOME_UNKNOWN, VezError, describe, noAnswer, ofFailure, ofStatus, warn };

@@ -1,4 +1,7 @@
-// Described in index.d.ts.
+// Described in index.d.ts. The package is CommonJS, because both `require` and `import` can load that.
+'use strict';
 
-export { Client } from './client.js';
-export { VezError } from './errors.js';
+const { Client } = require('./client.js');
+const { VezError } = require('./errors.js');
+
+module.exports = { Client, VezError };

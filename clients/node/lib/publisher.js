@@ -1,36 +1,21 @@
 // Publishing in batches.
+'use strict';
 
-import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Backoff, REJECTED } from './connection.js';
-import { OUTCOME_UNKNOWN, VezError, ofFailure, root } from './errors.js';
-import { inject } from './tracing.js';
+const { randomUUID } = require('node:crypto');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
+const { OUTCOME_UNKNOWN, VezError, ofFailure, warn } = require('./errors.js');
+const { root } = require('./protocol.js');
+const { inject } = require('./tracing.js');
 
 // Small enough that the broker can process a batch while the next one is collected.
-const BATCH_MESSAGES = 512;
 const BATCH_BYTES = 256 * 1024;
 
-// Any broker accepts a batch of this size.
-const FIRST_BATCH_BYTES = 48 * 1024;
-
-// After this time without messages for a queue, its stream ends.
-const IDLE_MS = 10_000;
+// After this time without messages for a queue, its stream ends, and no longer keeps the process alive. The next
+// message waits until the broker has opened a new stream, so it is never written to a connection that died meanwhile.
+const IDLE_MS = 100;
 
 const NewMessage = root.lookupType('vez.v1.NewMessage');
-
-const encode = (
-  { payload, headers, idempotencyKey, delayMs = 0, ttlMs = 0, name = '', maxDelayMs = 0 },
-  isIdempotent,
-) => ({
-  payload: typeof payload === 'string' ? Buffer.from(payload) : payload,
-  headers: inject(headers),
-  idempotencyKey: idempotencyKey || (isIdempotent ? randomUUID() : ''),
-  // Rounded up, so that a message is never early.
-  delayMs: Math.ceil(delayMs),
-  ttlMs: Math.ceil(ttlMs),
-  name,
-  maxDelayMs: Math.ceil(maxDelayMs),
-});
 
 const tooLarge = (bytes, bytesMax) =>
   new VezError(
@@ -42,25 +27,43 @@ const tooLarge = (bytes, bytesMax) =>
 const unknown = (why) =>
   new VezError('UNAVAILABLE', `outcome unknown, the request may have been executed: ${why}`, OUTCOME_UNKNOWN);
 
-/** Completes the promise of a message with its ID, or with the reason why it was not accepted. */
-const answer = (outgoing, result) => {
-  if (typeof result === 'string') {
-    outgoing.resolve(result);
-  } else if (outgoing.isUnknown && result.reason !== OUTCOME_UNKNOWN) {
-    outgoing.reject(unknown(`an earlier attempt may have succeeded, and the retry failed: ${result.message}`));
-  } else {
-    outgoing.reject(result);
-  }
-};
+/** A message without a result so far. */
+class Outgoing {
+  isDone = false;
+  isSent = false; // in the current attempt
+  isUnknown = false; // whether an earlier attempt may have succeeded
 
-/** Whether sending a message again may help, and creates no duplicate. */
-const mayRepeat = (outgoing, error) => {
-  if (error.reason === OUTCOME_UNKNOWN) {
-    outgoing.isUnknown = true;
-    return outgoing.message.idempotencyKey !== '';
+  constructor(message, timeoutMs, onTimeout) {
+    this.message = message;
+    this.bytes = NewMessage.encode(message).len;
+    this.timer = setTimeout(onTimeout, timeoutMs, this);
+    this.result = new Promise((resolve, reject) => Object.assign(this, { resolve, reject }));
   }
-  return error.isRetryable;
-};
+
+  /** Takes `{ id, duplicate }`, or the reason why the message was not accepted. Only the first call counts. */
+  complete(result) {
+    this.isDone = true;
+    clearTimeout(this.timer);
+    if (!(result instanceof VezError)) {
+      this.resolve(result);
+    } else if ((this.isSent || this.isUnknown) && result.reason !== OUTCOME_UNKNOWN) {
+      this.reject(unknown(result.message));
+    } else {
+      this.reject(result);
+    }
+  }
+
+  /** Takes the result of an attempt. Returns whether sending the message again may help, and creates no duplicate. */
+  attempted(result) {
+    this.isSent = false;
+    const isUnknown = result.reason === OUTCOME_UNKNOWN;
+    this.isUnknown ||= isUnknown;
+    if (!(isUnknown ? this.message.idempotencyKey : result.isRetryable)) {
+      this.complete(result);
+    }
+    return !this.isDone;
+  }
+}
 
 /**
  * Sends the messages of one queue over a stream of its own.
@@ -69,126 +72,150 @@ const mayRepeat = (outgoing, error) => {
  * arrive meanwhile go out together.
  */
 class Outbox {
-  messages = [];
-  wake = () => {};
   #nodes;
   #queue;
   #timeoutMs;
+  #waiting = [];
+  #batch = [];
   #stream;
-  #batchBytes = FIRST_BATCH_BYTES; // A larger message is in a batch of its own.
+  #answeredAt = 0; // By the wall clock, which also advances while the process is suspended.
+  #batchBytes = SAFE_REQUEST_BYTES; // A larger message is in a batch of its own.
   #backoff = new Backoff();
+  #lastError;
+  #wake = () => {};
 
-  constructor(nodes, queue, timeoutMs) {
+  /** onEnd: called when there have been no messages for a while. No more can be added then. */
+  constructor(nodes, queue, timeoutMs, onEnd) {
     this.#nodes = nodes;
     this.#queue = queue;
     this.#timeoutMs = timeoutMs;
+    this.#run(onEnd);
   }
 
-  /**
-   * Sends all messages until there are none for a while, or the publisher is closed.
-   *
-   * over: called when no more messages can be added
-   */
-  async run(isClosed, over) {
+  add(message) {
+    const outgoing = new Outgoing(message, this.#timeoutMs, this.#timeOut);
+    this.#waiting.push(outgoing);
+    this.#wake();
+    return outgoing.result;
+  }
+
+  /** Ends the stream of an outbox whose messages all have their results. */
+  close() {
+    this.#stream?.end();
+    this.#wake();
+  }
+
+  #timeOut = (outgoing) => {
+    const why = this.#lastError?.message ?? 'the broker does not answer';
+    outgoing.complete(new VezError('DEADLINE_EXCEEDED', `not accepted within ${this.#timeoutMs} ms: ${why}`));
+    if (this.#batch.at(-1)?.isDone) {
+      this.#stream?.cancel(); // Messages time out in order, so nobody waits for this batch any more.
+    }
+  };
+
+  async #run(onEnd) {
     await null; // Messages that are published together go out together.
-    while (this.messages.length > 0) {
-      const batch = this.#take();
-      await this.#finish(batch, await this.#send(batch));
-      if (this.messages.length === 0 && !isClosed()) {
+    while (this.#waiting.length > 0) {
+      await this.#attempt();
+      if (this.#waiting.length === 0) {
         await this.#idle();
       }
     }
-    over();
+    onEnd();
     this.#stream?.end();
   }
 
   async #idle() {
     await new Promise((resolve) => {
       const timer = setTimeout(resolve, IDLE_MS);
-      this.wake = () => {
+      this.#wake = () => {
         clearTimeout(timer);
         resolve();
       };
     });
   }
 
-  #take() {
-    let count = 0;
-    let bytes = 0;
-    do {
-      bytes += this.messages[count].bytes;
-      count++;
-    } while (
-      count < Math.min(BATCH_MESSAGES, this.messages.length) &&
-      bytes + this.messages[count].bytes <= this.#batchBytes
-    );
-    return this.messages.splice(0, count);
+  /** Sends a batch. If some of its messages must be sent again, waits before the next attempt. */
+  async #attempt() {
+    const expired = this.#waiting.findIndex(({ isDone }) => !isDone);
+    this.#waiting.splice(0, expired < 0 ? Infinity : expired);
+    if (this.#waiting.length === 0) {
+      return;
+    }
+    this.#batch = takeBatch(this.#waiting, this.#batchBytes);
+    const results = (await this.#open()) ?? (await this.#send());
+    const resultAt = (index) => (Array.isArray(results) ? results[index] : results);
+    const batch = this.#batch.splice(0);
+    const again = batch.filter((outgoing, index) => outgoing.attempted(resultAt(index)));
+    this.#lastError = again.length > 0 ? resultAt(batch.indexOf(again[0])) : undefined;
+    if (this.#lastError) {
+      this.#waiting.unshift(...again);
+      if (this.#stream && ['NOT_LEADER', 'DRAINING'].includes(this.#lastError.reason)) {
+        this.#leave();
+      }
+      // The timers of the messages keep the process alive as long as necessary.
+      await sleep(this.#lastError.retryAfterMs ?? this.#backoff.next(), undefined, { ref: false });
+    }
   }
 
-  /** Returns the ID of each message, or the reason why it was not accepted. */
-  async #send(batch) {
-    try {
-      this.#stream ??= await this.#nodes.publish();
-    } catch (error) {
-      return batch.map(() => error);
+  /** Opens a stream, unless the broker has just answered on one. Returns an error if that fails. */
+  async #open() {
+    // The event loop may have been blocked, so that the idle timer has not fired.
+    if (this.#stream && !this.#stream.hasEnded && Date.now() - this.#answeredAt <= IDLE_MS) {
+      return undefined;
     }
-    const { messageBytesMax } = this.#stream;
-    this.#batchBytes = Math.min(BATCH_BYTES, messageBytesMax);
-    if (batch[0].bytes > messageBytesMax) {
-      return [tooLarge(batch[0].bytes, messageBytesMax)]; // The broker could not read it, and would end the stream.
+    this.#stream?.end();
+    const stream = (this.#stream = this.#nodes.open('Publish'));
+    stream.messageBytesMax = Number((await stream.headers)?.get('vez-max-message-bytes')[0] ?? 0);
+    if (stream.messageBytesMax > 0) {
+      this.#batchBytes = Math.min(BATCH_BYTES, stream.messageBytesMax);
+      return undefined;
     }
-    this.#stream.send({ queue: this.#queue, messages: batch.map(({ message }) => message) });
-    const response = await this.#stream.receive();
+    this.#leave();
+    const error = await stream.error;
+    return REJECTED.includes(error.code) || error.isRetryable ? error : new VezError('UNAVAILABLE', error.message);
+  }
+
+  /** Returns a result for each message of the batch, or one error for all of them. */
+  async #send() {
+    const stream = this.#stream;
+    this.#batch = this.#batch.filter(({ isDone }) => !isDone); // Their callers were told that they were not sent.
+    if (this.#batch.length === 0) {
+      return [];
+    }
+    if (this.#batch[0].bytes > stream.messageBytesMax) {
+      return tooLarge(this.#batch[0].bytes, stream.messageBytesMax); // The broker would end the stream.
+    }
+    this.#batch.forEach((outgoing) => (outgoing.isSent = true));
+    stream.send({ queue: this.#queue, messages: this.#batch.map(({ message }) => message) });
+    const response = await stream.receive();
     if (!response) {
-      const error = await this.#stream.error;
       this.#leave();
+      const error = await stream.error;
       const isCertain = REJECTED.includes(error.code) || (error.reason && error.isRetryable);
-      return batch.map(() => (isCertain ? error : unknown(error.message)));
+      return isCertain ? error : unknown(error.message);
     }
+    this.#answeredAt = Date.now();
     return response.failure
-      ? batch.map(() => ofFailure(response.failure))
-      : response.results.map(({ messageId, failure }) => (failure ? ofFailure(failure) : messageId));
+      ? ofFailure(response.failure)
+      : response.results.map(({ messageId: id, duplicate, failure }) =>
+          failure ? ofFailure(failure) : { id, duplicate },
+        );
   }
 
   #leave() {
     this.#nodes.leave(this.#stream);
     this.#stream = undefined;
   }
-
-  /** Completes the messages that need not be sent again. If there are others, waits before the next attempt. */
-  async #finish(batch, results) {
-    const again = [];
-    let last;
-    for (const [index, outgoing] of batch.entries()) {
-      const result = results[index];
-      if (result instanceof VezError && mayRepeat(outgoing, result)) {
-        again.push(outgoing);
-        last = result;
-      } else {
-        answer(outgoing, result);
-      }
-    }
-    if (!last) {
-      return;
-    }
-    this.messages.unshift(...again);
-    const text = `not accepted within ${this.#timeoutMs} ms: ${last.message}`;
-    while (this.messages[0]?.deadline <= performance.now()) {
-      answer(this.messages.shift(), new VezError('DEADLINE_EXCEEDED', text));
-    }
-    if (this.#stream && ['NOT_LEADER', 'DRAINING'].includes(last.reason)) {
-      this.#leave();
-    }
-    await sleep(last.retryAfterMs ?? this.#backoff.next());
-  }
 }
 
-/** Sends messages to any number of queues. */
-export class Publisher {
+/** Publishes and cancels messages of any number of queues. */
+class Publisher {
   #nodes;
   #timeoutMs;
   #isIdempotent;
   #outboxes = new Map();
+  #pending = new Set();
   #isClosed = false;
 
   constructor(nodes, timeoutMs, isIdempotent) {
@@ -197,36 +224,52 @@ export class Publisher {
     this.#isIdempotent = isIdempotent;
   }
 
-  publish(queue, content) {
-    if (this.#isClosed) {
-      throw new Error('The client is closed');
+  publish(queue, message) {
+    inject(message.headers);
+    if (this.#isIdempotent) {
+      message.idempotencyKey ||= randomUUID();
     }
-    const isPayload = typeof content === 'string' || content instanceof Uint8Array;
-    const message = encode(isPayload ? { payload: content } : content, this.#isIdempotent);
-    const bytes = NewMessage.encode(message).len;
-    const deadline = performance.now() + this.#timeoutMs;
-    let outbox = this.#outboxes.get(queue);
-    if (!outbox) {
-      outbox = new Outbox(this.#nodes, queue, this.#timeoutMs);
-      this.#outboxes.set(queue, outbox);
-      outbox.ended = outbox.run(
-        () => this.#isClosed,
-        () => this.#outboxes.delete(queue),
-      );
-    }
-    return new Promise((resolve, reject) => {
-      outbox.messages.push({ message, bytes, deadline, resolve, reject, isUnknown: false });
-      outbox.wake();
+    return this.#track(() => {
+      if (!this.#outboxes.has(queue)) {
+        this.#outboxes.set(queue, new Outbox(this.#nodes, queue, this.#timeoutMs, () => this.#outboxes.delete(queue)));
+      }
+      return this.#outboxes.get(queue).add(message);
     });
   }
 
+  cancel(queue, name) {
+    return this.#track(() => this.#nodes.cancel(queue, name, this.#timeoutMs));
+  }
+
+  async #track(start) {
+    if (this.#isClosed) {
+      throw new Error('The client is closed');
+    }
+    const call = start();
+    if (this.#pending.add(call).size === 1) {
+      process.on('exit', this.#warnAtExit);
+    }
+    try {
+      return await call;
+    } finally {
+      this.#pending.delete(call);
+      if (this.#pending.size === 0) {
+        process.off('exit', this.#warnAtExit);
+      }
+    }
+  }
+
+  #warnAtExit = () =>
+    warn(
+      `The process exits before the broker has confirmed ${this.#pending.size} published or cancelled messages, ` +
+        'which may be lost. Await client.close() before process.exit()',
+    );
+
   async close() {
     this.#isClosed = true;
-    await Promise.all(
-      [...this.#outboxes.values()].map((outbox) => {
-        outbox.wake();
-        return outbox.ended;
-      }),
-    );
+    await Promise.allSettled(this.#pending);
+    this.#outboxes.forEach((outbox) => outbox.close());
   }
 }
+
+module.exports = { Publisher };

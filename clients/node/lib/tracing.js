@@ -1,14 +1,16 @@
 // Passes the context of OpenTelemetry on in message headers, if the package @opentelemetry/api is installed.
+'use strict';
 
-const otel = await import('@opentelemetry/api').catch(() => undefined);
+let otel;
+try {
+  otel = require('@opentelemetry/api');
+} catch {
+  // The package is optional. Bundlers recognize that by the try block.
+}
 
-/** Returns the headers with those of the current trace, such as `traceparent`. */
-export const inject = (headers) => {
-  const all = { ...headers };
-  otel?.propagation.inject(otel.context.active(), all);
-  return all;
-};
+/** Adds the headers of the current trace, such as `traceparent`. */
+exports.inject = (headers) => otel?.propagation.inject(otel.context.active(), headers);
 
 /** Calls a function. The trace in the headers is the current one meanwhile. */
-export const extracted = (headers, call) =>
+exports.extracted = (headers, call) =>
   otel ? otel.context.with(otel.propagation.extract(otel.ROOT_CONTEXT, headers), call) : call();

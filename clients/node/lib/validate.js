@@ -1,0 +1,131 @@
+// Validates and copies what applications pass in. Each function returns the value to use, or throws a TypeError or a
+// RangeError that names the field.
+'use strict';
+
+const { inspect, types } = require('node:util');
+
+// Limits of the broker.
+const DURATION_MS_MAX = 315_360_000_000;
+const HEADERS_MAX = 128;
+const USED_KEYS_MAX = 100;
+const USED_MAX = 1_000_000_000;
+
+const show = (value) => inspect(value, { depth: 0, breakLength: Infinity, maxStringLength: 60 }).slice(0, 200);
+
+const fail = (field, expected, value, Type = TypeError) => {
+  throw new Type(`Expected ${field} to be ${expected}, but got ${show(value)}`);
+};
+
+// Neither uses instanceof, which fails for objects from another context, as in Jest.
+const isBinary = (value) => ArrayBuffer.isView(value) || types.isAnyArrayBuffer(value);
+const isObject = (value) => Object.prototype.toString.call(value) === '[object Object]';
+
+const unicode = (field, value) => {
+  if (typeof value !== 'string') {
+    fail(field, 'a string', value);
+  }
+  return /\p{Surrogate}/u.test(value) ? fail(field, 'valid Unicode without unpaired surrogates', value) : value;
+};
+
+const identifier = (field, value, bytesMax = 128) => {
+  const bytes = Buffer.byteLength(unicode(field, value));
+  return bytes >= 1 && bytes <= bytesMax ? value : fail(field, `1 to ${bytesMax} bytes long`, value, RangeError);
+};
+
+const queue = (value) => identifier('queue', value, 255);
+
+/** Fractions are rounded up, so that a message is never early. */
+const number = (field, value, min, max) => {
+  if (!Number.isFinite(value)) {
+    fail(field, 'a finite number', value);
+  }
+  if (value < min || value > max) {
+    fail(field, value < min ? `at least ${min}` : `at most ${max}`, value, RangeError);
+  }
+  return Math.ceil(value);
+};
+
+/** Returns the options with defaults for those that are undefined. An option without a default is unknown. */
+const options = (field, value, defaults) => {
+  if (!isObject(value)) {
+    fail(field, 'an object', value);
+  }
+  const known = Object.keys(defaults);
+  const unknown = Object.keys(value).find((key) => !known.includes(key));
+  if (unknown !== undefined) {
+    throw new TypeError(`Unknown property ${show(unknown)} in ${field}; expected one of ${known.join(', ')}`);
+  }
+  return Object.fromEntries(known.map((key) => [key, value[key] === undefined ? defaults[key] : value[key]]));
+};
+
+/** Rejects further arguments, which other libraries take and which would have no effect here. */
+const noMore = (signature, rest) => {
+  const extra = rest.find((value) => value !== undefined);
+  if (extra !== undefined) {
+    throw new TypeError(`Expected ${signature}, but got the further argument ${show(extra)}`);
+  }
+};
+
+/** Copies a plain object. Object.entries would miss the content of a Map, and the getters of a class. */
+const record = (field, value, sizeMax, convert) => {
+  if (!isObject(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null) {
+    fail(field, 'a plain object', value);
+  }
+  const entries = Object.entries(value);
+  if (entries.length > sizeMax) {
+    fail(`the number of entries in ${field}`, `at most ${sizeMax}`, entries.length, RangeError);
+  }
+  return Object.fromEntries(
+    entries.map(([key, each]) => [unicode(`each key of ${field}`, key), convert(`${field}.${key.slice(0, 60)}`, each)]),
+  );
+};
+
+const payload = (value) => {
+  if (typeof value === 'string') {
+    return Buffer.from(unicode('payload', value));
+  }
+  if (!isBinary(value)) {
+    fail('payload', 'a string or binary data (use JSON.stringify for other values)', value);
+  }
+  const isView = ArrayBuffer.isView(value);
+  return Buffer.from(isView ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : new Uint8Array(value));
+};
+
+const MESSAGE = {
+  payload: undefined,
+  headers: {},
+  idempotencyKey: undefined,
+  delayMs: 0,
+  ttlMs: 0,
+  name: undefined,
+  maxDelayMs: 0,
+};
+
+/** Returns a vez.v1.NewMessage that shares nothing with the argument. */
+const message = (value) => {
+  const given = options('the message', isObject(value) ? value : { payload: value }, MESSAGE);
+  return {
+    payload: payload(given.payload),
+    headers: record('headers', given.headers, HEADERS_MAX, unicode),
+    idempotencyKey: given.idempotencyKey === undefined ? '' : identifier('idempotencyKey', given.idempotencyKey),
+    delayMs: Math.max(0, number('delayMs', given.delayMs, -Infinity, DURATION_MS_MAX)),
+    ttlMs: number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
+    name: given.name === undefined ? '' : identifier('name', given.name),
+    maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
+  };
+};
+
+const used = (value) => record('job.used', value, USED_KEYS_MAX, (field, amount) => number(field, amount, 0, USED_MAX));
+
+/** Rejects handlers that return before they have done the job. */
+const handler = (value) => {
+  if (typeof value !== 'function' || types.isGeneratorFunction(value)) {
+    fail('handler', 'a function that is not a generator', value);
+  }
+  if (value.length > 1) {
+    throw new TypeError('Expected handler to take only the job. Return a promise instead of calling a callback');
+  }
+  return value;
+};
+
+module.exports = { fail, handler, identifier, message, noMore, number, options, queue, unicode, used };

@@ -1,0 +1,233 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import grpc from '@grpc/grpc-js';
+import {
+  call,
+  clientOf,
+  createQueue,
+  depth,
+  drained,
+  inFlight,
+  logOf,
+  program,
+  proxyOf,
+  take,
+  until,
+} from './support/index.mjs';
+
+/** Runs each handler for one message in the same worker. Returns the errors of the failed ones by name. */
+const failuresOf = async (t, handlers) => {
+  const client = clientOf(t);
+  const queue = await createQueue({ maxAttempts: 1 });
+  await client.publishAll(queue, Object.keys(handlers));
+  client.consume(queue, (job) => handlers[job.payload](job));
+  await drained(queue);
+  const letters = await take(`${queue}.dlq`, await depth(`${queue}.dlq`));
+  return Object.fromEntries(letters.map(({ payload, headers }) => [payload, headers['vez-failure']]));
+};
+
+test('fails only the job, whatever its handler throws', async (t) => {
+  const log = logOf(t);
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  const thrown = {
+    surrogate: new Error('Ann \ud83d'),
+    splitPair: `x${'😀'.repeat(5_000)}`,
+    huge: new Error('€'.repeat(3_500_000)),
+    undefined: undefined,
+    null: null,
+    empty: '',
+    symbol: Symbol('s'),
+    bare: Object.create(null),
+    object: { status: 503 },
+    getter: Object.defineProperty(new Error(), 'message', { get: () => assert.fail() }),
+    proxy,
+  };
+  const handlers = Object.entries(thrown).map(([name, value]) => [name, () => Promise.reject(value)]);
+  const failures = await failuresOf(t, { ...Object.fromEntries(handlers), fine: () => {} });
+  assert.deepEqual(Object.keys(failures), Object.keys(thrown));
+  assert.match(failures.surrogate, /Ann \ufffd/);
+  assert.match(failures.object, /status: 503/);
+  assert.ok(log().length < 20_000);
+});
+
+test('acks no job whose handler has not done it', async (t) => {
+  logOf(t);
+  const handlers = {
+    function: () => () => {},
+    generator: () => (function* () {})(),
+    asyncGenerator: async () => (async function* () {})(),
+    error: () => new Error('returned'),
+    promises: () => [sleep(1), sleep(20).then(() => assert.fail())],
+    thenable: () => ({ then: (resolve, reject) => setTimeout(reject, 20) }),
+  };
+  const failures = await failuresOf(t, { ...handlers, values: () => [1, null], false: () => false });
+  assert.deepEqual(Object.keys(failures), Object.keys(handlers));
+});
+
+test('acks a finished job whose handler has damaged it, and logs an invalid report', async (t) => {
+  const log = logOf(t);
+  const reports = [null, new Map(), { a: NaN }, { a: -1 }, { a: '1' }, { a: 1e10 }, { '\ud83d': 1 }];
+  const handlers = reports.map((used) => (job) => Object.assign(job, { used, id: null }));
+  assert.deepEqual(await failuresOf(t, { ...handlers, fraction: (job) => (job.used.a = 0.5) }), {});
+  assert.equal(log().match(/is not reported.*job\.used/g).length, reports.length);
+});
+
+test('settles more jobs at once than fit into one request', async (t) => {
+  logOf(t);
+  const client = clientOf(t);
+  const queue = await createQueue({ maxAttempts: 1 });
+  await client.publishAll(queue, Array(200).fill('x'));
+  let started = 0;
+  const together = until(() => started === 200).then(() => Promise.reject('€'.repeat(1_000)));
+  client.consume(queue, () => (started++, together), { concurrency: 200 });
+  await drained(queue);
+  assert.ok((await take(`${queue}.dlq`, 200)).every(({ headers }) => headers['vez-failure'].includes('€')));
+});
+
+test('waits for a queue that does not exist yet, or any more', async (t) => {
+  const log = logOf(t);
+  const client = clientOf(t);
+  const name = randomUUID();
+  let jobs = 0;
+  client.consume(name, () => jobs++);
+  for (const round of [1, 2]) {
+    await until(() => log().match(/does not exist/g)?.length === round);
+    await client.publish(await createQueue({ name }), 'x');
+    await drained(name);
+    assert.equal(jobs, round);
+    await call('fila.v1.FilaAdmin/DeleteQueue', { queue: name });
+  }
+});
+
+test('logs why the broker has rejected a worker, and rejects run', async (t) => {
+  const log = logOf(t);
+  const server = new grpc.Server(); // Without any service.
+  t.after(() => server.forceShutdown());
+  const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
+  const client = clientOf(t, { address: `127.0.0.1:${port}` });
+  const consumer = client.consume('orders', () => {});
+  await assert.rejects(consumer.ended, { code: 'UNIMPLEMENTED' });
+  assert.match(log(), /the worker stops/);
+  await assert.rejects(client.run(), { code: 'UNIMPLEMENTED' });
+});
+
+for (const stop of ['stop', 'close']) {
+  test(`acks the job of a handler that awaits ${stop}`, async (t) => {
+    const log = logOf(t);
+    const client = clientOf(t);
+    const queue = await createQueue();
+    await client.publishAll(queue, ['first', 'second']);
+    const consumer = client.consume(queue, () => (stop === 'stop' ? consumer.stop() : client.close()));
+    await client.run();
+    await consumer.stop();
+    assert.equal(log(), '');
+    assert.equal(await depth(queue), 1);
+  });
+}
+
+test('keeps running if one of two consumers stops', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const [first] = [client.consume(queue, () => {}), client.consume(queue, () => {})];
+  const running = client.run();
+  await first.stop();
+  await client.publish(queue, 'x');
+  await drained(queue);
+  await client.close();
+  await running;
+});
+
+test('finishes and acks a job if the connection breaks during the shutdown', async (t) => {
+  const proxy = await proxyOf(t);
+  const client = clientOf(t, { address: proxy.address });
+  const queue = await createQueue();
+  await client.publish(queue, 'x');
+  await new Promise((resolve) => client.consume(queue, () => (resolve(), sleep(500))));
+  const closed = client.close();
+  proxy.reset();
+  await closed;
+  assert.equal(await depth(queue), 0);
+});
+
+test('releases messages that arrive during the shutdown', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  await client.publish(queue, 'running');
+  let finish;
+  await new Promise((started) => {
+    client
+      .consume(queue, () => new Promise((resolve) => started((finish = resolve))), { concurrency: 3 })
+      .ended.then(started);
+  });
+  const closed = client.close();
+  await clientOf(t).publish(queue, 'late');
+  const [job] = await take(queue, 1);
+  finish();
+  await closed;
+  assert.deepEqual([job.payload.toString(), job.attempts, await depth(queue)], ['late', 0, 0]);
+});
+
+test('abandons a job after the shutdown timeout, keeps its lease, and ends the process', async (t) => {
+  const queue = await createQueue();
+  const { id } = await clientOf(t).publish(queue, 'x');
+  const worker = program(
+    t,
+    `const client = new Client({ shutdownTimeoutMs: 200 });
+    client.consume('${queue}', () => new Promise(() => { console.log('started'); setInterval(() => {}, 1000); }));
+    await client.run();
+    console.log('stopped');`,
+  );
+  await until(() => worker.out.includes('started'));
+  worker.kill('SIGTERM');
+  await until(() => worker.out.includes('stopped'));
+  assert.equal(await worker.status, 1);
+  assert.match(worker.log, new RegExp(`abandoned.*${id}`));
+  const [job] = await take(queue, 1);
+  assert.equal(job.attempts, 1); // A release would not have counted.
+});
+
+/** Starts a worker whose job blocks the event loop until it gets input. */
+const blockedWorker = async (t, queue, env, afterwards = '') => {
+  const worker = program(
+    t,
+    `import { readSync } from 'node:fs';
+    const client = new Client();
+    client.consume('${queue}', async () => { console.log('started'); readSync(0, Buffer.alloc(1)); ${afterwards} });
+    await client.run();`,
+    env,
+  );
+  await until(() => worker.out.includes('started'));
+  return worker;
+};
+
+test('acks a job over a new connection if the old one broke while the event loop was blocked', async (t) => {
+  const proxy = await proxyOf(t);
+  const queue = await createQueue({ visibilityTimeoutMs: 300_000 });
+  await clientOf(t).publish(queue, 'x');
+  const worker = await blockedWorker(t, queue, { VEZ_ADDR: proxy.address });
+  proxy.reset();
+  worker.stdin.write('\n');
+  await drained(queue);
+  assert.deepEqual([worker.out, worker.log], ['started\n', '']);
+});
+
+for (const [request, afterwards] of [
+  ['ack', ''],
+  ['extension', 'await new Promise(() => {})'],
+]) {
+  test(`logs a lost lease if the broker refuses the ${request}`, async (t) => {
+    const proxy = await proxyOf(t);
+    const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
+    const { id } = await clientOf(t).publish(queue, 'x');
+    const worker = await blockedWorker(t, queue, { VEZ_ADDR: proxy.address }, afterwards);
+    await take(queue, 1);
+    assert.equal(await inFlight(queue), 0);
+    proxy.reset();
+    worker.stdin.write('\n');
+    await until(() => worker.log.includes(`lost the lease of message ${id}`));
+  });
+}

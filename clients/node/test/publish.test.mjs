@@ -1,0 +1,273 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import { finished, pipeline } from 'node:stream/promises';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runInNewContext } from 'node:vm';
+import { Client } from 'vez-client';
+import { clientOf, createQueue, depth, freePort, logOf, program, proxyOf, take } from './support/index.mjs';
+
+const texts = (jobs) => jobs.map(({ payload }) => payload.toString());
+
+test('rejects invalid messages, names the field, and sends nothing', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const invalid = (field, values) => values.map((value) => [{ payload: 'x', [field]: value }, field]);
+  const cases = [
+    ...[undefined, null, 42, 1n, true, [1], new Date(), new Map(), Promise.resolve('x'), '\ud83d'].flatMap((value) => [
+      [value, 'payload'],
+      [{ payload: value }, 'payload'],
+    ]),
+    [{ payload: { orderId: 42 } }, 'JSON.stringify'],
+    [{ orderId: 42 }, 'orderId'],
+    ...invalid('delay', [60_000]),
+    ...invalid('headers', [
+      null,
+      'a',
+      ['a'],
+      new Map([['a', 'b']]),
+      new URLSearchParams('a=b'),
+      Object.create({ a: 'b' }),
+    ]),
+    ...invalid('headers', [
+      { a: 1 },
+      { a: undefined },
+      { a: '\udc00' },
+      { '\ud83d': 'a' },
+      { ...Array(129).fill('a') },
+    ]),
+    ...invalid('delayMs', [null, '5', 5n, NaN, Infinity, -Infinity, new Date(), Date.now()]),
+    ...invalid('ttlMs', [-1, -0.5, '5', 1e20]),
+    ...invalid('maxDelayMs', [-1, NaN]),
+    ...invalid('name', [7, '', '\ud83d', 'é'.repeat(65)]),
+    ...invalid('idempotencyKey', [7, 0, null, '', '\ud83d', 'x'.repeat(129)]),
+  ];
+  for (const [message, field] of cases) {
+    const expected = { name: /^(Type|Range)Error$/, message: new RegExp(field) };
+    await assert.rejects(client.publish(queue, message), expected);
+    await assert.rejects(client.publishAll(queue, ['valid', message]), expected);
+    await assert.rejects(finished(client.writable(queue).end(message ?? {})), expected);
+  }
+  await client.close();
+  assert.equal(await depth(queue), 0);
+});
+
+test('rejects invalid arguments of every call', async (t) => {
+  const client = clientOf(t);
+  const handler = () => {};
+  const cases = [
+    [() => new Client('http://localhost:5555'), /options to be an object/],
+    [() => new Client({ url: 'x' }), /'url'/],
+    [() => new Client({ address: ['localhost'] }), /address/],
+    [() => new Client({ address: 'localhost:70000' }), /address/],
+    [() => new Client({ apiKey: 'secret\n' }), /^(?!.*secret).*apiKey/],
+    [() => new Client({ idempotent: 'false' }), /idempotent/],
+    [() => new Client({ timeoutMs: '5000' }), /timeoutMs/],
+    [() => new Client({ timeoutMs: 2 ** 31 }), /timeoutMs/],
+    [() => new Client({ shutdownTimeoutMs: -1 }), /shutdownTimeoutMs/],
+    [() => new Client({ tls: true }), /tls/],
+    [() => new Client({ tls: { rejectUnauthorized: false } }), /rejectUnauthorized/],
+    [() => new Client({ tls: { ca: 'ca.pem' } }), /https/],
+    [() => new Client({ address: 'https://a', tls: { ca: 'missing.pem' } }), /tls\.ca.*missing\.pem/],
+    [() => client.publish(undefined, 'x'), /queue/],
+    [() => client.publish('\ud83d', 'x'), /queue/],
+    [() => client.publish('q', 'x', { delay: 5 }), /further argument/],
+    [() => client.publishAll('q', 'abc'), /array/],
+    [() => client.publishAll('q', Array(2)), /payload/],
+    [() => client.publishAll('q', ['x'], { delayMs: 5 }), /further argument/],
+    [() => client.cancel('q', 7), /name/],
+    [() => client.writable('q', { headers: {} }), /further argument/],
+    [() => client.consume('', handler), /queue/],
+    [() => client.consume('q', { concurrency: 2 }, handler), /handler/],
+    [() => client.consume('q', function* () {}), /generator/],
+    [() => client.consume('q', async function* () {}), /generator/],
+    [() => client.consume('q', (job, done) => done()), /callback/],
+    [() => client.consume('q', handler, 10), /options/],
+    [() => client.consume('q', handler, { prefetch: 1 }), /prefetch/],
+    ...['2', 0, 1.5, Infinity].map((concurrency) => [
+      () => client.consume('q', handler, { concurrency }),
+      /concurrency/,
+    ]),
+    [() => client.run({ timeoutMs: 5 }), /shutdownTimeoutMs/],
+    [() => client.close(true), /further argument/],
+  ];
+  for (const [call, message] of cases) {
+    await assert.rejects(async () => call(), { message }, String(call));
+  }
+});
+
+test('publishes every kind of binary data, also from another context', async (t) => {
+  const queue = await createQueue();
+  const { buffer } = new TextEncoder().encode('abcdef');
+  const foreign = runInNewContext('({ payload: new Uint8Array([120]), headers: { a: "b" } })');
+  await clientOf(t).publishAll(queue, [buffer, new DataView(buffer, 1, 2), new Uint16Array(buffer, 2, 2), foreign, '']);
+  const jobs = await take(queue, 5);
+  assert.deepEqual(texts(jobs), ['abcdef', 'bc', 'cdef', 'x', '']);
+  assert.ok(jobs.every(({ payload }) => Buffer.isBuffer(payload)));
+});
+
+test('lets the caller reuse buffers and headers', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const stream = client.writable(queue);
+  const message = { payload: Buffer.alloc(2), headers: {} };
+  const sends = [(each) => client.publish(queue, each), (each) => client.publishAll(queue, [each])];
+  sends.push(...Array(1_500).fill((each) => stream.write(each)), (each) => stream.end(each));
+  for (const [index, send] of sends.entries()) {
+    message.payload.writeUInt16BE(index);
+    message.headers.index = String(index);
+    send(message);
+  }
+  message.payload.fill(255);
+  await client.close();
+  const jobs = await take(queue, sends.length);
+  assert.deepEqual(
+    jobs.map(({ payload, headers }) => [payload.readUInt16BE(), headers.index]),
+    sends.map((_, index) => [index, String(index)]),
+  );
+});
+
+test('fails a pipeline whose messages are rejected', async (t) => {
+  await assert.rejects(pipeline(Readable.from(['a']), clientOf(t).writable('missing')), { reason: 'QUEUE_NOT_FOUND' });
+});
+
+test('treats a negative delay as due now', async (t) => {
+  const queue = await createQueue();
+  await clientOf(t).publishAll(
+    queue,
+    [-1, -0.5, -1e30].map((delayMs) => ({ payload: 'x', delayMs })),
+  );
+  assert.equal((await take(queue, 3)).length, 3);
+});
+
+test('reports duplicates', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const first = await client.publish(queue, { payload: 'x', idempotencyKey: 'k' });
+  assert.equal(first.duplicate, false);
+  assert.deepEqual(await client.publish(queue, { payload: 'x', idempotencyKey: 'k' }), {
+    id: first.id,
+    duplicate: true,
+  });
+});
+
+test('rejects only the message that is too large', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const [large, small] = [client.publish(queue, Buffer.alloc(70_000)), client.publish(queue, 'x')];
+  await assert.rejects(large, /max_message_bytes/);
+  await small;
+});
+
+for (const fault of ['reset', 'forget']) {
+  test(`publishes over a new connection if a proxy decides to ${fault} an idle one`, async (t) => {
+    const proxy = await proxyOf(t);
+    const client = clientOf(t, { address: proxy.address });
+    const queue = await createQueue();
+    await client.publish(queue, 'first');
+    await sleep(300); // The idle time.
+    proxy[fault]();
+    await client.publish(queue, 'second');
+    assert.equal(await depth(queue), 2);
+  });
+}
+
+test('publishes after the connection was reset while the event loop was blocked', async (t) => {
+  const proxy = await proxyOf(t);
+  const client = clientOf(t, { address: proxy.address });
+  const queue = await createQueue();
+  await client.publish(queue, 'first');
+  proxy.reset();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  await client.publish(queue, 'second');
+  assert.equal(await depth(queue), 2);
+});
+
+test('gives up in time if the broker does not answer, and never sends the message later', async (t) => {
+  const proxy = await proxyOf(t);
+  const client = clientOf(t, { address: proxy.address, timeoutMs: 1_000 });
+  const queue = await createQueue();
+  const timesOut = async (call, expected) => {
+    const start = performance.now();
+    await assert.rejects(call, expected);
+    assert.ok(performance.now() - start < 4_000);
+  };
+  await client.publish(queue, 'first');
+  proxy.isSilent = true;
+  await timesOut(client.publish(queue, 'written'), { reason: 'OUTCOME_UNKNOWN' });
+  await timesOut(client.publish(queue, 'not written'), { code: 'DEADLINE_EXCEEDED', reason: '' });
+  await timesOut(client.cancel(queue, 'name'), { code: 'DEADLINE_EXCEEDED' });
+  proxy.isSilent = false;
+  proxy.reset();
+  await client.publish(queue, 'last');
+  assert.deepEqual(texts(await take(queue, 2)), ['first', 'last']);
+});
+
+test('rejects calls after close, which may be called twice', async () => {
+  const client = new Client();
+  await Promise.all([client.close(), client.close(), client.run()]);
+  await assert.rejects(client.publish('q', 'x'), /closed/);
+  await assert.rejects(client.cancel('q', 'x'), /closed/);
+  assert.throws(() => client.consume('q', () => {}), /closed/);
+});
+
+test('sends all messages of a script that neither waits nor closes, and lets it end', async (t) => {
+  const queue = await createQueue();
+  const child = program(
+    t,
+    `const client = new Client();
+    for (let i = 0; i < 1000; i++) client.publish('${queue}', 'x').then(() => i === 999 && console.log('done'));`,
+  );
+  await once(child.stdout, 'data');
+  const start = performance.now();
+  assert.equal(await child.status, 0);
+  assert.ok(performance.now() - start < 5_000);
+  assert.equal(child.log, '');
+  assert.equal(await depth(queue), 1_000);
+});
+
+test('lets a script end whose broker never answers', { timeout: 15_000 }, async (t) => {
+  const proxy = await proxyOf(t);
+  proxy.isSilent = true;
+  const source = `await new Client({ timeoutMs: 300 }).publish('q', 'x').catch((error) => console.log(error.code));`;
+  const child = program(t, source, { VEZ_ADDR: proxy.address });
+  assert.equal(await child.status, 0);
+  assert.equal(child.out, 'DEADLINE_EXCEEDED\n');
+});
+
+test('leaves a failure that nobody awaits to Node.js, which reports it', async (t) => {
+  const child = program(t, `const client = new Client(); client.publish('missing', 'x'); await client.close();`);
+  assert.equal(await child.status, 1);
+  assert.match(child.log, /QUEUE_NOT_FOUND/);
+});
+
+test('warns if the process exits with unconfirmed messages', async (t) => {
+  const child = program(t, `new Client().publishAll('q', ['a', 'b']); process.exit();`);
+  await child.status;
+  assert.match(child.log, /2 published .* may be lost/);
+});
+
+test('ignores proxy and TLS variables for a plain loopback address', async (t) => {
+  const queue = await createQueue();
+  const proxy = `http://127.0.0.1:${await freePort()}`;
+  const { port } = new URL(process.env.VEZ_ADDR);
+  const child = program(
+    t,
+    `for (const host of ['localhost', '127.0.0.1'])
+      await new Client({ address: 'http://' + host + ':${port}', timeoutMs: 10000 }).publish('${queue}', 'x');`,
+    { http_proxy: proxy, https_proxy: proxy, grpc_proxy: proxy, no_proxy: '', VEZ_TLS_CA_CERT: 'missing.pem' },
+  );
+  assert.equal(await child.status, 0, child.log);
+});
+
+test('warns about an API key that leaves the machine in clear text', (t) => {
+  const log = logOf(t);
+  for (const address of ['http://localhost', '127.0.0.2:1', 'http://[::1]:1', 'https://broker.example']) {
+    clientOf(t, { address, apiKey: 'secret' });
+  }
+  clientOf(t, { address: 'http://broker.example', apiKey: '' });
+  assert.equal(log(), '');
+  clientOf(t, { address: 'http://localhost,127.0.0.1.example', apiKey: 'secret' });
+  assert.match(log(), /^(?!.*secret).*clear text.*$/);
+});

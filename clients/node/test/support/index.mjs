@@ -1,0 +1,126 @@
+// What the tests share. They need a broker: see with-broker.mjs.
+
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Client } from 'vez-client';
+
+export const PACKAGE = fileURLToPath(new URL('../..', import.meta.url));
+
+/** Waits for a condition. */
+export const until = async (condition) => {
+  const deadline = performance.now() + 60_000;
+  while (!(await condition())) {
+    assert.ok(performance.now() < deadline, `Waited a minute for ${condition}`);
+    await sleep(20);
+  }
+};
+
+const listen = async (server) => {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return server.address().port;
+};
+
+export const freePort = async () => {
+  const server = createServer();
+  const port = await listen(server);
+  await once(server.close(), 'close');
+  return port;
+};
+
+/** Calls the JSON API of the broker. */
+export const call = async (method, request) => {
+  const response = await fetch(`${process.env.VEZ_HTTP}/api/${method}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(request),
+  });
+  const body = await response.json();
+  assert.ok(response.ok, JSON.stringify(body));
+  return body;
+};
+
+export const createQueue = async ({ name = randomUUID(), maxAttempts, ...config } = {}) => {
+  await call('fila.v1.FilaAdmin/CreateQueue', { name, config });
+  if (maxAttempts) {
+    await call('fila.v1.FilaAdmin/SetConfig', { key: `queue.${name}.max_attempts`, value: String(maxAttempts) });
+  }
+  return name;
+};
+
+const stat = (field) => async (queue) => Number((await call('fila.v1.FilaAdmin/GetStats', { queue }))[field] ?? 0);
+export const depth = stat('depth');
+export const inFlight = stat('inFlight');
+export const drained = (queue) => until(async () => (await depth(queue)) === 0);
+
+/** Returns a client that is closed after the test. */
+export const clientOf = (t, options) => {
+  const client = new Client(options);
+  t.after(() => client.close());
+  return client;
+};
+
+/** Consumes a number of messages, and returns their jobs. */
+export const take = async (queue, count) => {
+  const client = new Client();
+  const jobs = [];
+  client.consume(queue, (job) => void jobs.push(job), { concurrency: 50 });
+  await until(() => jobs.length >= count).finally(() => client.close());
+  return jobs;
+};
+
+/** Collects what clients in this process log. Returns a function that returns it. */
+export const logOf = (t) => {
+  const { mock } = t.mock.method(console, 'warn', () => {});
+  return () => mock.calls.map((each) => each.arguments[0]).join('\n');
+};
+
+/** Starts Node.js. The result has the output so far, and `status`, a promise. */
+export const node = (t, args, { env, cwd = PACKAGE } = {}) => {
+  const child = spawn(process.execPath, args, { cwd, env: { ...process.env, ...env } });
+  t.after(() => child.kill('SIGKILL'));
+  Object.assign(child, { out: '', log: '', status: once(child, 'close').then(([status]) => status) });
+  child.stdout.on('data', (data) => (child.out += data));
+  child.stderr.on('data', (data) => (child.log += data));
+  return child;
+};
+
+/** Starts a program in which `Client` is imported. */
+export const program = (t, source, env) =>
+  node(t, ['--input-type=module', '--eval', `import { Client } from 'vez-client'; ${source}`], { env });
+
+/**
+ * Starts a TCP proxy for the broker. While `isSilent` is set, it drops all data. After `forget`, it resets the existing
+ * connections when the client next uses them, as a NAT gateway does.
+ */
+export const proxyOf = async (t) => {
+  const sockets = new Set();
+  const forgotten = new Set();
+  const proxy = {
+    isSilent: false,
+    reset: () => sockets.forEach((socket) => socket.resetAndDestroy()),
+    forget: () => sockets.forEach((socket) => forgotten.add(socket)),
+  };
+  const server = createServer({ noDelay: true }, (client) => {
+    const broker = connect({ port: new URL(process.env.VEZ_ADDR).port, host: '127.0.0.1', noDelay: true });
+    sockets.add(client);
+    client.on('close', () => sockets.delete(client));
+    for (const [from, to] of [
+      [client, broker],
+      [broker, client],
+    ]) {
+      from.on('data', (data) => (forgotten.has(from) ? from.resetAndDestroy() : proxy.isSilent || to.write(data)));
+      from.on('error', () => {}).on('close', () => to.destroy());
+    }
+  });
+  proxy.address = `http://127.0.0.1:${await listen(server)}`;
+  t.after(() => {
+    server.close();
+    proxy.reset();
+  });
+  return proxy;
+};
