@@ -1,0 +1,128 @@
+// Tests the package as users get it: installed into an empty project with the commands of the README.
+
+import assert from 'node:assert/strict';
+import { exec } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { promisify } from 'node:util';
+import { build } from 'esbuild';
+import { PACKAGE, createQueue, depth, drained, node, until } from './support/index.mjs';
+
+const readme = readFileSync(join(PACKAGE, 'README.md'), 'utf8');
+const folder = mkdtempSync(join(tmpdir(), 'vez-'));
+const project = join(folder, 'project');
+
+const write = (name, content) => writeFileSync(join(project, name), content);
+
+/** Runs Node.js in the project, which must succeed. */
+const run = async (t, ...args) => {
+  const child = node(t, args, { cwd: project });
+  assert.equal(await child.status, 0, child.out + child.log);
+  return child;
+};
+
+describe('the installed package', () => {
+  before(async () => {
+    mkdirSync(project);
+    symlinkSync(join(PACKAGE, '../..'), join(folder, 'vez'));
+    write('package.json', '{}');
+    // Without what `npm test` passes on about its own project.
+    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_.*prefix$/.test(name)));
+    const shell = (command) =>
+      promisify(exec)(command, {
+        cwd: project,
+        env: { ...env, npm_config_audit: 'false', npm_config_prefer_offline: 'true' },
+      });
+    await shell(readme.match(/^ {4}npm .*/gm).join(' && '));
+    rmSync(join(folder, 'vez'));
+    await shell('npm install');
+  });
+
+  after(() => rmSync(folder, { recursive: true }));
+
+  it('runs the examples of the README', async (t) => {
+    const [worker, producer, scheduler, ...others] = [...readme.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
+    assert.deepEqual(others, []);
+    write('worker.mjs', worker.replace('http://localhost:5555', process.env.VEZ_ADDR));
+    write('producer.mjs', producer);
+    write('scheduler.mjs', `import { Client } from 'vez-client'; const client = new Client(); ${scheduler}`);
+    write('orders.txt', 'third\nfourth\n');
+    const child = node(t, ['worker.mjs'], { cwd: project });
+    await until(() => child.log.includes('does not exist'));
+    await Promise.all([createQueue({ name: 'orders' }), createQueue({ name: 'mail' })]);
+
+    await Promise.all([run(t, 'producer.mjs'), run(t, 'scheduler.mjs')]);
+
+    await drained('orders');
+    child.kill('SIGTERM');
+    assert.equal(await child.status, 0);
+    assert.match(child.out, /^acme {"orderId":42}\n.*first\n.*second\n.*third\n.*fourth\n$/);
+    assert.equal(await depth('mail'), 0);
+  });
+
+  it('loads with require and import, in threads and clusters, and from bundles', async (t) => {
+    const queue = await createQueue();
+    const use = `new Client().publish('${queue}', 'x')`;
+    const programs = {
+      'require.cjs': `const { Client } = require('vez-client'); ${use}`,
+      'import.mjs': `import { Client, VezError } from 'vez-client'; ${use}`,
+      'dynamic.cjs': `import('vez-client').then(({ Client }) => ${use})`,
+      'thread.cjs': `new (require('node:worker_threads').Worker)('./require.cjs')`,
+      'cluster.cjs': `const cluster = require('node:cluster'); const { Client } = require('vez-client');
+        cluster.isPrimary ? cluster.fork() : ${use}.then(() => process.disconnect())`,
+    };
+    Object.entries(programs).forEach(([name, source]) => write(name, source));
+    // Outside of the project, where the bundles find no node_modules.
+    const bundle = (outfile, options) =>
+      build({
+        absWorkingDir: project,
+        entryPoints: ['import.mjs'],
+        bundle: true,
+        platform: 'node',
+        outfile,
+        ...options,
+      });
+    await bundle('../bundle.cjs', { format: 'cjs', minify: true });
+    await bundle('../bundle.mjs', { format: 'esm', banner: { js: readme.match(/--banner:js="(.*)"/)[1] } });
+    const files = [...Object.keys(programs), '../bundle.cjs', '../bundle.mjs'];
+
+    for (const file of files) {
+      assert.equal((await run(t, file)).log, '', file);
+    }
+
+    assert.equal(await depth(queue), files.length);
+  });
+
+  it('has types for every module resolution of TypeScript', async (t) => {
+    const source = `import { Client, VezError, type Job, type Published } from 'vez-client';
+      const client = new Client({ shutdownTimeoutMs: 1 });
+      const published: Promise<Published> = client.publish('q', { payload: new ArrayBuffer(1) });
+      published.catch((error) => error instanceof VezError && error.reason);
+      client.consume('q', (job: Job) => job.payload.toString()).stop();
+      // @ts-expect-error
+      client.publish('q', { payload: { orderId: 42 } });
+      // @ts-expect-error
+      client.publish('q', { payload: 'x', delay: 1 });`;
+    ['types.ts', 'types.mts'].forEach((name) => write(name, source));
+    const tsc = [
+      join(PACKAGE, 'node_modules/typescript/bin/tsc'),
+      '--strict',
+      '--noEmit',
+      '--target',
+      'es2022',
+      '--lib',
+      'es2022',
+    ];
+
+    await run(t, ...tsc, '--module', 'nodenext', 'types.ts', 'types.mts');
+    for (const [module, resolution] of [
+      ['node16', 'node16'],
+      ['esnext', 'bundler'],
+      ['commonjs', 'node10'],
+    ]) {
+      await run(t, ...tsc, '--skipLibCheck', '--module', module, '--moduleResolution', resolution, 'types.ts');
+    }
+  });
+});
