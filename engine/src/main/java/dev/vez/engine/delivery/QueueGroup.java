@@ -82,6 +82,7 @@ public final class QueueGroup {
   private final ToIntFunction<String> maxPerConsumer;
   private final Supplier<FailureJudge> failureJudge;
   private final DeliveryWarnings warnings;
+  private final ClockJumpWarnings clockJumps;
 
   /** Null while this node does not lead the group. */
   private volatile @Nullable LeaderTerm leaderTerm;
@@ -124,6 +125,7 @@ public final class QueueGroup {
     this.failureJudge = failureJudge;
     this.warnings = new DeliveryWarnings(catalogue.queues()::nameOf, ports.clock());
     this.payloadCache = new PayloadCache(payloadCacheBytesMax);
+    this.clockJumps = new ClockJumpWarnings(ports.clock());
     this.replica =
         new GroupReplica<>(definition, ports, groupOptions, new Observer(), statusListener);
   }
@@ -384,6 +386,7 @@ public final class QueueGroup {
     public void onRecovered(QueueStateMachine recovered, StateStore newStore) {
       machine = recovered;
       store = newStore;
+      clockJumps.advance(recovered.logTimeMicros());
       catalogue.replace(recovered, newStore.applied().index());
       recovered.settings().ifPresent(this::compare);
     }
@@ -418,6 +421,7 @@ public final class QueueGroup {
     public void onStepDown(Rejection reason) {
       LeaderTerm ended = leaderTerm;
       leaderTerm = null;
+      clockJumps.flush();
       if (ended != null) {
         ended.messages.close();
         ended.consumers.terminateAllLater(reason);
@@ -461,8 +465,16 @@ public final class QueueGroup {
     @Override
     public @Nullable Runnable onApplied(LogEntry entry, ApplyResult applied, boolean ownTerm) {
       LeaderTerm current = leaderTerm;
-      QueueStateMachine asked = machine;
-      if (!ownTerm || current == null || asked == null) {
+      QueueStateMachine asked = Objects.requireNonNull(machine, "machine");
+      if (!ownTerm) {
+        clockJumps.advance(asked.logTimeMicros());
+        return null;
+      }
+      if (current == null) {
+        clockJumps.tookOver(asked.logTimeMicros());
+      }
+      clockJumps.count(applied.effects(), asked.logTimeMicros());
+      if (current == null) {
         return null;
       }
       warnings.check(applied.effects(), asked::isFull);

@@ -1,0 +1,91 @@
+package dev.vez.engine.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.message.Schedule;
+import dev.vez.engine.TestNode;
+import dev.vez.ports.api.EnqueueBatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class ClockJumpWarningsTest {
+
+  private static final Logger LOG = (Logger) LoggerFactory.getLogger(ClockJumpWarnings.class);
+
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final TestNode node = TestNode.withQueue("mail");
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    LOG.addAppender(log);
+    LOG.setLevel(Level.INFO);
+  }
+
+  @AfterEach
+  void stopListening() {
+    LOG.detachAppender(log);
+    LOG.setLevel(null);
+  }
+
+  @Test
+  void shouldWarnWithTheElapsedTimeAndAllExpiredMessages() {
+    int messages = 3 * GroupSettings.DEFAULT.expiriesPerEntryMax();
+    for (int i = 0; i < messages; i++) {
+      node.accepted(node.enqueue("mail", expiringAfter(Duration.ofHours(1)), 1));
+    }
+
+    assertThat(restartWithClockAhead(Duration.ofMinutes(125)))
+        .singleElement()
+        .asString()
+        .startsWith("[WARN] 2 h 5 min have passed since the last log entry")
+        .contains(" " + messages + " messages have expired");
+  }
+
+  @Test
+  void shouldOnlyInformIfNothingHasExpired() {
+    assertThat(restartWithClockAhead(Duration.ofHours(2)))
+        .singleElement()
+        .asString()
+        .startsWith("[INFO] 2 h 0 min have passed");
+  }
+
+  @Test
+  void shouldWarnOfAClockThatIsBehind() {
+    assertThat(restartWithClockAhead(Duration.ofSeconds(-7_230)))
+        .singleElement()
+        .asString()
+        .startsWith("[WARN] This machine's clock is 2 h 0 min behind");
+  }
+
+  @Test
+  void shouldLogNothingAfterAnOrdinaryRestart() {
+    assertThat(restartWithClockAhead(Duration.ofSeconds(30))).isEmpty();
+  }
+
+  private List<String> restartWithClockAhead(Duration ahead) {
+    node.stop();
+    node.replaceProcess();
+    node.process().jumpWallClock(ahead.toMillis());
+    node.start();
+    node.scheduler.advanceMillis(1_000);
+    return log.list.stream().map(Object::toString).toList();
+  }
+
+  private static EnqueueBatch.Message expiringAfter(Duration ttl) {
+    return new EnqueueBatch.Message(
+        TestNode.message(Map.of(), TestNode.bytes("a")).content(),
+        "",
+        new Schedule(0, ttl.toMillis(), "", 0));
+  }
+}
