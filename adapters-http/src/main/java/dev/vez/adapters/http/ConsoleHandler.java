@@ -1,13 +1,21 @@
 package dev.vez.adapters.http;
 
+import dev.vez.adapters.http.api.ApiHandler;
 import dev.vez.adapters.http.broker.ApiKey;
+import dev.vez.adapters.http.broker.Broker;
+import dev.vez.adapters.http.broker.ConsoleSession;
+import dev.vez.adapters.http.broker.RequestReader;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -15,8 +23,9 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the files of the web console, which calls the JSON API. {@code POST /login} stores the API
- * key of the request in a cookie. Whether the key is valid, the next call finds out.
+ * Serves the files of the web console, which calls the JSON API. {@code POST /login} starts a
+ * {@link ConsoleSession} with the API key of the request, and {@code POST /logout} deletes its
+ * cookie.
  */
 final class ConsoleHandler extends Handler.Abstract {
 
@@ -29,12 +38,14 @@ final class ConsoleHandler extends Handler.Abstract {
           "js", "text/javascript; charset=utf-8",
           "svg", "image/svg+xml");
 
+  private final Broker broker;
   private final boolean hasActions;
 
   /**
    * @param hasActions whether the console can change something
    */
-  ConsoleHandler(boolean hasActions) {
+  ConsoleHandler(Broker broker, boolean hasActions) {
+    this.broker = broker;
     this.hasActions = hasActions;
   }
 
@@ -42,8 +53,14 @@ final class ConsoleHandler extends Handler.Abstract {
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
     String path = Request.getPathInContext(request);
     if (path.equals("/login") && HttpMethod.POST.is(request.getMethod())) {
-      Response.addCookie(response, ApiKey.cookie(request));
-      callback.succeeded();
+      logIn(request, response);
+      RequestReader.complete(request, callback);
+      return true;
+    }
+    if (path.equals("/logout") && HttpMethod.POST.is(request.getMethod())) {
+      Response.addCookie(response, ApiKey.cookie(request, ""));
+      response.setStatus(HttpStatus.NO_CONTENT_204);
+      RequestReader.complete(request, callback);
       return true;
     }
     String name = path.equals("/") ? INDEX : path.substring(1);
@@ -56,6 +73,23 @@ final class ConsoleHandler extends Handler.Abstract {
         .put(HttpHeader.CONTENT_TYPE, TYPES.get(name.substring(name.indexOf('.') + 1)));
     response.write(true, ByteBuffer.wrap(content), callback);
     return true;
+  }
+
+  private void logIn(Request request, Response response) throws IOException {
+    String apiKey = ApiKey.inHeader(request);
+    try {
+      broker.authenticate(request, apiKey);
+    } catch (StatusRuntimeException rejected) {
+      ApiHandler.fail(rejected, response);
+      return;
+    }
+    ConsoleSession session = ConsoleSession.start(apiKey, Instant.now());
+    Response.addCookie(response, ApiKey.cookie(request, session.cookie()));
+    response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+    Content.Sink.write(
+        response,
+        true,
+        StandardCharsets.UTF_8.encode("{\"secret\":\"" + session.secret() + "\"}\n"));
   }
 
   private byte @Nullable [] read(String name) throws IOException {

@@ -2,6 +2,7 @@ package dev.vez.adapters.http;
 
 import dev.vez.adapters.http.api.ApiHandler;
 import dev.vez.adapters.http.broker.Broker;
+import dev.vez.adapters.http.broker.Connections;
 import dev.vez.adapters.http.broker.RequestReader;
 import dev.vez.adapters.http.sqs.SqsHandler;
 import io.grpc.Attributes;
@@ -13,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -45,8 +45,8 @@ public final class HttpServer implements AutoCloseable {
   /** Time without traffic after which a connection without a request is closed. */
   private static final long IDLE_MILLIS_MAX = 60_000;
 
-  /** The same while the limit of connections is reached, to make room for new ones. */
-  private static final long IDLE_MILLIS_MAX_AT_LIMIT = 1_000;
+  /** Accepting pauses while this many connections more than the limit are being set up. */
+  private static final int SET_UP_MAX = 32;
 
   /** Time for the last responses to reach slow clients. */
   private static final long FLUSH_MILLIS = 2_000;
@@ -62,12 +62,14 @@ public final class HttpServer implements AutoCloseable {
    * @param broker returns a channel to the broker for the client with a connection, which has the
    *     attributes of a gRPC connection: remote and local address, and the TLS session if there is
    *     one
+   * @param checks likewise, for calls that the broker only authenticates
    * @param isKeyRequired whether the broker requires API keys
    * @param metrics what {@code /metrics} shows
    */
   public HttpServer(
       HttpServerSettings settings,
       Function<Attributes, Channel> broker,
+      Function<Attributes, Channel> checks,
       BooleanSupplier isKeyRequired,
       PrometheusRegistry metrics) {
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 1);
@@ -78,12 +80,12 @@ public final class HttpServer implements AutoCloseable {
     server = new Server(threads);
     connector = connector(settings);
     server.addConnector(connector);
-    ConnectionLimit limit = new ConnectionLimit(settings.connectionsMax());
-    server.addBean(limit);
-    connector.addEventListener(limit);
+    Connections connections = new Connections(settings.connectionsMax());
+    connector.addEventListener(connections);
+    server.addBean(new NetworkConnectionLimit(settings.connectionsMax() + SET_UP_MAX, connector));
     server.setStopTimeout(FLUSH_MILLIS);
 
-    Broker calls = new Broker(broker);
+    Broker calls = new Broker(broker, checks, connections);
     RequestReader reader =
         new RequestReader(
             settings.requestBytesMax(), settings.memoryBytesMax(), settings.connectionsMax());
@@ -92,11 +94,11 @@ public final class HttpServer implements AutoCloseable {
         new GracefulHandler(
             new Handler.Sequence(
                 new ForeignPageHandler(isKeyRequired),
-                new MetricsHandler(metrics, settings.metricsToken()),
+                new MetricsHandler(metrics, settings.metricsToken(), reader),
                 new HealthHandler(calls),
                 new ApiHandler(calls, reader),
                 new SqsHandler(calls, reader),
-                new ConsoleHandler(settings.hasConsoleActions()))));
+                new ConsoleHandler(calls, settings.hasConsoleActions()))));
   }
 
   private ServerConnector connector(HttpServerSettings settings) {
@@ -148,26 +150,6 @@ public final class HttpServer implements AutoCloseable {
   /** Returns the port. {@link #start} must have been called. */
   public int port() {
     return connector.getLocalPort();
-  }
-
-  /** Makes room for new connections by closing idle ones earlier while the limit is reached. */
-  private final class ConnectionLimit extends NetworkConnectionLimit
-      implements Connection.Listener {
-
-    ConnectionLimit(int connectionsMax) {
-      super(connectionsMax, connector);
-      setEndPointIdleTimeout(IDLE_MILLIS_MAX_AT_LIMIT);
-    }
-
-    /** Includes connections that were not open yet when the limit was reached. */
-    @Override
-    public void onOpened(Connection connection) {
-      if (getNetworkConnectionCount() >= getMaxNetworkConnectionCount()) {
-        connector
-            .getConnectedEndPoints()
-            .forEach(each -> each.setIdleTimeout(IDLE_MILLIS_MAX_AT_LIMIT));
-      }
-    }
   }
 
   /**

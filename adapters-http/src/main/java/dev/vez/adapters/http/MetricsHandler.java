@@ -1,5 +1,7 @@
 package dev.vez.adapters.http;
 
+import dev.vez.adapters.http.broker.RequestReader;
+import io.grpc.StatusRuntimeException;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -9,6 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
@@ -20,16 +24,25 @@ import org.jspecify.annotations.Nullable;
 /** Serves the metrics to Prometheus, in the format that it asks for. */
 final class MetricsHandler extends Handler.Abstract {
 
+  /** Host names that nobody can register in the public DNS, and IP addresses. */
+  private static final Pattern PRIVATE_HOST =
+      Pattern.compile("(?i)[^.]+|.+\\.(localhost|local|internal|svc)|[0-9.]+|\\[.*]");
+
+  private static final String SCRAPE_TIMEOUT = "X-Prometheus-Scrape-Timeout-Seconds";
+
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final PrometheusRegistry metrics;
   private final @Nullable String token;
+  private final RequestReader reader;
 
   /**
    * @param token what callers must send; empty if nobody may call, null if everybody may
+   * @param reader limits the memory for responses that are not read yet
    */
-  MetricsHandler(PrometheusRegistry metrics, @Nullable String token) {
+  MetricsHandler(PrometheusRegistry metrics, @Nullable String token, RequestReader reader) {
     this.metrics = metrics;
     this.token = token;
+    this.reader = reader;
   }
 
   @Override
@@ -46,16 +59,49 @@ final class MetricsHandler extends Handler.Abstract {
           "Expected the header Authorization: Bearer TOKEN, with the value of http.metrics_token");
       return true;
     }
+    if (token == null && mayBeRebound(request)) {
+      Response.writeError(
+          request,
+          response,
+          callback,
+          HttpStatus.FORBIDDEN_403,
+          "Without http.metrics_token, only Prometheus can read the metrics under a public host"
+              + " name. Use localhost or an IP address, or set the token");
+      return true;
+    }
     String accepted = request.getHeaders().get(HttpHeader.ACCEPT);
     ExpositionFormatWriter format = formats.findWriter(accepted);
     EscapingScheme names = EscapingScheme.fromAcceptHeader(accepted);
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     format.write(page, metrics.scrape(), names);
+    try {
+      // All scrapers have one share, so that they cannot use up that of a client of the API.
+      reader.charge(request, "/metrics", page.size());
+    } catch (StatusRuntimeException full) {
+      Response.writeError(
+          request, response, callback, HttpStatus.TOO_MANY_REQUESTS_429, full.getMessage());
+      return true;
+    }
     response
         .getHeaders()
         .put(HttpHeader.CONTENT_TYPE, format.getContentType() + names.toHeaderFormat());
     response.write(true, ByteBuffer.wrap(page.toByteArray()), callback);
     return true;
+  }
+
+  /**
+   * Whether a request could come from a page of a site that has given its own name the address of
+   * this machine (DNS rebinding). The page's GET requests have no header {@code Origin}, and it can
+   * add the headers of Prometheus. But it cannot remove {@code Connection}, which browsers send and
+   * Prometheus does not. With TLS, the browser rejects the certificate.
+   */
+  private static boolean mayBeRebound(Request request) {
+    HttpFields headers = request.getHeaders();
+    boolean isScraper =
+        headers.contains(SCRAPE_TIMEOUT) && !headers.contains(HttpHeader.CONNECTION, "keep-alive");
+    return !isScraper
+        && !request.getConnectionMetaData().isSecure()
+        && !PRIVATE_HOST.matcher(Request.getServerName(request)).matches();
   }
 
   private boolean isPermitted(@Nullable String authorization) {

@@ -158,6 +158,7 @@ final class TransportModule {
                         requestBytesMax,
                         config.get(ConfigKeys.REQUEST_BYTES)),
                     server::channelFor,
+                    server::checkingChannelFor,
                     access::isKeyRequired,
                     telemetry.prometheus()));
   }

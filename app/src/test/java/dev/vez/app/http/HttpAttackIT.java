@@ -6,9 +6,13 @@ import static dev.vez.app.http.ApiClient.PUBLISH;
 import static dev.vez.app.http.ApiClient.RECEIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.NewQueue;
+import dev.vez.client.VezClient;
+import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -20,12 +24,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that hold what they can, while another one uses the broker. */
 @Timeout(60)
@@ -43,12 +51,16 @@ final class HttpAttackIT {
 
   @BeforeEach
   void start() {
-    server =
-        VezServer.start(
-            TestConfig.with(
-                folder.resolve("data"),
-                "http.listen_addr=127.0.0.1:0",
-                "limits.connections_max=" + CONNECTIONS));
+    server = start("server.insecure=false");
+  }
+
+  private VezServer start(String setting) {
+    return VezServer.start(
+        TestConfig.with(
+            folder.resolve("data"),
+            "http.listen_addr=127.0.0.1:0",
+            "limits.connections_max=" + CONNECTIONS,
+            setting));
   }
 
   @AfterEach
@@ -69,38 +81,109 @@ final class HttpAttackIT {
     out.flush();
   }
 
-  /** Uses all connections but one, which stay open. */
-  private void waitForMessages() throws IOException, InterruptedException {
-    try (ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
-    }
+  /** Starts long polls, and waits until the broker has them. */
+  private void waitForMessages(int connections) throws IOException {
     String request = "{\"queue\": \"jobs\", \"waitMs\": 20000}";
-    for (int i = 1; i < CONNECTIONS; i++) {
-      send(
-          "POST /api/%s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-              .formatted(RECEIVE, request.length(), request));
+    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      client.createQueue(NewQueue.named("jobs")).toCompletableFuture().join();
+      for (int i = 0; i < connections; i++) {
+        send(
+            "POST /api/%s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+                .formatted(RECEIVE, request.length(), request));
+      }
+      Conditions.await(
+          () ->
+              client.queueStats("jobs").toCompletableFuture().join().getActiveConsumers()
+                  == connections);
     }
   }
 
-  @Test
-  void shouldReplaceConnectionsThatSendNothing() throws IOException, InterruptedException {
-    for (int i = 0; i < CONNECTIONS; i++) {
-      send("POST /api/");
+  private static int consumers(ApiClient client) {
+    String stats = client.start(GET_STATS, "{'queue': 'jobs'}").join().body();
+    return JsonParser.parseString(stats).getAsJsonObject().get("activeConsumers").getAsInt();
+  }
+
+  /** Each connection goes on with a byte at a time, so that none is ever idle. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GET /health HTTP/1.1\r\nX-Slow: ",
+        "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\nGET /",
+        "POST /api/"
+            + PUBLISH
+            + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 99999\r\n\r\n",
+        "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.0\r\nContent-Length: 99999\r\n\r\n"
+      })
+  void shouldReplaceSlowConnections(String beginning) throws IOException, InterruptedException {
+    for (int i = 0; i < 3 * CONNECTIONS; i++) {
+      send(beginning);
     }
 
     try (ApiClient client = new ApiClient(server.httpPort())) {
+      Future<HttpResponse<String>> created = client.start(CREATE_QUEUE, "{'name': 'jobs'}");
+      Conditions.await(() -> sendAByteOnEach(sockets) <= CONNECTIONS && created.isDone());
+      assertThat(created.resultNow().statusCode()).isEqualTo(200);
+    }
+  }
+
+  /** Returns how many connections are still open. */
+  static int sendAByteOnEach(List<Socket> sockets) {
+    int open = 0;
+    for (Socket socket : sockets) {
+      try {
+        socket.getOutputStream().write('a');
+        open++;
+      } catch (IOException replaced) {
+        // Not counted.
+      }
+    }
+    return open;
+  }
+
+  @Test
+  void shouldServeOthersIfAllConnectionsWaitForMessages() throws IOException, InterruptedException {
+    waitForMessages(CONNECTIONS);
+
+    try (ApiClient client = new ApiClient(server.httpPort())) {
+      Conditions.await(() -> consumers(client) == CONNECTIONS - 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/api/" + PUBLISH + ", application/json, 401",
+    "/, application/x-amz-json-1.0, 403",
+    "/, application/x-www-form-urlencoded, 403",
+    "/login, application/json, 401"
+  })
+  void shouldRejectStrangersBeforeTheirBodiesArrive(String path, String type, int status)
+      throws IOException, InterruptedException {
+    String key = "a-bootstrap-key-of-more-than-32-characters";
+    server.close();
+    server = start("auth.bootstrap_apikey=" + key);
+
+    for (int i = 0; i < CONNECTIONS / 2; i++) {
+      send(
+          "POST %s HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: AmazonSQS.TagQueue\r\nContent-Type: %s\r\nContent-Length: 4000000\r\n\r\n%s"
+              .formatted(path, type, " ".repeat(2_000_000)));
+      sockets.getLast().setSoTimeout(30_000);
+      assertThat(sockets.getLast().getInputStream().readNBytes(12))
+          .asString(StandardCharsets.US_ASCII)
+          .isEqualTo("HTTP/1.1 " + status);
+    }
+
+    try (ApiClient client = new ApiClient(server.httpPort(), "Authorization", "Bearer " + key)) {
       client.call(CREATE_QUEUE, "{'name': 'jobs'}");
     }
   }
 
   @Test
   void shouldKeepClientsThatWaitForMessages() throws IOException, InterruptedException {
-    waitForMessages();
+    waitForMessages(CONNECTIONS - 1);
     send("POST /api/");
 
     try (ApiClient client = new ApiClient(server.httpPort())) {
-      JsonObject stats = client.call(GET_STATS, "{'queue': 'jobs'}");
-      assertThat(stats.get("activeConsumers").getAsInt()).isEqualTo(CONNECTIONS - 1);
+      assertThat(consumers(client)).isEqualTo(CONNECTIONS - 1);
     }
   }
 
@@ -137,17 +220,6 @@ final class HttpAttackIT {
     }
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return response.body();
-  }
-
-  @Test
-  void shouldTellASlowClientThatItsRequestTookTooLong() throws IOException, InterruptedException {
-    waitForMessages();
-    send(
-        "POST /api/%s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{"
-            .formatted(PUBLISH));
-
-    byte[] status = sockets.getLast().getInputStream().readNBytes(12);
-    assertThat(new String(status, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 408");
   }
 
   /** Each answer needs memory until it has been read. */

@@ -1,5 +1,6 @@
 package dev.vez.app.http;
 
+import static dev.vez.app.http.HttpAttackIT.sendAByteOnEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +18,7 @@ import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class HttpsIT {
 
+  private static final int CONNECTIONS = 20;
   private static final Duration DAY = Duration.ofDays(1);
 
   private final CertificateAuthority authority = CertificateAuthority.create("Vez CA", DAY);
@@ -63,6 +67,7 @@ final class HttpsIT {
             TestConfig.with(
                 folder.resolve("data"),
                 "http.listen_addr=localhost:0",
+                "limits.connections_max=" + CONNECTIONS,
                 "tls.cert_file=" + write("broker.pem", PemFile.of(broker.certificate())),
                 "tls.key_file=" + write("broker.key", PemFile.of(broker.key())),
                 "tls.ca_file=" + write("ca.pem", PemFile.of(authority.identity().certificate()))));
@@ -101,6 +106,27 @@ final class HttpsIT {
         .header("Content-Type", "application/json")
         .POST(BodyPublishers.ofString("{\"queue\": \"jobs\", \"waitMs\": 20000}"))
         .build();
+  }
+
+  @Test
+  void shouldReplaceConnectionsThatDoNotFinishTheirHandshake() throws Exception {
+    List<Socket> sockets = new ArrayList<>();
+    try (HttpClient other = client(null)) {
+      for (int i = 0; i < CONNECTIONS; i++) {
+        sockets.add(new Socket("localhost", server.httpPort()));
+        sockets
+            .getLast()
+            .getOutputStream()
+            .write(new byte[] {22, 3, 1, 16, 0}); // 4,096 bytes follow
+      }
+      var health = other.sendAsync(request("/health").build(), BodyHandlers.discarding());
+      Conditions.await(() -> sendAByteOnEach(sockets) < CONNECTIONS && health.isDone());
+      assertThat(health.resultNow().statusCode()).isEqualTo(200);
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
   }
 
   @Test

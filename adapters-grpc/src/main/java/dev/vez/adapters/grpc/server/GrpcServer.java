@@ -142,16 +142,18 @@ public final class GrpcServer implements AutoCloseable {
     builder.addService(SmallRequests.of(ProtoReflectionServiceV1.newInstance().bindService()));
     Auditor auditor = new Auditor(api.audit(), api.useCases()::config, clock);
     List<ServerInterceptor> ofClients = new ArrayList<>(interceptors);
-    ofClients.add(
+    Authenticator authenticator =
         new Authenticator(
-            api.authentication(), api.isOpen(), /* isForNodes= */ false, auditor, clock));
+            api.authentication(), api.isOpen(), /* isForNodes= */ false, auditor, clock);
+    ofClients.add(authenticator);
     ofClients.add(budgets);
     ofClients.add(auditor);
     api.authentication().onChange(calls::callersChanged);
     // gRPC runs the interceptor that was added last first.
     ofClients.reversed().forEach(builder::intercept);
     this.server = builder.build();
-    this.inProcess = new InProcessServer(services, ofClients, connections, certificates);
+    this.inProcess =
+        new InProcessServer(services, ofClients, authenticator, connections, certificates);
     this.ofNodes = new ArrayList<>(interceptors);
     ofNodes.add(
         new Authenticator(
@@ -179,6 +181,14 @@ public final class GrpcServer implements AutoCloseable {
    */
   public Channel channelFor(Attributes connection) {
     return inProcess.channelFor(connection);
+  }
+
+  /**
+   * Like {@link #channelFor}, but unary calls are only authenticated, not executed. They fail as
+   * real calls would before their request is read, or return an empty response.
+   */
+  public Channel checkingChannelFor(Attributes connection) {
+    return inProcess.channelFor(connection.toBuilder().set(InProcessServer.IS_CHECK, true).build());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -35,6 +36,10 @@ final class InProcessServer implements AutoCloseable {
   private static final Metadata.Key<Attributes> CLIENT =
       Metadata.Key.of("vez-client" + Metadata.BINARY_HEADER_SUFFIX, new ReferenceMarshaller());
 
+  /** Marks a connection whose calls are only authenticated. */
+  static final Attributes.Key<Boolean> IS_CHECK = Attributes.Key.create("dev.vez.is-check");
+
+  private final Authenticator authenticator;
   private final Connections connections;
   private final @Nullable ServerTransportFilter certificates;
   private final Server server;
@@ -42,14 +47,17 @@ final class InProcessServer implements AutoCloseable {
 
   /**
    * @param interceptors interceptors for every call, outermost first
+   * @param authenticator the only interceptor for calls that are not executed
    * @param connections numbers the connections of clients
    * @param certificates checks the certificates of clients; null if they need none
    */
   InProcessServer(
       List<ServerServiceDefinition> services,
       List<ServerInterceptor> interceptors,
+      Authenticator authenticator,
       Connections connections,
       @Nullable ServerTransportFilter certificates) {
+    this.authenticator = authenticator;
     this.connections = connections;
     this.certificates = certificates;
     String name = InProcessServerBuilder.generateName();
@@ -100,14 +108,23 @@ final class InProcessServer implements AutoCloseable {
           connections.numbered(
               Objects.requireNonNull(headers.get(CLIENT), "Expected the connection of a client"));
       Attributes client = certificates == null ? numbered : certificates.transportReady(numbered);
-      return next.startCall(
+      ServerCall<Q, A> ofClient =
           new SimpleForwardingServerCall<>(call) {
             @Override
             public Attributes getAttributes() {
               return client;
             }
-          },
-          headers);
+          };
+      return client.get(IS_CHECK) == null
+          ? next.startCall(ofClient, headers)
+          : authenticator.interceptCall(ofClient, headers, (accepted, _) -> answerEmpty(accepted));
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> answerEmpty(ServerCall<Q, A> call) {
+      call.sendHeaders(new Metadata());
+      call.sendMessage(call.getMethodDescriptor().parseResponse(InputStream.nullInputStream()));
+      call.close(Status.OK, new Metadata());
+      return new ServerCall.Listener<>() {};
     }
   }
 

@@ -104,11 +104,16 @@ public final class ApiHandler extends Handler.Abstract {
         call(method, request, response);
       }
     } catch (StatusRuntimeException e) {
-      ApiError error = ApiError.of(e);
-      write(error.httpStatus(), error.json(), response);
+      fail(e, response);
     }
-    callback.succeeded();
+    RequestReader.complete(request, callback);
     return true;
+  }
+
+  /** Answers a request with the error of a call. */
+  public static void fail(StatusRuntimeException failure, Response response) throws IOException {
+    ApiError error = ApiError.of(failure);
+    write(error.httpStatus(), error.json(), response);
   }
 
   private static void fail(int httpStatus, Status status, String problem, Response response)
@@ -129,14 +134,17 @@ public final class ApiHandler extends Handler.Abstract {
 
   private void call(MethodDescriptor<Message, Message> method, Request request, Response response)
       throws IOException {
+    String apiKey = ApiKey.of(request);
+    CallOptions options = options(request);
+    broker.authenticate(request, apiKey, method, options);
     Message message = parse(method, reader.readJson(request));
-    Channel channel = broker.channel(request, ApiKey.of(request));
+    Channel channel = broker.channel(request, apiKey);
     if (message instanceof ReceiveRequest receive) {
       new WaitingClient(request, reader)
           .receive(
               channel, receive, messages -> write(HttpStatus.OK_200, json(messages), response));
     } else {
-      Message answer = ClientCalls.blockingUnaryCall(channel, method, options(request), message);
+      Message answer = ClientCalls.blockingUnaryCall(channel, method, options, message);
       if (method.isSafe()) { // Other answers are small, and must not fail after the call.
         reader.charge(request, answer.getSerializedSize());
       }

@@ -1,7 +1,6 @@
 package dev.vez.adapters.http.broker;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.time.Instant;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -9,53 +8,61 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The API key of a request. Programs send it in the header {@code Authorization}, and the web
- * console in a cookie that its scripts cannot read.
+ * console as a {@link ConsoleSession}.
  */
 public final class ApiKey {
 
   private static final String BEARER = "Bearer ";
-  private static final String COOKIE = "vez-api-key";
+  private static final String SECRET = "Vez-Session";
 
   private ApiKey() {}
 
   /** Returns the API key, or an empty text if the request has none. */
   public static String of(Request request) {
+    return request.getHeaders().contains(HttpHeader.AUTHORIZATION)
+        ? inHeader(request)
+        : inSession(request);
+  }
+
+  /** Returns the API key in the header {@code Authorization}, or an empty text. */
+  public static String inHeader(Request request) {
     @Nullable String value = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-    if (value != null) {
-      return value.regionMatches(true, 0, BEARER, 0, BEARER.length())
-          ? value.substring(BEARER.length()).strip()
-          : "";
-    }
-    // Browsers send the cookie with the requests of any page on this host, on every port. But then
-    // they also name the page's origin, which HttpServer checks.
-    return request.getHeaders().contains(HttpHeader.ORIGIN)
-        ? Request.getCookies(request).stream()
-            .filter(cookie -> cookie.getName().equals(COOKIE))
-            .map(cookie -> decoded(cookie.getValue()))
-            .findFirst()
-            .orElse("")
+    return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        ? value.substring(BEARER.length()).strip()
         : "";
   }
 
-  private static String decoded(String value) {
-    try {
-      return new String(Base64.getUrlDecoder().decode(value), StandardCharsets.US_ASCII);
-    } catch (IllegalArgumentException notOurs) {
+  private static String inSession(Request request) {
+    @Nullable String secret = request.getHeaders().get(SECRET);
+    if (secret == null) {
       return "";
     }
+    return Request.getCookies(request).stream()
+        .filter(cookie -> cookie.getName().equals(cookieName(request)))
+        .map(cookie -> new ConsoleSession(cookie.getValue(), secret).apiKey(Instant.now()))
+        .filter(key -> !key.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   /**
-   * Returns a cookie with the API key of a request, which the browser keeps until it is closed.
-   * Without a key, it replaces the previous one.
+   * Returns the cookie of a session for the response to a request.
+   *
+   * @param value {@link ConsoleSession#cookie}; empty to delete the cookie
    */
-  public static HttpCookie cookie(Request request) {
-    byte[] key = of(request).getBytes(StandardCharsets.US_ASCII);
-    return HttpCookie.build(COOKIE, Base64.getUrlEncoder().withoutPadding().encodeToString(key))
+  public static HttpCookie cookie(Request request, String value) {
+    return HttpCookie.build(cookieName(request), value)
         .path("/")
+        .maxAge(value.isEmpty() ? 0 : ConsoleSession.LIFETIME.toSeconds())
         .httpOnly(true)
         .secure(request.getConnectionMetaData().isSecure())
         .sameSite(HttpCookie.SameSite.STRICT)
         .build();
+  }
+
+  /** Contains the port in the browser's address, so that brokers on one host do not share it. */
+  private static String cookieName(Request request) {
+    int port = request.getHttpURI().getPort();
+    return port < 0 ? "vez-session" : "vez-session-" + port;
   }
 }

@@ -1,11 +1,16 @@
 package dev.vez.adapters.http.broker;
 
+import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Attributes;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.io.InputStream;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
@@ -24,22 +29,58 @@ public final class Broker {
       Metadata.Key.of("x-user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Function<Attributes, Channel> channels;
+  private final Function<Attributes, Channel> checks;
+  private final Connections connections;
 
   /**
    * @param channels returns the channel for a client with certain connection attributes
+   * @param checks likewise, for calls that are only authenticated, not executed
    */
-  public Broker(Function<Attributes, Channel> channels) {
+  public Broker(
+      Function<Attributes, Channel> channels,
+      Function<Attributes, Channel> checks,
+      Connections connections) {
     this.channels = channels;
+    this.checks = checks;
+    this.connections = connections;
   }
 
   /**
-   * Returns a channel for the calls of a request.
+   * Checks that the client of a request may call a method. Call this before the body is read, so
+   * that strangers use no memory.
+   *
+   * @param apiKey the client's API key; empty if it has none
+   * @throws io.grpc.StatusRuntimeException with the status with which the call would be rejected
+   */
+  public <Q> void authenticate(
+      Request request, String apiKey, MethodDescriptor<Q, ?> method, CallOptions options) {
+    var _ =
+        ClientCalls.blockingUnaryCall(
+            channel(checks, request, apiKey),
+            method,
+            options,
+            method.parseRequest(InputStream.nullInputStream()));
+  }
+
+  /** Likewise for a request whose method is not known yet: any valid API key is enough. */
+  public void authenticate(Request request, String apiKey) {
+    authenticate(request, apiKey, VezServiceGrpc.getPublishBatchMethod(), CallOptions.DEFAULT);
+  }
+
+  /**
+   * Returns a channel for the calls of a request whose body has been read.
    *
    * @param apiKey the client's API key; empty if it has none
    */
   public Channel channel(Request request, String apiKey) {
     // The broker decides how long a call may take.
     request.addIdleTimeoutListener(_ -> false);
+    connections.protect(request);
+    return channel(channels, request, apiKey);
+  }
+
+  private static Channel channel(
+      Function<Attributes, Channel> channels, Request request, String apiKey) {
     Metadata headers = new Metadata();
     if (!apiKey.isEmpty()) {
       headers.put(AUTHORIZATION, "Bearer " + apiKey);

@@ -17,6 +17,7 @@ import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.Callback;
 
 /**
  * Reads the bodies of requests, up to a maximum size. All clients share the memory for them and for
@@ -90,6 +91,15 @@ public final class RequestReader {
   }
 
   /**
+   * Completes a request that has been answered, after discarding what is left of its body. Most
+   * clients read the response only after they have sent everything, and would miss it if the
+   * connection were closed earlier.
+   */
+  public static void complete(Request request, Callback callback) {
+    Content.Source.consumeAll(request, Callback.from(callback::succeeded));
+  }
+
+  /**
    * Charges a client for an answer until it has been sent, because the client may read it slowly.
    *
    * @param bytes size of the answer
@@ -97,7 +107,11 @@ public final class RequestReader {
    *     share of the memory
    */
   public void charge(Request request, int bytes) {
-    String client = Request.getRemoteAddr(request);
+    charge(request, Request.getRemoteAddr(request), bytes);
+  }
+
+  /** Likewise, but charges the share with the given name instead of that of the client. */
+  public void charge(Request request, String client, int bytes) {
     long copies = (long) COPIES * bytes;
     take(client, copies);
     Request.addCompletionListener(request, _ -> memory.release(client, copies));

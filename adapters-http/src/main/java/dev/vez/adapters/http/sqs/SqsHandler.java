@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
@@ -52,8 +53,9 @@ public final class SqsHandler extends Handler.Abstract {
         || !(isForm || mediaType.startsWith(SqsProtocol.Json.MEDIA_TYPE))) {
       return false;
     }
-    SqsProtocol protocol = new SqsProtocol.Json();
+    SqsProtocol protocol = isForm ? new QueryProtocol("") : new SqsProtocol.Json();
     try {
+      broker.authenticate(request, apiKey(request));
       String operation;
       SqsRequest parameters;
       if (isForm) {
@@ -71,7 +73,7 @@ public final class SqsHandler extends Handler.Abstract {
     } catch (SqsError error) {
       write(error, protocol, response);
     }
-    callback.succeeded();
+    RequestReader.complete(request, callback);
     return true;
   }
 
@@ -82,8 +84,7 @@ public final class SqsHandler extends Handler.Abstract {
       Request request,
       Response response)
       throws IOException {
-    @Nullable String apiKey = request.getHeaders().get(API_KEY);
-    Channel channel = broker.channel(request, apiKey == null ? "" : apiKey);
+    Channel channel = broker.channel(request, apiKey(request));
     MessageOperations messages = new MessageOperations(channel);
     QueueOperations queues = new QueueOperations(channel, baseUrl(request));
     @Nullable JsonObject result =
@@ -117,6 +118,10 @@ public final class SqsHandler extends Handler.Abstract {
     if (result != null) {
       write(HttpStatus.OK_200, protocol.write(result), protocol, response);
     }
+  }
+
+  private static String apiKey(Request request) {
+    return Objects.requireNonNullElse(request.getHeaders().get(API_KEY), "");
   }
 
   /** Returns the URL of all queues, with the address that the client uses. */

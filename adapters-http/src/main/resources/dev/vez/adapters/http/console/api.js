@@ -11,23 +11,30 @@ export class Failure extends Error {
 const TIMEOUT_MS = 10_000;
 
 /** Calls a method, and returns its response or throws a Failure. */
-export function call(method, request, options = {}) {
-  return post('api/' + method, request, options);
+export function call(method, request) {
+  return post('api/' + method, request);
+}
+
+/** Likewise without a timeout, for a method that can take minutes. */
+export function callForLong(method, request) {
+  return post('api/' + method, request, { signal: null });
 }
 
 export async function post(path, request, options = {}) {
-  let response;
+  let response, text;
   try {
     response = await fetch(path, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
+      headers: { 'Content-Type': 'application/json', 'Vez-Session': localStorage.getItem('session') ?? '' },
       body: JSON.stringify(request),
+      signal: AbortSignal.timeout(TIMEOUT_MS),
       ...options,
     });
+    text = await response.text();
   } catch {
     throw new Failure('unreachable', 'The broker does not answer');
   }
-  const body = await response.json().catch(() => ({}));
+  const body = response.headers.get('Content-Type') === 'application/json' ? JSON.parse(text) : {};
   if (response.ok) return body;
   throw new Failure(body.code ?? 'unknown', body.message ?? `The broker answers with the status ${response.status}`);
 }
@@ -42,7 +49,7 @@ export function read(method, request, maxAgeMs = 0) {
   const id = method + JSON.stringify(request);
   const known = responses.get(id);
   if (known && Date.now() - known.at < maxAgeMs) return known.response;
-  const response = call(method, request, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const response = call(method, request);
   responses.set(id, { at: Date.now(), response });
   response.catch(() => responses.delete(id));
   return response;

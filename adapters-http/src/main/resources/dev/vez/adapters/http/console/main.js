@@ -21,11 +21,11 @@ const logout = document.getElementById('logout');
 let turn = 0;
 let timer;
 let shown;
-let lastSuccess = Date.now();
+let live = [];
+let loaded; // the page that is shown, unless it is an error
 
 /** Returns the content of the page with an address such as `#/queues/jobs/tenants/acme`. */
 function page([first, name, second, key, , id], queues) {
-  if (first === 'cluster') return cluster();
   if (first === 'search') return search(name);
   if (first === 'queues' && second === 'settings') return settings(name);
   if (first === 'queues' && second === 'tenants') return id ? message(name, key, id) : tenant(name, key);
@@ -46,21 +46,33 @@ async function refresh() {
   let content;
   try {
     const path = address.slice(2).split('/').map(decodeURIComponent);
-    const { queues = [] } = await read('fila.v1.FilaAdmin/ListQueues', {}, 5_000);
-    const live = queues.filter(({ name }) => !isForDeadLetters(name));
-    if (path[0] === 'queues' && path[1]) await learn(path[1]);
-    content = (await page(path, live)).filter(Boolean); // Empty if another page follows.
+    const listed = read('fila.v1.FilaAdmin/ListQueues', {}, 5_000).then(({ queues = [] }) => {
+      live = queues.filter(({ name }) => !isForDeadLetters(name));
+    });
+    if (path[0] === 'cluster') {
+      listed.catch(() => {}); // The list needs a leader, and this page must work without one.
+      content = await cluster();
+    } else {
+      await listed;
+      if (path[0] === 'queues' && path[1]) await learn(path[1]);
+      content = await page(path, live);
+    }
+    content = content.filter(Boolean); // Empty if another page follows.
     if (mine !== turn) return; // There is a newer page.
     header(path, live);
-    lastSuccess = Date.now();
+    loaded = { address, at: Date.now() };
     problem.hidden = true;
   } catch (failure) {
     if (mine !== turn) return;
-    content = failed(failure);
+    content = failed(failure, address);
+    if (content) {
+      loaded = undefined;
+      problem.hidden = true;
+    }
   }
   if (content?.length) show(address, content);
   const isLogin = main.querySelector('.login') != null;
-  logout.hidden = isLogin || !localStorage.getItem('hasKey');
+  logout.hidden = isLogin || !localStorage.getItem('session');
   if (!isLogin) timer = setTimeout(refresh, INTERVAL_MS);
 }
 
@@ -77,10 +89,10 @@ function show(address, content) {
 }
 
 /** Returns a page that says why there is none; null if the present one remains. */
-function failed(failure) {
+function failed(failure, address) {
   switch (failure.code ?? failure.name) {
     case 'unauthenticated':
-      return login(localStorage.getItem('hasKey') && failure.message);
+      return login(localStorage.getItem('session') && 'The session has ended, or its API key is no longer valid.');
     case 'permission_denied':
       return [title('This API key may not see this page', failure.message)];
     case 'not_found':
@@ -88,16 +100,31 @@ function failed(failure) {
     case 'URIError': // The address is malformed.
       return [title('There is nothing here', failure.message)];
     default:
-      problem.textContent = `${failure.message ?? failure}. The page shows the state of ${time(lastSuccess).slice(-8)}.`;
+      if (loaded?.address !== address)
+        return [
+          title('This page cannot be loaded', [
+            `${failure.message ?? failure}. The console keeps trying. `,
+            address !== '#/cluster' && h('a', { href: '#/cluster' }, 'Show which nodes are down'),
+          ]),
+        ];
+      problem.textContent = `${failure.message ?? failure}. The page shows the state of ${time(loaded.at).slice(-8)}.`;
       problem.hidden = false;
       return null;
   }
 }
 
 function login(message) {
-  const onsubmit = event => {
+  const onsubmit = async event => {
     event.preventDefault();
-    setKey(event.target.elements.key.value);
+    const form = event.target;
+    try {
+      const { secret } = await post('login', {}, { headers: { Authorization: `Bearer ${form.elements.key.value}` } });
+      localStorage.setItem('session', secret);
+      location.reload();
+    } catch (failure) {
+      form.reset();
+      form.querySelector('[role=alert]').textContent = failure.message;
+    }
   };
   return [
     h(
@@ -122,12 +149,13 @@ function login(message) {
   ];
 }
 
-/** Lets the browser send an API key with all calls; an empty one logs out. Scripts cannot read the cookie. */
-async function setKey(key) {
-  await post('login', {}, { headers: { Authorization: `Bearer ${key}` } });
-  if (key) localStorage.setItem('hasKey', 'true');
-  else localStorage.removeItem('hasKey');
-  location.reload(); // Forgets what another key was permitted to see.
+/** Works without the broker, too: the cookie is useless without the secret of the session. */
+async function logOut() {
+  turn++;
+  clearTimeout(timer);
+  localStorage.removeItem('session');
+  await post('logout', {}).catch(() => {});
+  location.reload(); // Forgets what the API key was permitted to see.
 }
 
 function header([first, name], queues) {
@@ -159,7 +187,7 @@ document.getElementById('search').onsubmit = event => {
   event.preventDefault();
   location.hash = link('search', event.target.elements.text.value.trim());
 };
-logout.onclick = () => setKey('');
+logout.onclick = logOut;
 addEventListener('hashchange', () => {
   // Until the next page is there, nobody should use the buttons of this one.
   main.inert = true;
