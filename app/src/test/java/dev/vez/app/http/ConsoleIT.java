@@ -302,6 +302,28 @@ final class ConsoleIT {
     }
   }
 
+  @Test
+  void shouldCountScheduledMessagesBeforeDeletingThem() throws IOException, InterruptedException {
+    try (VezServer server = start("data", "http.listen_addr=127.0.0.1:0", "console.actions=true");
+        ApiClient api = new ApiClient(server.httpPort());
+        Browser browser = new Browser(profile)) {
+      api.call(ApiClient.CREATE_QUEUE, "{'name': 'jobs'}");
+      api.call(
+          ApiClient.PUBLISH,
+          "{'queue': 'jobs', 'messages': [{}, {}%s]}"
+              .formatted(", {'delayMs': 86400000}".repeat(3)));
+
+      for (String page : List.of("settings", "tenants/default")) {
+        browser.open(address(server) + "#/queues/jobs/" + page);
+        browser.await(page.equals("settings") ? "Settings of jobs" : "Next messages");
+        browser.click("Delete messages");
+        browser.await("Delete 5 messages (of default )?in jobs\\?\\s+2 pending, 3 scheduled");
+      }
+      browser.click("Delete messages");
+      browser.await("5 messages of default in jobs deleted");
+    }
+  }
+
   private static void logIn(Browser browser, String key) {
     browser.type("API key", key);
     browser.click("Log in");
@@ -316,20 +338,22 @@ final class ConsoleIT {
         browser.await("There are no queues yet");
       }
       browser.await("The broker does not answer. The page shows the state of \\d\\d:\\d\\d:\\d\\d");
+      browser.evaluate("location.hash = '#/cluster'; 0");
+      browser.await("This page cannot be loaded\\s+The broker does not answer");
       try (VezServer _ = start("data", port)) {
-        browser.await("^(?![\\s\\S]*does not answer)[\\s\\S]*There are no queues yet");
+        browser.await("^(?![\\s\\S]*does not answer)[\\s\\S]*A single node");
       }
     }
   }
 
   @Test
   @Tag("cluster")
-  @SuppressWarnings("try") // Stops the leader early.
+  @SuppressWarnings("try") // Stops nodes early.
   void shouldShowALeaderChange() throws IOException, InterruptedException {
     String secret = "cluster.secret=" + GeneratedSecret.create();
     String firstAddress = "127.0.0.1:" + LoopbackPorts.free();
     try (VezServer first = startNode(1, secret, "cluster.bind_addr=" + firstAddress);
-        VezServer _ = startNode(2, secret, bindAddress(), "cluster.peers=" + firstAddress);
+        VezServer second = startNode(2, secret, bindAddress(), "cluster.peers=" + firstAddress);
         VezServer third = startNode(3, secret, bindAddress(), "cluster.peers=" + firstAddress);
         Browser browser = new Browser(profile)) {
       browser.open(address(third) + "#/cluster");
@@ -338,6 +362,11 @@ final class ConsoleIT {
       first.close();
 
       browser.await("Node [23] leads\\s+Node 1 does not answer");
+
+      second.close();
+      browser.open(address(third) + "?again#/cluster");
+
+      browser.await("Node 1 and Node 2 do not answer");
     }
   }
 

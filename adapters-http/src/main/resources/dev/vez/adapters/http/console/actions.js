@@ -1,7 +1,7 @@
 // Changes. They exist only if the broker's setting console.actions is true, and the API key permits them.
-import { call, forget } from './api.js';
+import { call, callForLong, forget, read } from './api.js';
 import { h } from './dom.js';
-import { argument, counted, number, originOf } from './text.js';
+import { argument, count, counted, number, originOf } from './text.js';
 
 const isEnabled = document.body.dataset.actions === 'true';
 let permitted = {};
@@ -12,7 +12,10 @@ export async function learn(queue) {
   const isPermitted = (method, request) =>
     call(method, request).then(
       () => true,
-      failure => failure.code !== 'permission_denied',
+      failure => {
+        if (['unreachable', 'unavailable'].includes(failure.code)) throw failure;
+        return failure.code !== 'permission_denied';
+      },
     );
   const [all, own] = await Promise.all([
     isPermitted('fila.v1.FilaAdmin/GetConfig', { key: 'console' }),
@@ -104,8 +107,8 @@ export function switchPause(queue, tenant, isPaused, pending) {
   return button(verb, {
     question: `${verb} ${name}?`,
     details: isPaused
-      ? `${counted(pending, 'message')} will be delivered again.`
-      : `${counted(pending, 'message')} will wait until you resume it. New ones are still accepted.`,
+      ? `${counted(pending, 'pending message')} will be delivered, and scheduled ones when they are due.`
+      : `${counted(pending, 'pending message')} will wait until you resume it, and so will scheduled and new ones. Running jobs continue.`,
     command: () => `vez queue ${verb.toLowerCase()} ${argument(queue)}${keyOption(tenant)}`,
     run: async () => {
       await setConfig(`paused.${queue}${tenant == null ? '' : '/' + tenant}`, isPaused ? '' : 'true');
@@ -119,7 +122,7 @@ export function changeSetting(key, { label, value = '', hint, queue, pending }) 
   return button('Change', {
     name: `Change ${key}`,
     question: `${label} in ${queue}`,
-    details: `${counted(pending, 'message')} wait there. The change applies to them, too.`,
+    details: `The change also applies to the ${counted(pending, 'pending message')} there, and to scheduled ones.`,
     fields: [{ name: 'value', label: key, value, hint: `${hint}; empty to remove the setting` }],
     command: ({ value }) => `vez config set ${argument(key)} ${value === '' ? '""' : argument(value)}`,
     run: async ({ value }) => {
@@ -129,16 +132,29 @@ export function changeSetting(key, { label, value = '', hint, queue, pending }) 
   });
 }
 
-export function purge(queue, tenant, pending) {
+/** Deletes all messages of a queue that are not in flight. */
+export async function purgeQueue(queue, pending) {
+  if (!mayChangeQueue()) return null;
+  const { depth, inFlight } = await read('fila.v1.FilaAdmin/GetStats', { queue });
+  const all = number(depth) - number(inFlight);
+  return purge(queue, null, { pending: Math.min(all, number(pending)), delayed: Math.max(0, all - number(pending)) });
+}
+
+/** Deletes the pending and delayed messages of a tenant, or of all tenants if it is null. */
+export function purge(queue, tenant, { pending, delayed }) {
+  const all = number(pending) + number(delayed);
   return (
-    number(pending) > 0 &&
+    all > 0 &&
     button('Delete messages', {
       isOwn: true,
-      question: `Delete ${messages(pending, queue, tenant)}?`,
-      details: 'They cannot be restored. Messages in flight remain.',
+      question: `Delete ${messages(all, queue, tenant)}?`,
+      details: `${count(pending)} pending, ${count(delayed)} scheduled or waiting for a retry, and any that arrive until you confirm. They cannot be restored. Messages in flight remain.`,
       command: () => `vez queue purge ${argument(queue)}${keyOption(tenant)}`,
       run: async () => {
-        const { purged } = await call('vez.v1.VezAdmin/PurgeMessages', { queue, fairnessKey: tenant ?? undefined });
+        const { purged } = await callForLong('vez.v1.VezAdmin/PurgeMessages', {
+          queue,
+          fairnessKey: tenant ?? undefined,
+        });
         return `${messages(purged, queue, tenant)} deleted.`;
       },
     })
@@ -177,7 +193,7 @@ export function redrive(dlqQueue, letters, { error, tenant }) {
         .filter(Boolean)
         .join(' '),
     run: async ({ key, rate }) => {
-      const { redriven } = await call('vez.v1.VezAdmin/Redrive', {
+      const { redriven } = await callForLong('vez.v1.VezAdmin/Redrive', {
         dlqQueue,
         error,
         fairnessKey: (tenant ?? key) || undefined,

@@ -20,11 +20,12 @@ export async function cluster() {
   return [
     title(
       leader ? `Node ${leader} leads` : 'No node leads',
-      !leader
-        ? 'Calls wait until the nodes have elected a leader.'
-        : down.length
+      [
+        down.length
           ? `${down.map(node => `Node ${node.nodeId}`).join(' and ')} ${down.length === 1 ? 'does' : 'do'} not answer.`
           : `All ${nodes.length} nodes answer.`,
+        !leader && ' The cluster serves no calls until a majority of the voters has elected a leader.',
+      ],
     ),
     facts(
       [`${nodes.length - down.length} of ${nodes.length}`, 'nodes answer', down.length > 0],

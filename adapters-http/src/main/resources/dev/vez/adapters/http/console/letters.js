@@ -1,6 +1,6 @@
 // Dead letters: messages that failed for good, by error.
 import { read } from './api.js';
-import { purge, redrive } from './actions.js';
+import { purgeQueue, redrive } from './actions.js';
 import { h } from './dom.js';
 import { section, table, title } from './parts.js';
 import { count, counted, duration, link, number, originOf } from './text.js';
@@ -28,7 +28,7 @@ export async function deadLetters(dlqQueue) {
         ', and remain here until somebody moves them back or deletes them.',
       ],
       number(pending) > 0 && redrive(dlqQueue, counted(pending, 'dead letter'), {}),
-      purge(dlqQueue, null, pending),
+      await purgeQueue(dlqQueue, pending),
     ),
     messages.length > 0 && byError(dlqQueue, pending, messages),
     messages.length > 0 &&

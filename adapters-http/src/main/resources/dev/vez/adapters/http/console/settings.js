@@ -1,6 +1,6 @@
 // Settings and scripts of a queue.
 import { call, read } from './api.js';
-import { button, changeSetting, mayChangeQueue, purge, report } from './actions.js';
+import { button, changeSetting, mayChangeQueue, purgeQueue, report } from './actions.js';
 import { h } from './dom.js';
 import { section, table, title } from './parts.js';
 import { argument, count, counted, duration, link, number } from './text.js';
@@ -69,7 +69,7 @@ export async function settings(queue) {
     title(
       `Settings of ${queue}`,
       [h('a', { href: link('queues', queue) }, queue), ` has ${counted(explained.pending, 'waiting message')}.`],
-      purge(queue, null, explained.pending),
+      await purgeQueue(queue, explained.pending),
     ),
     HOOKS.map(hook => script(queue, hook, state, explained.pending, rekey)),
     section(
@@ -150,7 +150,7 @@ function script(queue, { hook, field, option, details }, state, pending, rekey) 
                   name: 'rekey',
                   type: 'checkbox',
                   checked: true,
-                  label: 'Also choose new tenants for messages that wait',
+                  label: 'Also choose new tenants for all its messages, including scheduled and running ones',
                 },
               ]
             : [],

@@ -40,7 +40,7 @@ export async function tenant(queue, key) {
       isDead
         ? number(state.pending) > 0 && redrive(queue, counted(state.pending, 'dead letter'), { tenant: key })
         : switchPause(queue, key, isPaused, state.pending),
-      purge(queue, key, state.pending),
+      purge(queue, key, state),
     ),
     !isDead &&
       facts(
