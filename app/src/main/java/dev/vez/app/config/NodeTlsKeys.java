@@ -42,7 +42,7 @@ public final class NodeTlsKeys {
           "cluster.node_key_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the private key of `node_cert_file`: PKCS#8, without a password.");
+          "PEM file with the private key of `node_cert_file`: RSA or EC (PKCS#8, PKCS#1 or SEC1), without a password.");
 
   public static final ConfigKey<Optional<Path>> AUTHORITIES =
       new ConfigKey<>(

@@ -24,7 +24,7 @@ public final class TlsKeys {
           "tls.key_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the private key of `tls.cert_file`: PKCS#8, without a password.");
+          "PEM file with the private key of `tls.cert_file`: RSA or EC (PKCS#8, PKCS#1 or SEC1), without a password.");
 
   public static final ConfigKey<Optional<Path>> AUTHORITIES =
       new ConfigKey<>(

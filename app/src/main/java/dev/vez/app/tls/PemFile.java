@@ -1,11 +1,11 @@
 package dev.vez.app.tls;
 
+import dev.vez.client.PrivateKeyFile;
 import io.grpc.util.CertificateUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -43,20 +43,13 @@ public final class PemFile {
   /**
    * Reads a private key.
    *
-   * @throws CertificateProblem if the file cannot be read, or does not contain an RSA or EC key in
-   *     PKCS#8 without a password
+   * @throws CertificateProblem if {@link PrivateKeyFile#read} fails
    */
   public static PrivateKey privateKey(Path file) {
-    try (InputStream content = Files.newInputStream(file)) {
-      return CertificateUtils.getPrivateKey(content);
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      throw new CertificateProblem(
-          "cannot read "
-              + file
-              + " as PEM file with an RSA or EC key in PKCS#8 without a password (convert others"
-              + " with openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW): "
-              + e.getMessage(),
-          e);
+    try {
+      return PrivateKeyFile.read(file);
+    } catch (IllegalArgumentException e) {
+      throw new CertificateProblem(String.valueOf(e.getMessage()), e);
     }
   }
 

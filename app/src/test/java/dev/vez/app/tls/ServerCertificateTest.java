@@ -137,7 +137,10 @@ final class ServerCertificateTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "broker.key|-----BEGIN EC PRIVATE KEY-----|openssl pkcs8 -topk8 -nocrypt",
+        "broker.key|-----BEGIN EC PRIVATE KEY-----|RSA or EC key",
+        "broker.key|-----BEGIN EC PRIVATE KEY-----\\nMAMCAQE=\\n-----END EC PRIVATE KEY-----|RSA or EC key",
+        "broker.key|-----BEGIN ENCRYPTED PRIVATE KEY-----\\nAAAA\\n-----END ENCRYPTED PRIVATE KEY-----|is encrypted",
+        "broker.key|-----BEGIN RSA PRIVATE KEY-----\\nProc-Type: 4,ENCRYPTED\\n-----END RSA PRIVATE KEY-----|is encrypted",
         "broker.key|-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|RSA or EC key",
         "broker.pem|hello|certificates",
         "broker.pem|-----BEGIN CERTIFICATE-----\\nAAAA\\n-----END CERTIFICATE-----|certificates",

@@ -2,7 +2,10 @@ package dev.vez.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caCertificates CA certificates to trust; null for those that Java trusts
  * @param certificate client certificate; null if brokers do not require one
- * @param key private key of the client certificate; set both or neither
+ * @param key private key of the client certificate, in a format of {@link PrivateKeyFile}; set both
+ *     or neither
  */
 public record TlsOptions(
     @Nullable Path caCertificates, @Nullable Path certificate, @Nullable Path key) {
@@ -41,11 +45,11 @@ public record TlsOptions(
       }
     }
     if (certificate != null && key != null) {
-      try {
-        credentials.keyManager(certificate.toFile(), key.toFile());
+      try (InputStream chain = Files.newInputStream(certificate)) {
+        byte[] pkcs8 = PrivateKeyFile.toPem(PrivateKeyFile.read(key));
+        credentials.keyManager(chain, new ByteArrayInputStream(pkcs8));
       } catch (IOException e) {
-        throw new IllegalArgumentException(
-            "cannot read " + certificate + " and " + key + ": " + e, e);
+        throw new IllegalArgumentException("cannot read " + certificate + ": " + e, e);
       }
     }
     return credentials.build();

@@ -131,7 +131,7 @@ public final class BrokerOptions {
       names = "--tls-key",
       order = LAST + 6,
       paramLabel = "FILE",
-      description = "PEM file of the private key of --tls-cert (PKCS#8).")
+      description = "PEM file of the private key of --tls-cert, without a password.")
   void setKey(@Nullable String value) {
     set(KEY, value);
   }
