@@ -17,7 +17,6 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +93,9 @@ record CheckedApiKeyAdmin(
         caller,
         permissions -> {
           Rejection refusal = firstOf(RequiredRole.ANY_ADMIN.check(permissions), checkId(keyId));
-          return refusal == null ? checkGrants(grants) : refusal;
+          return refusal == null
+              ? RequestValidator.permissions(grants.stream().map(Grant::pattern).toList())
+              : refusal;
         },
         () ->
             changes.commit(
@@ -104,37 +105,6 @@ record CheckedApiKeyAdmin(
                     caller.permissions().adminPatterns(),
                     caller.keyId(),
                     newKeys.keysMax())));
-  }
-
-  private static @Nullable Rejection checkGrants(List<Grant> grants) {
-    if (grants.size() > GRANTS_MAX) {
-      return new Rejection.InvalidArgument(
-          "permissions",
-          "Expected at most " + GRANTS_MAX + " permissions, but got " + grants.size());
-    }
-    return grants.stream()
-        .map(Grant::pattern)
-        .map(CheckedApiKeyAdmin::checkPattern)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
-  }
-
-  /** A pattern that could never match anything is a mistake, such as {@code orders*}. */
-  private static @Nullable Rejection checkPattern(String pattern) {
-    if (pattern.equals(Grant.ALL)) {
-      return null;
-    }
-    String name = pattern.endsWith(".*") ? pattern.substring(0, pattern.length() - 2) : pattern;
-    if (RequestValidator.queueName("pattern", name) == null) {
-      return null;
-    }
-    String stem = name.endsWith("*") ? name.substring(0, name.length() - 1) : "";
-    return new Rejection.InvalidArgument(
-        "permissions",
-        stem.isEmpty() || RequestValidator.queueName("pattern", stem) != null
-            ? "invalid pattern: expected *, the name of a queue, or a prefix such as orders.*"
-            : "invalid pattern: did you mean \"" + stem + ".*\"?");
   }
 
   @Override

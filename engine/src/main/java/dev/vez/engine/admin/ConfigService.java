@@ -42,21 +42,29 @@ public final class ConfigService implements ConfigAdmin {
 
   @Override
   public CompletionStage<Result<Done>> setConfig(String key, String value) {
-    Rejection problem = checkKey(key);
-    if (problem == null) {
-      problem = RequestValidator.size("value", value, VALUE_BYTES_MAX);
-    }
-    if (problem != null) {
-      return calls.admit(problem, answer -> {});
-    }
-    return switch (ConfigParser.parse(key, value)) {
+    return switch (parse(key, value)) {
       case ConfigParseResult.Valid(var entry) ->
           calls.admit(null, answer -> set(key, value, entry, answer));
       case ConfigParseResult.Invalid(var invalid) -> calls.admit(invalid, answer -> {});
     };
   }
 
-  static @Nullable Rejection checkKey(String key) {
+  /** Returns why {@link #setConfig} rejects an entry whatever the state is, or null. */
+  public static Rejection.@Nullable InvalidArgument check(String key, String value) {
+    return parse(key, value) instanceof ConfigParseResult.Invalid(var invalid) ? invalid : null;
+  }
+
+  private static ConfigParseResult parse(String key, String value) {
+    Rejection.InvalidArgument problem = checkKey(key);
+    if (problem == null) {
+      problem = RequestValidator.size("value", value, VALUE_BYTES_MAX);
+    }
+    return problem == null
+        ? ConfigParser.parse(key, value)
+        : new ConfigParseResult.Invalid(problem);
+  }
+
+  static Rejection.@Nullable InvalidArgument checkKey(String key) {
     return key.isEmpty()
         ? new Rejection.InvalidArgument("key", "Expected a key, but got none")
         : RequestValidator.size("key", key, ScriptConfig.KEY_BYTES_MAX);

@@ -1,8 +1,10 @@
 package dev.vez.engine.admission;
 
+import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.message.Schedule;
+import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.delivery.SettleBatch;
@@ -11,6 +13,7 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,6 +221,40 @@ public final class RequestValidator {
                 + QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX
                 + " milliseconds, but got "
                 + millis);
+  }
+
+  /** Checks the queue patterns of the permissions of an API key. */
+  public static @Nullable InvalidArgument permissions(List<String> patterns) {
+    if (patterns.size() > ApiKeyAdmin.GRANTS_MAX) {
+      return new InvalidArgument(
+          "permissions",
+          "Expected at most "
+              + ApiKeyAdmin.GRANTS_MAX
+              + " permissions, but got "
+              + patterns.size());
+    }
+    return patterns.stream()
+        .map(RequestValidator::pattern)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** A pattern that could never match anything is a mistake, such as {@code orders*}. */
+  private static @Nullable InvalidArgument pattern(String pattern) {
+    if (pattern.equals(Grant.ALL)) {
+      return null;
+    }
+    String name = pattern.endsWith(".*") ? pattern.substring(0, pattern.length() - 2) : pattern;
+    if (queueName("pattern", name) == null) {
+      return null;
+    }
+    String stem = name.endsWith("*") ? name.substring(0, name.length() - 1) : "";
+    return new InvalidArgument(
+        "permissions",
+        stem.isEmpty() || queueName("pattern", stem) != null
+            ? "invalid pattern: expected *, the name of a queue, or a prefix such as orders.*"
+            : "invalid pattern: did you mean \"" + stem + ".*\"?");
   }
 
   private static @Nullable InvalidArgument queueName(String field, String name, int lengthMax) {
