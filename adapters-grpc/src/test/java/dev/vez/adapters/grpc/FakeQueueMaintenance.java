@@ -39,6 +39,11 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   }
 
   @Override
+  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
+    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
+  }
+
+  @Override
   public CompletionStage<Result<RekeyProgress>> startRekey(String queue) {
     return rekeyProgress(queue);
   }

@@ -531,6 +531,11 @@ final class BrokerCommandsTest {
                 """));
     assertThat(broker.requests)
         .containsExactly(
+            UpdateQueueRequest.newBuilder()
+                .setQueue("orders")
+                .setOnEnqueueScript("source")
+                .setDryRun(true)
+                .build(),
             PreviewScriptRequest.newBuilder()
                 .setQueue("orders")
                 .setOnEnqueueScript("source")

@@ -149,6 +149,58 @@ final class DefinitionsIT {
     }
   }
 
+  @Test
+  void shouldRejectInADryRunWhatTheBrokerWouldReject() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("vez.toml"),
+            """
+            format_version = 1
+            [queues]
+            good = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "" }
+            "bad name" = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "" }
+            brief = { visibility_timeout_ms = 5, on_enqueue = "", on_failure = "" }
+            syntax = { visibility_timeout_ms = 1000, on_enqueue = "function (", on_failure = "" }
+            old = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "x = 1" }
+            [config]
+            "concurrency.a/*" = "x"
+            [api_keys]
+            billing = ["produce:orders*"]
+            """);
+    try (VezServer server = start("data")) {
+      done(server, "queue", "create", "old");
+      done(server, "auth", "create", "--name", "billing");
+      String before = done(server, "export");
+
+      Invocation run = vez(server, "import", file.toString(), "--dry-run");
+
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.err().lines().map(line -> line.split(": ", 2)[0]))
+          .containsExactly(
+              "Error",
+              "config.concurrency.a/*",
+              "queues.syntax",
+              "queues.old",
+              "queues.brief",
+              "queues.bad name",
+              "api_keys.billing");
+      assertThat(
+              vez(
+                      server,
+                      "queue",
+                      "update",
+                      "old",
+                      "--dry-run",
+                      "--on-enqueue",
+                      SCRIPT,
+                      "--on-failure",
+                      "(")
+                  .err())
+          .contains("on_failure");
+      assertThat(done(server, "export")).isEqualTo(before);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

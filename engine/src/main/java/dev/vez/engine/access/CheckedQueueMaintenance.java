@@ -13,6 +13,7 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Repairs of queues by one caller, who needs admin permission for the queue. */
 record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenance maintenance)
@@ -54,14 +55,22 @@ record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenan
   /** Scripts of callers who may not read the whole runtime configuration cannot read it either. */
   @Override
   public CompletionStage<Result<Done>> updateQueue(QueueUpdate update) {
+    return ifPermitted(update, maintenance::updateQueue);
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
+    return ifPermitted(update, maintenance::checkUpdate);
+  }
+
+  private CompletionStage<Result<Done>> ifPermitted(
+      QueueUpdate update, Function<QueueUpdate, CompletionStage<Result<Done>>> call) {
     return access.run(
         caller,
         access.withScript(
             update.hasScript(),
             permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, update.queue())),
-        () ->
-            maintenance.updateQueue(
-                caller.permissions().isGlobalAdmin() ? update : update.restricted()));
+        () -> call.apply(caller.permissions().isGlobalAdmin() ? update : update.restricted()));
   }
 
   @Override

@@ -86,7 +86,14 @@ public final class QueueMaintenanceService implements QueueMaintenance {
 
   @Override
   public CompletionStage<Result<Done>> updateQueue(QueueUpdate update) {
-    return calls.admit(updating.check(update), answer -> updating.run(update, answer));
+    return calls.admit(
+        updating.check(update), answer -> updating.run(update, /* isDryRun= */ false, answer));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
+    return calls.admit(
+        updating.check(update), answer -> updating.run(update, /* isDryRun= */ true, answer));
   }
 
   @Override

@@ -106,8 +106,8 @@ final class QueueUpdateService {
     return ConfigView.QUEUE_PREFIX + update.queue() + suffix;
   }
 
-  /** Updates a queue. */
-  void run(QueueUpdate update, CompletableFuture<Result<Done>> answer) {
+  /** Compiles the scripts of an update, and commits it unless this is a dry run. */
+  void run(QueueUpdate update, boolean isDryRun, CompletableFuture<Result<Done>> answer) {
     executor.execute(
         () -> {
           String onEnqueue = Objects.requireNonNullElse(update.onEnqueueScript(), "");
@@ -118,6 +118,8 @@ final class QueueUpdateService {
           }
           if (refused != null) {
             answer.complete(Result.rejected(refused));
+          } else if (isDryRun) {
+            answer.complete(Result.accepted(Done.INSTANCE));
           } else {
             CompletionStage<Void> _ = commit(update).thenAccept(answer::complete);
           }

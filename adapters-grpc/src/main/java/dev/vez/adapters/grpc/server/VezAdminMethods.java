@@ -69,7 +69,10 @@ final class VezAdminMethods {
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .unary(
             VezAdminGrpc.getUpdateQueueMethod(),
-            (request, by) -> maintenance(by).updateQueue(MaintenanceTypes.update(request)),
+            (request, by) ->
+                request.getDryRun()
+                    ? maintenance(by).checkUpdate(MaintenanceTypes.update(request))
+                    : maintenance(by).updateQueue(MaintenanceTypes.update(request)),
             _ -> UpdateQueueResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getStartRekeyMethod(),

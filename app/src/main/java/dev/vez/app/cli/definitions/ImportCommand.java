@@ -9,6 +9,9 @@ import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.Confirmation;
 import dev.vez.app.cli.support.OutputFormat;
 import dev.vez.app.cli.support.TerminalText;
+import dev.vez.engine.admin.ConfigService;
+import dev.vez.engine.admission.RequestValidator;
+import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
@@ -44,10 +47,14 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImportCommand extends BrokerCommand {
 
+  private static final Queue NO_QUEUE = new Queue(0, "", "");
+
   @Parameters(paramLabel = "FILE", description = "File that vez export has written.")
   private Path file = Path.of("");
 
-  @Option(names = "--dry-run", description = "Only show the differences.")
+  @Option(
+      names = "--dry-run",
+      description = "Only show the differences, and check that the broker would accept them.")
   private boolean dryRun;
 
   @Mixin private Confirmation confirmation = new Confirmation();
@@ -55,8 +62,13 @@ public final class ImportCommand extends BrokerCommand {
   private Definitions wanted = new Definitions(Map.of(), Map.of(), Map.of());
   private final List<Change> changes = new ArrayList<>();
 
-  /** A call that removes some differences. */
-  private record Change(List<Difference> differences, Runnable call) {}
+  /**
+   * A call that removes some differences.
+   *
+   * @param name the queue, setting or API key, as in the file
+   * @param check throws {@link CommandFailure} if the broker would reject the call
+   */
+  private record Change(String name, List<Difference> differences, Runnable check, Runnable call) {}
 
   @Override
   protected void check() {
@@ -79,7 +91,9 @@ public final class ImportCommand extends BrokerCommand {
     noteMissingApiKeys(present.definitions());
     if (changes.isEmpty()) {
       report("The broker has the definitions of " + file);
-    } else if (!dryRun) {
+    } else if (dryRun) {
+      checkAll();
+    } else {
       confirmation.require("Change the broker at " + session.place() + "?");
       changes.forEach(ImportCommand::apply);
       report("Applied the definitions of " + file);
@@ -88,7 +102,9 @@ public final class ImportCommand extends BrokerCommand {
 
   private void compareEntry(BrokerSession session, BrokerState present, String key, String value) {
     compare(
+        "config." + key,
         Stream.of(new Difference("config." + key, present.config().getOrDefault(key, ""), value)),
+        () -> requireNoProblem(ConfigService.check(key, value)),
         () ->
             session.call(
                 FilaAdminGrpc.getSetConfigMethod(),
@@ -99,6 +115,7 @@ public final class ImportCommand extends BrokerCommand {
       BrokerSession session, @Nullable Queue before, String name, Queue after) {
     Map<String, String> present = before == null ? Map.of() : before.settings();
     compare(
+        "queues." + name,
         after.settings().entrySet().stream()
             .map(
                 setting ->
@@ -106,9 +123,13 @@ public final class ImportCommand extends BrokerCommand {
                         "queues." + name + "." + setting.getKey(),
                         present.getOrDefault(setting.getKey(), ""),
                         setting.getValue())),
+        () -> {
+          requireNoProblem(before == null ? RequestValidator.newQueueName("name", name) : null);
+          update(session, name, before == null ? NO_QUEUE : before, after, /* isDryRun= */ true);
+        },
         before == null
             ? () -> create(session, name, after)
-            : () -> update(session, name, before, after));
+            : () -> update(session, name, before, after, /* isDryRun= */ false));
   }
 
   private static void create(BrokerSession session, String name, Queue queue) {
@@ -125,8 +146,10 @@ public final class ImportCommand extends BrokerCommand {
   }
 
   /** Sends only what differs, because a new script gets the rights of the caller. */
-  private static void update(BrokerSession session, String name, Queue before, Queue after) {
-    UpdateQueueRequest.Builder update = UpdateQueueRequest.newBuilder().setQueue(name);
+  private static void update(
+      BrokerSession session, String name, Queue before, Queue after, boolean isDryRun) {
+    UpdateQueueRequest.Builder update =
+        UpdateQueueRequest.newBuilder().setQueue(name).setDryRun(isDryRun);
     if (after.visibilityTimeoutMs() != before.visibilityTimeoutMs()) {
       update.setVisibilityTimeoutMs(after.visibilityTimeoutMs());
     }
@@ -143,8 +166,13 @@ public final class ImportCommand extends BrokerCommand {
     List<AclPermission> permissions = wanted.apiKeys().get(key.name());
     if (permissions != null) {
       compare(
+          "api_keys." + key.name(),
           Stream.of(
               new Difference("api_keys." + key.name(), text(key.permissions()), text(permissions))),
+          () ->
+              requireNoProblem(
+                  RequestValidator.permissions(
+                      permissions.stream().distinct().map(AclPermission::getPattern).toList())),
           () -> Permissions.set(session, key.id(), permissions));
     }
   }
@@ -157,11 +185,11 @@ public final class ImportCommand extends BrokerCommand {
         .collect(Collectors.joining("\n"));
   }
 
-  private void compare(Stream<Difference> settings, Runnable call) {
+  private void compare(String name, Stream<Difference> settings, Runnable check, Runnable call) {
     List<Difference> differences =
         settings.filter(each -> !each.before().equals(each.after())).toList();
     if (!differences.isEmpty()) {
-      changes.add(new Change(differences, call));
+      changes.add(new Change(name, differences, check, call));
     }
   }
 
@@ -219,13 +247,36 @@ public final class ImportCommand extends BrokerCommand {
     }
   }
 
+  private void checkAll() {
+    List<String> problems = new ArrayList<>();
+    for (Change change : changes) {
+      try {
+        change.check().run();
+      } catch (CommandFailure failure) {
+        if (BrokerSession.isTemporary(failure)) {
+          throw failure;
+        }
+        problems.add(TerminalText.of(change.name()) + ": " + failure.getMessage());
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new CommandFailure("the broker would reject:\n" + String.join("\n", problems));
+    }
+  }
+
+  private static void requireNoProblem(@Nullable InvalidArgument invalid) {
+    if (invalid != null) {
+      throw new CommandFailure(invalid.problem());
+    }
+  }
+
   private static void apply(Change change) {
     try {
       change.call().run();
     } catch (CommandFailure failure) {
       throw new CommandFailure(
           "%s: %s%nThe changes above it are applied. Correct the file, and import it again."
-              .formatted(change.differences().getFirst().setting(), failure.getMessage()),
+              .formatted(change.name(), failure.getMessage()),
           failure);
     }
   }

@@ -78,7 +78,7 @@ final class QueueUpdateCommand extends QueueSubcommand {
   @Option(
       names = "--dry-run",
       description =
-          "Change nothing. Show what the script of --on-enqueue would decide about the first messages"
+          "Change nothing. Check all options, and show what the script of --on-enqueue would decide about the first messages"
               + " of each fairness key, up to 100 in all.")
   private boolean dryRun;
 
@@ -138,6 +138,9 @@ final class QueueUpdateCommand extends QueueSubcommand {
   @Override
   protected void run(BrokerSession session) {
     if (dryRun) {
+      session.call(
+          VezAdminGrpc.getUpdateQueueMethod(),
+          update.toBuilder().setQueue(queue).setDryRun(true).build());
       PreviewScriptRequest request =
           PreviewScriptRequest.newBuilder()
               .setQueue(queue)
