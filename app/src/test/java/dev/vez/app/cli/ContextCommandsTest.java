@@ -2,6 +2,7 @@ package dev.vez.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,6 +161,40 @@ final class ContextCommandsTest {
         .contains("cannot read the API key in none");
     assertThat(vez("context", "use", "other").err()).contains("there is no context \"other\"");
     assertThat(vez("context", "list").out()).doesNotContain("other", "a.b");
+  }
+
+  @Test
+  void shouldPreferAnAddressWithoutTlsToTheCaOfTheEnvironment() {
+    environment.put("VEZ_TLS_CA_CERT", "missing.pem");
+
+    assertThat(vez("--addr", staging.address(), "queue", "list").code()).isZero();
+    environment.put("VEZ_ADDR", staging.address());
+    assertThat(vez("queue", "list").code()).isZero();
+    assertThat(vez("--addr", staging.address().replace("http://", ""), "queue", "list").err())
+        .contains("missing.pem")
+        .endsWith(" (using VEZ_TLS_CA_CERT)\n");
+  }
+
+  @Test
+  void shouldNameTheSourceOfASettingThatFails() {
+    vez("context", "use", "staging");
+    staging.failure = Status.UNAUTHENTICATED.withDescription("the API key is unknown");
+    assertThat(vez("queue", "list").err())
+        .contains("\"staging\" is in use, so VEZ_API_KEY is ignored");
+
+    environment.put("VEZ_ADDR", "5555");
+    assertThat(vez("queue", "list").err()).contains("but got 5555 (using VEZ_ADDR)");
+  }
+
+  @Test
+  void shouldWarnOnceOfAnApiKeyInClearText() {
+    // Not a loopback address, but a connection to it stays on this machine.
+    String address = staging.address().replace("localhost", "0.0.0.0");
+
+    assertThat(vez("--addr", address, "--api-key", "secret", "queue", "list").err())
+        .isEqualTo("Warning: the API key is sent in clear text; use an https:// address\n");
+    assertThat(vez("--addr", address, "queue", "list").err()).isEmpty();
+    assertThat(vez("--context", "staging", "queue", "list").err()).isEmpty();
   }
 
   private Invocation vez(String... arguments) {

@@ -25,12 +25,29 @@ public abstract class BrokerCommand extends BaseCommand {
   }
 
   private BrokerSession connect() {
+    BrokerOptions options = BrokerOptions.of(spec());
+    String sources = "";
+    try {
+      sources = options.sources();
+      if (options.exposesApiKey()) {
+        err()
+            .println(
+                "Warning: the API key is sent in clear text; use an https:// address" + sources);
+        err().flush();
+      }
+      return connectPatiently(options);
+    } catch (IllegalArgumentException notValid) {
+      throw usageError(notValid.getMessage() + sources);
+    } catch (CommandFailure failure) {
+      throw new CommandFailure(failure.getMessage() + sources, failure);
+    }
+  }
+
+  private BrokerSession connectPatiently(BrokerOptions options) {
     long start = System.nanoTime();
     while (true) {
       try {
-        return BrokerSession.open(BrokerOptions.of(spec()));
-      } catch (IllegalArgumentException notValid) {
-        throw usageError(String.valueOf(notValid.getMessage()));
+        return BrokerSession.open(options);
       } catch (CommandFailure failure) {
         if (!BrokerSession.isTemporary(failure)
             || System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(connectSeconds())) {

@@ -1,5 +1,6 @@
 package dev.vez.app.cli.support;
 
+import dev.vez.app.config.HostAndPort;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.TlsOptions;
@@ -36,7 +37,7 @@ public final class BrokerOptions {
   private static final String API_KEY_FILE = "api-key-file";
   private static final String CONTEXT = "context";
 
-  /** CA certificates from the environment, which do not imply TLS. */
+  /** CA certificates from the environment. They imply TLS unless an address says otherwise. */
   private static final String DEFAULT_CA = "ca";
 
   /** Variables that replace missing options. */
@@ -208,7 +209,7 @@ public final class BrokerOptions {
   ClientOptions client() {
     Map<String, String> options = withDefaults();
     ClientOptions client = ClientOptions.DEFAULT;
-    if (isEncrypted(options) || options.containsKey(DEFAULT_CA)) {
+    if (isEncrypted(options)) {
       Path trusted = path(options, options.containsKey(CA) ? CA : DEFAULT_CA);
       client =
           client.withTls(new TlsOptions(trusted, path(options, CERTIFICATE), path(options, KEY)));
@@ -239,7 +240,38 @@ public final class BrokerOptions {
   }
 
   private static boolean isEncrypted(Map<String, String> options) {
-    return options.keySet().stream().anyMatch(option -> option.startsWith("tls"));
+    return options.containsKey(DEFAULT_CA)
+        || options.keySet().stream().anyMatch(option -> option.startsWith("tls"));
+  }
+
+  /** Whether an API key would be sent to another machine without TLS. */
+  boolean exposesApiKey() {
+    return !apiKey(withDefaults()).isEmpty()
+        && addresses().stream()
+            .anyMatch(
+                each -> !each.secure() && !new HostAndPort(each.host(), each.port()).isLoopback());
+  }
+
+  /**
+   * Names the settings in use that are not on the command line, for the end of an error message.
+   * Empty if there are none.
+   */
+  String sources() {
+    if (!context().isEmpty()) {
+      String origin = context().equals(environment.get("VEZ_CONTEXT")) ? " of VEZ_CONTEXT" : "";
+      return given.containsKey(CONTEXT)
+          ? ""
+          : " (using the context \"" + context() + "\"" + origin + ")";
+    }
+    Map<String, String> options = withDefaults();
+    List<String> variables =
+        VARIABLES.entrySet().stream()
+            .filter(
+                each -> options.containsKey(each.getValue()) && !given.containsKey(each.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    return variables.isEmpty() ? "" : " (using " + String.join(", ", variables) + ")";
   }
 
   /** Returns the given options, and the defaults for missing ones. */
@@ -250,6 +282,13 @@ public final class BrokerOptions {
       options.remove(API_KEY_FILE);
     }
     options.putAll(given);
+    boolean isPlain =
+        options.getOrDefault(ADDRESS, "").strip().startsWith("http://")
+            && !options.getOrDefault(ADDRESS, "").contains("https://")
+            && options.keySet().stream().noneMatch(option -> option.startsWith("tls"));
+    if (isPlain || given.containsKey(CA)) {
+      options.remove(DEFAULT_CA);
+    }
     return options;
   }
 
@@ -266,15 +305,26 @@ public final class BrokerOptions {
             variables.put(option, value);
           }
         });
+    return context().isEmpty() ? variables : contexts().get(context());
+  }
+
+  /**
+   * Returns the name of the context in use; empty if there is none.
+   *
+   * @throws IllegalArgumentException if both a context and an address are given
+   */
+  String context() {
     String context = given.get(CONTEXT);
     if (context != null && given.containsKey(ADDRESS)) {
       throw new IllegalArgumentException("Expected --addr or --context, but got both of them");
     }
-    if (context == null) {
-      boolean hasAddress = given.containsKey(ADDRESS) || variables.containsKey(ADDRESS);
-      String variable = environment.getOrDefault("VEZ_CONTEXT", "");
-      context = hasAddress ? "" : variable.isEmpty() ? contexts().current() : variable;
+    if (context != null) {
+      return context;
     }
-    return context.isEmpty() ? variables : contexts().get(context);
+    if (given.containsKey(ADDRESS) || !environment.getOrDefault("VEZ_ADDR", "").isEmpty()) {
+      return "";
+    }
+    String variable = environment.getOrDefault("VEZ_CONTEXT", "");
+    return variable.isEmpty() ? contexts().current() : variable;
   }
 }

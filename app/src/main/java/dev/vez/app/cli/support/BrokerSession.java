@@ -29,9 +29,13 @@ public final class BrokerSession implements AutoCloseable {
   /** The address of the broker, or of several nodes, for error messages. */
   private final String place;
 
+  /** The name of the context in use; empty if there is none. */
+  private final String context;
+
   private final VezClient client;
 
-  private BrokerSession(String place, VezClient client) {
+  private BrokerSession(String place, String context, VezClient client) {
+    this.context = context;
     this.place = place;
     this.client = client;
   }
@@ -49,6 +53,7 @@ public final class BrokerSession implements AutoCloseable {
     BrokerSession session =
         new BrokerSession(
             addresses.stream().map(BrokerAddress::toString).collect(Collectors.joining(",")),
+            options.context(),
             client(addresses, options.client()));
     try {
       session.connect();
@@ -157,11 +162,15 @@ public final class BrokerSession implements AutoCloseable {
           "the broker at "
               + place
               + " does not support this call; commands for clusters need cluster.enabled";
-      case UNAUTHENTICATED ->
-          text.contains("API key")
-              ? text + "; set a valid key with VEZ_API_KEY or --api-key-file"
-              : text;
+      case UNAUTHENTICATED -> text.contains("API key") ? text + keyAdvice() : text;
       default -> text;
     };
+  }
+
+  private String keyAdvice() {
+    return context.isEmpty()
+        ? "; set a valid key with VEZ_API_KEY or --api-key-file"
+        : "; set a valid key with --api-key-file: the context \"%s\" is in use, so VEZ_API_KEY is ignored"
+            .formatted(context);
   }
 }
