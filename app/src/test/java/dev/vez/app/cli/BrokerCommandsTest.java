@@ -974,12 +974,24 @@ final class BrokerCommandsTest {
     assertThat(run.err()).isEqualTo("Error: no such lease\n");
   }
 
-  @Test
-  void shouldContinueAfterTheBrokerWasRestarted() {
+  @ParameterizedTest
+  @ValueSource(strings = {"--ack", "--nack", "--no-ack"})
+  void shouldContinueAfterTheBrokerWasRestarted(String settling) {
     broker.deliveries.add(message("id-a", "a").build());
     broker.brokenStreams.set(1);
 
-    assertThat(vez("consume", "orders", "--count", "1").out()).startsWith("id-a");
+    assertThat(vez("consume", "orders", "--count", "1", settling).out()).startsWith("id-a");
+  }
+
+  @Test
+  void shouldFollowARekeyWhileTheBrokerRestarts() {
+    broker.rekey = RekeyProgress.newBuilder().setId("1.0").setDone(true).build();
+    broker.brokenStreams.set(1);
+
+    Invocation run = vez("queue", "update", "orders", "--rekey");
+
+    assertThat(run.err()).contains("trying again");
+    assertThat(run.out()).startsWith("Updated queue");
   }
 
   @Test

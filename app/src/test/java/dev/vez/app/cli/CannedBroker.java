@@ -110,7 +110,7 @@ final class CannedBroker implements AutoCloseable {
   /** Failure of all calls, if set. */
   volatile @Nullable Status failure;
 
-  /** Number of streams that break at their first request. */
+  /** Number of streams that break at their first request, or of calls for a rekey's progress. */
   final AtomicInteger brokenStreams = new AtomicInteger();
 
   private final Server server;
@@ -268,7 +268,11 @@ final class CannedBroker implements AutoCloseable {
     @Override
     public void getRekeyProgress(
         GetRekeyProgressRequest request, StreamObserver<RekeyProgress> to) {
-      answer(request, rekey, to);
+      if (brokenStreams.getAndDecrement() > 0) {
+        to.onError(Status.UNAVAILABLE.asRuntimeException());
+      } else {
+        answer(request, rekey, to);
+      }
     }
 
     @Override

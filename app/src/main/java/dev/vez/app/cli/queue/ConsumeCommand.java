@@ -30,6 +30,8 @@ import picocli.CommandLine.Parameters;
           + " queue. With --no-ack, all messages return to the queue when the command ends. End it"
           + " before their leases expire: an expired lease counts as a failed attempt.",
       "",
+      "Reconnects if the broker restarts. Messages that were not acked are then printed again.",
+      "",
       "Examples:",
       "  vez consume orders --count 1 --timeout 10",
       "  vez consume orders --nack --error 'not today'"
@@ -141,15 +143,11 @@ public final class ConsumeCommand extends BrokerCommand {
     return true;
   }
 
-  /**
-   * Unsettled messages return to the queue when the consumer ends, without a counted attempt. After
-   * a reconnect, they would be printed again.
-   */
+  /** Unsettled messages return to the queue when the consumer ends, without a counted attempt. */
   private SubscribeOptions options() {
     return SubscribeOptions.DEFAULT
         .withWaitsForQueue(false)
         .withLimit(count == null ? 0 : count)
-        .withReconnects(!settlement.none)
         .withSettling(
             settlement.none
                 ? SubscribeOptions.Settling.NOBODY

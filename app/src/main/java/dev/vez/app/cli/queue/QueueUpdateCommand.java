@@ -174,7 +174,16 @@ final class QueueUpdateCommand extends QueueSubcommand {
           Polling.until(
               REPORT_SECONDS,
               () -> {
-                last.set(session.call(VezAdminGrpc.getGetRekeyProgressMethod(), request));
+                try {
+                  last.set(session.call(VezAdminGrpc.getGetRekeyProgressMethod(), request));
+                } catch (CommandFailure failure) {
+                  // The rekey continues after a restart or a leader change.
+                  if (!BrokerSession.isTemporary(failure)) {
+                    throw failure;
+                  }
+                  err().println("Warning: " + failure.getMessage() + "; trying again");
+                  err().flush();
+                }
                 return last.get().getDone();
               });
       if (!last.get().getId().equals(id)) {
