@@ -549,7 +549,7 @@ final class BrokerCommandsTest {
 
     Invocation unconfirmed = vez("queue", "purge", "orders");
     assertThat(unconfirmed.code()).isEqualTo(2);
-    assertThat(unconfirmed.err()).contains("add --yes");
+    assertThat(unconfirmed.err()).contains("including those that are scheduled", "add --yes");
     assertThat(vez("queue", "purge", "orders", "--yes", "--older-than", "7").err())
         .contains("such as 15m");
     assertThat(broker.requests).isEmpty();

@@ -24,7 +24,11 @@ final class QueueDeleteCommand extends QueueSubcommand {
   @Override
   protected void check() {
     confirmation.require(
-        "Delete queue \"" + name + "\", its dead-letter queue and all their messages?");
+        name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)
+            ? "Delete the dead-letter queue \"%s\" and all its messages, so that failed messages are retried without a limit?"
+                .formatted(name)
+            : "Delete queue \"%s\", its dead-letter queue and all their messages, including scheduled and running ones?"
+                .formatted(name));
   }
 
   @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description = {
-      "Permanently deletes messages of a queue.",
+      "Permanently deletes messages of a queue, including scheduled ones.",
       "Messages that a consumer is working on remain. A purge continues in the broker even if this"
           + " command is interrupted."
     },
@@ -50,13 +50,16 @@ final class QueuePurgeCommand extends QueueSubcommand {
   @Override
   protected void check() {
     confirmation.require(
-        "Delete %s of queue \"%s\"%s?"
+        "Delete %s of queue \"%s\"%s%s?"
             .formatted(
                 olderThan.isZero()
                     ? "all messages"
                     : "messages older than " + DurationConverter.text(olderThan),
                 queue,
-                key == null ? "" : " with fairness key \"" + key + "\""));
+                key == null ? "" : " with fairness key \"" + key + "\"",
+                olderThan.isZero()
+                    ? ", including those that are scheduled or wait for a retry"
+                    : ""));
   }
 
   @Override

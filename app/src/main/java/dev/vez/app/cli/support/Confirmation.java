@@ -41,7 +41,7 @@ public final class Confirmation {
     } else {
       throw new ParameterException(
           Objects.requireNonNull(command).commandLine(),
-          "There is no terminal to ask on: add --yes");
+          question + " There is no terminal to ask on: add --yes");
     }
   }
 
