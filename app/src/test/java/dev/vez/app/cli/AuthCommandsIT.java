@@ -273,6 +273,7 @@ class AuthCommandsIT {
   private VezServer start(String... variables) {
     Map<String, String> serverEnvironment = new HashMap<>();
     serverEnvironment.put("VEZ_SERVER_LISTEN_ADDR", "127.0.0.1:0");
+    serverEnvironment.put("VEZ_HTTP_LISTEN_ADDR", "127.0.0.1:0");
     for (int i = 0; i < variables.length; i += 2) {
       serverEnvironment.put(variables[i], variables[i + 1]);
     }
