@@ -4,10 +4,12 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"log"
 	"math"
 	"math/rand"
 	"net"
 	"net/url"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -103,6 +105,7 @@ func (s *stream) receive(response interface{}) *Error {
 type nodes struct {
 	options []grpc.DialOption
 	apiKey  string
+	closed  chan struct{}
 
 	mutex       sync.Mutex
 	targets     []string // The current one comes first.
@@ -130,14 +133,40 @@ func newNodes(addresses, apiKey string, config *tls.Config) (*nodes, error) {
 			MinConnectTimeout: openTime,
 		}),
 	}
-	if isSecure {
+	switch {
+	case isSecure:
+		if config == nil {
+			if config, err = trust(os.Getenv("VEZ_TLS_CA_CERT")); err != nil {
+				return nil, err
+			}
+		}
 		options = append(options, grpc.WithTransportCredentials(credentials.NewTLS(config)))
-	} else if config != nil {
+	case config != nil:
 		return nil, fmt.Errorf("expected an address that begins with https:// for TLS, but got %s", addresses)
-	} else {
+	default:
 		options = append(options, grpc.WithInsecure())
+		if apiKey != "" && !areLoopback(targets) {
+			log.Printf("The API key is sent in clear text to %s. Use https:// to protect it", addresses)
+		}
 	}
-	return &nodes{options: options, apiKey: apiKey, targets: targets, connections: map[string]*grpc.ClientConn{}}, nil
+	return &nodes{
+		options:     options,
+		apiKey:      apiKey,
+		closed:      make(chan struct{}),
+		targets:     targets,
+		connections: map[string]*grpc.ClientConn{},
+	}, nil
+}
+
+// areLoopback returns whether all targets are this machine, as far as can be told without DNS.
+func areLoopback(targets []string) bool {
+	for _, target := range targets {
+		host, _, _ := net.SplitHostPort(strings.ToLower(target))
+		if !strings.HasSuffix("."+host, ".localhost") && !net.ParseIP(host).IsLoopback() {
+			return false
+		}
+	}
+	return true
 }
 
 // publish opens a stream, and waits for the answer of the broker. The error is retryable unless the API key is invalid.
@@ -168,7 +197,7 @@ func (n *nodes) cancelMessage(ctx context.Context, queue, name string) (CancelRe
 			return CancelResult(strings.TrimPrefix(response.Results[0].String(), "CANCEL_RESULT_")), nil
 		}
 		failure := errorOfCall(err)
-		if ctx.Err() != nil || !failure.Retryable() {
+		if failure.cause = ctx.Err(); failure.cause != nil || !failure.Retryable() {
 			return "", failure
 		}
 		n.leaveTarget(target)
@@ -179,6 +208,7 @@ func (n *nodes) cancelMessage(ctx context.Context, queue, name string) (CancelRe
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():
+			failure.cause = ctx.Err()
 			return "", failure
 		}
 	}
@@ -214,6 +244,9 @@ func (n *nodes) current() (target string, connection *grpc.ClientConn, err error
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	target = n.targets[0]
+	if isClosed(n.closed) {
+		return target, nil, ErrClosed
+	}
 	if n.connections[target] == nil {
 		if connection, err = grpc.Dial("dns:///"+target, n.options...); err != nil {
 			return target, nil, err
@@ -239,8 +272,20 @@ func (n *nodes) leaveTarget(target string) {
 func (n *nodes) close() {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	for _, connection := range n.connections {
-		connection.Close()
+	if !isClosed(n.closed) {
+		close(n.closed)
+		for _, connection := range n.connections {
+			connection.Close()
+		}
+	}
+}
+
+func isClosed(channel <-chan struct{}) bool {
+	select {
+	case <-channel:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -265,6 +310,9 @@ func parse(addresses string) (targets []string, isSecure bool, err error) {
 		port := address.Port()
 		if port == "" {
 			port = defaultPort
+		}
+		if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 {
+			return nil, false, fmt.Errorf("expected a port from 1 to 65535, but got %s", part)
 		}
 		targets = append(targets, net.JoinHostPort(address.Hostname(), port))
 	}

@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"strings"
+	"runtime/debug"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
+	protobuf "google.golang.org/protobuf/proto"
 
 	"example.com/vez/internal/proto"
 )
@@ -17,216 +18,185 @@ const (
 	// How often a consumer looks for leases to extend.
 	lookTime = 200 * time.Millisecond
 
-	// Maximum time between extensions. When a connection breaks, the broker ends its leases after 10 seconds, but it may
-	// notice this long after the client has extended them over a new connection.
-	extendTime = 5 * time.Second
-
 	// How long a consumer that stops waits for the last answers of the broker.
 	endTime = 5 * time.Second
 
 	// More messages than this are rarely late at the same time.
 	ackedMax = 1_000
 
-	errorBytes = 1_000
+	concurrencyMax = 100_000
+
+	// A request is full with this many bytes of settlements. With one more, it is still small enough for any broker.
+	requestBytes = 12 * 1024
 )
 
-// Job is a message that was delivered to a handler.
-type Job struct {
-	// ID of the message, a UUID.
-	ID string
-
-	Queue   string
-	Payload []byte
-	Headers map[string]string
-
-	// Attempts is the number of failed attempts, 0 on first delivery.
-	Attempts int
-
-	// FairnessKey is the key under which the message was scheduled.
-	FairnessKey string
-
-	// EnqueuedAt is when the broker accepted the message.
-	EnqueuedAt time.Time
-
-	// Used contains amounts that the work has used, by throttle key, such as the tokens of a language model. Set it before
-	// the handler returns. The broker then corrects its limits by the difference to the estimated amounts.
-	Used map[string]uint64
-
-	// All fields below are guarded by the mutex of the consumer.
-	lease     *proto.Delivery
-	extendAt  time.Time
-	startedAt time.Time
-	worked    time.Duration
-	isSettled bool
-	err       error // of a failed attempt
-}
-
-func newJob(delivery *proto.Delivery) *Job {
-	message := delivery.Message
-	job := &Job{
-		ID:          message.Id,
-		Queue:       message.Metadata.GetQueueId(),
-		Payload:     message.Payload,
-		Headers:     message.Headers,
-		Attempts:    int(message.Metadata.GetAttemptCount()),
-		FairnessKey: message.Metadata.GetFairnessKey(),
-		EnqueuedAt:  message.Timestamps.GetEnqueuedAt().AsTime(),
-		startedAt:   time.Now(),
-	}
-	job.continueUnder(delivery)
-	return job
-}
-
-// continueUnder notes a lease, which may be that of a later delivery.
-func (j *Job) continueUnder(lease *proto.Delivery) {
-	j.lease = lease
-	j.extended()
-}
-
-func (j *Job) extended() {
-	// The other half of the lease is for delays.
-	j.extendAt = time.Now().Add(min(time.Duration(j.lease.LeaseMs)*time.Millisecond/2, extendTime))
-}
-
-func (j *Job) settle(err error) {
-	j.isSettled = true
-	j.err = err
-	j.worked = time.Since(j.startedAt)
-}
-
-// workedMs returns how long the handler worked, or nil if the broker need not know.
-func (j *Job) workedMs() *uint64 {
-	if !j.lease.Timed {
-		return nil
-	}
-	millis := uint64(j.worked.Milliseconds()) + 1
-	return &millis
-}
-
-func (j *Job) ack() *proto.Done {
-	return &proto.Done{LeaseId: j.lease.LeaseId, WorkedMs: j.workedMs(), Used: j.Used}
-}
-
-func (j *Job) nack() *proto.Nack {
-	text := strings.ToValidUTF8(j.err.Error(), "?")
-	if len(text) > errorBytes {
-		text = strings.ToValidUTF8(text[:errorBytes], "")
-	}
-	return &proto.Nack{LeaseId: j.lease.LeaseId, Error: text, WorkedMs: j.workedMs(), Used: j.Used}
-}
-
 // Consume calls a handler for each message of a queue until the context ends. Then it waits for the running handlers, and
-// returns nil. It returns an Error if the broker rejects the subscription, for example because the queue does not exist.
+// returns nil. It returns an Error if the broker rejects the subscription, for example because the API key was revoked. If
+// the queue does not exist, it logs a warning and waits for it.
 //
-// If the handler returns nil, the message is acked. If it returns an error or panics, this is a failed attempt: the broker
-// delivers the message again later, and after 20 attempts moves it to the dead-letter queue QUEUE.dlq. A message stays
-// leased as long as its handler runs.
+// If the handler returns nil, the message is acked. If it returns an error, panics or calls runtime.Goexit, this is a
+// failed attempt: the broker delivers the message again later, and after 20 attempts moves it to the dead-letter queue
+// QUEUE.dlq. A message stays leased as long as its handler runs.
 //
-// The concurrency is the number of handlers that run in parallel. If they take only a few milliseconds, use 10 or more,
-// because each fetches its next message after it has finished the last one.
+// The concurrency is the number of handlers that run in parallel, 1 to 100,000. If they take only a few milliseconds, use
+// 10 or more, because each fetches its next message after it has finished the last one.
 //
-// The context of a handler does not end with ctx, so that the handler can finish. It ends after Options.StopTimeout. The
-// message then returns to the queue, and the attempt does not count.
+// The context of a handler does not end with ctx, so that the handler can finish. It ends after Options.ShutdownTimeout.
+// Jobs that still run then are abandoned: they are logged and never acked, and the broker delivers them again as after a
+// crash.
 func (c *Client) Consume(
 	ctx context.Context, queue string, concurrency int, handler func(context.Context, *Job) error,
 ) error {
-	if concurrency < 1 {
-		return fmt.Errorf("expected a concurrency of 1 or more, but got %d", concurrency)
+	if concurrency < 1 || concurrency > concurrencyMax {
+		return invalid("concurrency: expected 1 to %d, but got %d", concurrencyMax, concurrency)
 	}
-	handling, cancel := context.WithCancel(context.Background())
-	defer cancel()
+	if handler == nil {
+		return invalid("handler: expected a function, but got nil")
+	}
+	if err := checkText("queue", queue); err != nil {
+		return err
+	}
 	consumer := &consumer{
 		client:      c,
 		queue:       queue,
 		concurrency: concurrency,
 		handler:     handler,
-		handling:    handling,
-		running:     map[string]*Job{},
+		running:     map[string]*task{},
 		acked:       map[string]bool{},
 	}
 	consumer.news = sync.NewCond(&consumer.mutex)
+	consumer.handling, consumer.cancelHandlers = context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	defer close(ended)
-	go consumer.look(ctx, ended, cancel)
-	if err := consumer.consume(); err != nil {
-		return err
-	}
-	return nil
+	go consumer.look(ctx.Done(), ended)
+	err := consumer.consume()
+	consumer.end(err)
+	return err
+}
+
+// settlement is an ack, nack or extension that the broker has not answered.
+type settlement struct {
+	task        *task
+	lease       *proto.Delivery // The one that it names.
+	isExtension bool
 }
 
 // consumer gives the broker credit for exactly as many messages as there are free handlers. So no message waits in the
 // client while another worker has nothing to do.
 type consumer struct {
-	client      *Client
-	queue       string
-	concurrency int
-	handler     func(context.Context, *Job) error
-	handling    context.Context // of the handlers
+	client         *Client
+	queue          string
+	concurrency    int
+	handler        func(context.Context, *Job) error
+	handling       context.Context // of the handlers
+	cancelHandlers context.CancelFunc
 
-	mutex      sync.Mutex
-	news       *sync.Cond // for the next request
-	stream     *stream
-	credit     int             // Messages that the broker may still send over the stream.
-	running    map[string]*Job // By message ID, until they are acked, or the broker confirms their nack.
-	started    *Job            // The last one, until the broker knows.
-	acked      map[string]bool // IDs whose ack is not confirmed, or came too late.
-	settled    []*Job          // To ack or nack with the next request.
-	failed     []*Job          // To ack or nack again soon.
-	unanswered [][]*Job        // For each request: its acks and nacks, nil for extensions.
-	isStopping bool
-	isTooLate  bool      // Whether the running handlers are given up.
-	endAt      time.Time // When settlements that are not answered are given up.
+	mutex        sync.Mutex
+	news         *sync.Cond // for the next request
+	stream       *stream
+	credit       int              // Messages that the broker may still send over the stream.
+	running      map[string]*task // By message ID, until they are acked or abandoned, or the broker confirms their nack.
+	started      *task            // The last one, until the broker knows.
+	acked        map[string]bool  // IDs whose ack is not confirmed, or came too late.
+	settled      []*task          // To ack or nack with the next request.
+	failed       []*task          // To ack or nack again soon.
+	unanswered   [][]settlement   // For each request.
+	isStopping   bool
+	hasAbandoned bool
+	endAt        time.Time // When settlements that are not answered are given up; zero while handlers run.
 }
 
-func (c *consumer) work(job *Job) {
-	err := c.handle(job)
-	if err != nil {
-		log.Printf("Queue %s: the handler failed for message %s: %v", c.queue, job.ID, err)
-	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	c.settle(job, err)
+func (c *consumer) warn(format string, values ...interface{}) {
+	log.Printf("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
 }
 
-func (c *consumer) handle(job *Job) (err error) {
+// work runs a handler. Only a handler that returns nil is acked: recover cannot tell runtime.Goexit and panic(nil) from that.
+func (c *consumer) work(task *task, job *Job) {
+	result := failed("the handler ended with runtime.Goexit or a panic")
+	stack := ""
+	defer func() {
+		recover() // Printing the reason of a panic has panicked.
+		if result.isFailed {
+			c.warn("the handler failed for message %s: %s%s", task.id, result.failure, stack)
+		}
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		if c.running[task.id] == task { // Otherwise, it was abandoned.
+			c.settle(task, result)
+		}
+	}()
 	defer func() {
 		if reason := recover(); reason != nil {
-			err = fmt.Errorf("panic: %v", reason)
+			stack = "\n" + string(debug.Stack())
+			result = failed(fmt.Sprint("panic: ", reason))
 		}
 	}()
 	ctx := c.handling
 	if c.client.options.Extract != nil {
 		ctx = c.client.options.Extract(ctx, job.Headers)
 	}
-	return c.handler(ctx, job)
+	err := c.handler(ctx, job)
+	result = reportOf(err, job.Used)
 }
 
-func (c *consumer) settle(job *Job, err error) {
-	job.settle(err)
-	if err == nil {
-		delete(c.running, job.ID)
+func (c *consumer) settle(task *task, result report) {
+	task.report, task.isSettled, task.worked = result, true, time.Since(task.startedAt)
+	if !task.isFailed {
+		delete(c.running, task.id)
 		if len(c.acked) > ackedMax+c.concurrency {
 			c.acked = map[string]bool{} // If one of them comes again, its work is done again.
 		}
-		c.acked[job.ID] = true
+		c.acked[task.id] = true
 	}
-	c.settled = append(c.settled, job)
-	c.news.Signal()
+	c.settled = append(c.settled, task)
+	c.news.Broadcast()
+}
+
+// abandon gives up the jobs that are running, and ends their context.
+func (c *consumer) abandon(why string) {
+	var ids []string
+	for id, task := range c.running {
+		if !task.isSettled {
+			ids = append(ids, id)
+			delete(c.running, id)
+		}
+	}
+	c.cancelHandlers()
+	if len(ids) > 0 {
+		c.hasAbandoned = true
+		c.warn("abandoned the running jobs %v, which will be delivered again: %s", ids, why)
+	}
+}
+
+// end logs what the consumer leaves behind.
+func (c *consumer) end(err error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if err != nil {
+		c.warn("the worker has ended and takes no more jobs: %v", err)
+	}
+	c.abandon("the worker has ended")
+	var ids []string
+	for _, task := range c.settled {
+		if !task.isFailed {
+			ids = append(ids, task.id)
+		}
+	}
+	if len(ids) > 0 {
+		c.warn("the broker has not confirmed the acks of %v, so they may run again", ids)
+	}
 }
 
 // sendAll sends the requests of a stream. What happens while one is sent goes out together with the next.
 func (c *consumer) sendAll(stream *stream) {
 	request := &proto.SubscribeRequest{Open: &proto.SubscribeOpen{Queue: c.queue}}
-	for request != nil {
-		if stream.call.SendMsg(request) != nil {
-			return // The receiver gets the reason.
-		}
+	// If sending fails, the receiver gets the reason.
+	for request != nil && stream.call.SendMsg(request) == nil {
 		request = c.awaitRequest(stream)
 	}
-	stream.call.CloseSend() // Messages that were not settled return to the queue.
 }
 
-// awaitRequest returns the next request, or nil if there will be none.
+// awaitRequest returns the next request. If there will be none, it ends the stream and returns nil.
 func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -234,7 +204,12 @@ func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 		if request := c.nextRequest(); request != nil {
 			return request
 		}
-		if c.isStopping && (len(c.running) == 0 || c.isTooLate) {
+		if c.isStopping && len(c.running) == 0 && len(c.failed) == 0 && len(c.unanswered) == 0 {
+			if c.hasAbandoned {
+				stream.cancel() // After CloseSend, another worker would start the abandoned jobs at once.
+			} else {
+				stream.call.CloseSend() // Messages that were not started return to the queue.
+			}
 			return nil
 		}
 		c.news.Wait()
@@ -242,28 +217,34 @@ func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 	return nil
 }
 
-// nextRequest returns all that the broker must know now, or nil if there is nothing.
+// nextRequest returns what the broker must know now, as far as it fits, or nil if there is nothing.
 func (c *consumer) nextRequest() *proto.SubscribeRequest {
 	now := time.Now()
 	settle := &proto.SettleRequest{}
-	var nacked, extended, acked []*Job
-	for _, job := range c.settled {
-		if job.err != nil {
-			settle.Nacks = append(settle.Nacks, job.nack())
-			nacked = append(nacked, job)
+	var nacked, extended, acked []settlement
+	size := 0
+	for _, task := range c.running {
+		if size < requestBytes && !task.isSettled && !task.isLost && !task.extendAt.After(now) {
+			extension := &proto.Extend{LeaseId: task.lease.LeaseId, DurationMs: task.lease.LeaseMs}
+			settle.Extends = append(settle.Extends, extension)
+			extended = append(extended, settlement{task, task.lease, true})
+			size += protobuf.Size(extension)
+			task.extended()
+		}
+	}
+	for ; size < requestBytes && len(c.settled) > 0; c.settled = c.settled[1:] {
+		if task := c.settled[0]; task.isFailed {
+			nack := task.nack()
+			settle.Nacks = append(settle.Nacks, nack)
+			nacked = append(nacked, settlement{task, task.lease, false})
+			size += protobuf.Size(nack)
 		} else {
-			settle.Done = append(settle.Done, job.ack())
-			acked = append(acked, job)
+			ack := task.ack()
+			settle.Done = append(settle.Done, ack)
+			acked = append(acked, settlement{task, task.lease, false})
+			size += protobuf.Size(ack)
 		}
 	}
-	for _, job := range c.running {
-		if !job.isSettled && !job.extendAt.After(now) {
-			settle.Extends = append(settle.Extends, &proto.Extend{LeaseId: job.lease.LeaseId, DurationMs: job.lease.LeaseMs})
-			extended = append(extended, nil)
-			job.extended()
-		}
-	}
-	c.settled = nil
 	request := &proto.SubscribeRequest{}
 	if answers := append(append(nacked, extended...), acked...); len(answers) > 0 { // The broker answers in this order.
 		request.Settle = settle
@@ -274,7 +255,8 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		request.Started = c.started.lease.LeaseId
 		c.started = nil
 	}
-	if free := c.concurrency - len(c.running) - c.credit; free > 0 && !c.isStopping {
+	// Credit comes last, or the broker could deliver messages that later requests settle.
+	if free := c.concurrency - len(c.running) - c.credit; free > 0 && !c.isStopping && size < requestBytes {
 		request.Credit = uint64(free)
 		c.credit += free
 	}
@@ -288,10 +270,8 @@ func (c *consumer) receive(response *proto.SubscribeResponse) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for _, settled := range response.Settled {
-		for i, job := range c.unanswered[0] {
-			if job != nil { // Without a valid lease, a job still finishes: the broker accepts its ack if nobody else has it.
-				c.answered(job, i, settled)
-			}
+		for i, sent := range c.unanswered[0] {
+			c.answered(sent, i, settled)
 		}
 		c.unanswered = c.unanswered[1:]
 	}
@@ -299,27 +279,36 @@ func (c *consumer) receive(response *proto.SubscribeResponse) {
 		c.credit--
 		c.deliver(delivery)
 	}
-	c.news.Signal()
+	c.news.Broadcast()
 }
 
 func (c *consumer) deliver(delivery *proto.Delivery) {
-	job := newJob(delivery)
-	before := c.running[job.ID]
-	if c.acked[job.ID] {
-		c.settle(job, nil) // The work was done, but took longer than its lease.
+	task := newTask(delivery)
+	before := c.running[task.id]
+	if c.acked[task.id] {
+		c.settle(task, report{}) // The work was done, but took longer than its lease.
 	} else if before != nil && !before.isSettled {
 		before.continueUnder(delivery)
 	} else if !c.isStopping {
-		c.running[job.ID] = job
-		c.started = job
-		go c.work(job)
+		c.running[task.id] = task
+		c.started = task
+		go c.work(task, newJob(delivery.Message))
 	}
 }
 
-func (c *consumer) answered(job *Job, index int, response *proto.SettleResponse) {
+func (c *consumer) answered(sent settlement, index int, response *proto.SettleResponse) {
+	task := sent.task
 	status := proto.SettleStatus_SETTLE_STATUS_FAILED
 	if response.Failure == nil {
 		status = response.Results[index]
+	}
+	if status == proto.SettleStatus_SETTLE_STATUS_SETTLED {
+		task.confirmedAt = time.Now()
+	} else if status != proto.SettleStatus_SETTLE_STATUS_FAILED {
+		c.refused(sent)
+	}
+	if sent.isExtension {
+		return // Without a valid lease, a job still finishes: the broker accepts its ack if nobody else has it.
 	}
 	if status == proto.SettleStatus_SETTLE_STATUS_FAILED {
 		failure := response.Failure
@@ -330,28 +319,39 @@ func (c *consumer) answered(job *Job, index int, response *proto.SettleResponse)
 		}
 		err := errorOfFailure(failure)
 		if err.Retryable() || err.Reason == outcomeUnknown {
-			c.failed = append(c.failed, job) // A retry is harmless, because it names the lease.
+			task.isRepeated = true
+			c.failed = append(c.failed, task) // A retry is harmless, because it names the lease.
 			return
 		}
-		log.Printf("Queue %s: message %s cannot be settled: %v", c.queue, job.ID, err)
+		c.warn("cannot settle message %s, so it may run again: %v", task.id, err)
 	}
-	if job.err == nil {
+	if !task.isFailed {
 		if status != proto.SettleStatus_SETTLE_STATUS_LEASE_LOST {
-			delete(c.acked, job.ID)
+			delete(c.acked, task.id)
 		}
-	} else if c.running[job.ID] == job {
+	} else if c.running[task.id] == task {
 		// Only now, so that a consumer whose handler fails does not get messages faster than the on_failure script of the
 		// queue runs.
-		delete(c.running, job.ID)
+		delete(c.running, task.id)
 	}
+}
+
+// refused warns once per lease, unless the refusal only shows that this consumer has settled the message.
+func (c *consumer) refused(sent settlement) {
+	task := sent.task
+	if task.isLost || sent.lease != task.lease || sent.isExtension && task.isSettled || task.wasSettledBefore() {
+		return
+	}
+	task.isLost = true
+	c.warn("lost the lease of message %s, so the job may run twice. If this worker was paused or cut off from the broker, "+
+		"raise the queue's visibility timeout", task.id)
 }
 
 // look stops the consumer when its context ends. It looks regularly for leases to extend, and for settlements to repeat
 // or to give up.
-func (c *consumer) look(ctx context.Context, ended <-chan struct{}, cancelHandlers context.CancelFunc) {
+func (c *consumer) look(stop, ended <-chan struct{}) {
 	ticker := time.NewTicker(lookTime)
 	defer ticker.Stop()
-	stop := ctx.Done()
 	var tooLate <-chan time.Time
 	for {
 		select {
@@ -359,38 +359,47 @@ func (c *consumer) look(ctx context.Context, ended <-chan struct{}, cancelHandle
 			return
 		case <-stop:
 			stop = nil
-			tooLate = time.After(c.client.options.StopTimeout)
+			tooLate = time.After(c.client.options.ShutdownTimeout)
 			c.mutex.Lock()
 			c.isStopping = true
-			c.endAt = time.Now().Add(c.client.options.StopTimeout + endTime)
 		case <-tooLate:
-			cancelHandlers()
 			c.mutex.Lock()
-			c.isTooLate = true
+			c.abandon("the shutdown timeout has ended; raise it to let such jobs finish")
 		case now := <-ticker.C:
 			c.mutex.Lock()
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil
-			if end := now.Add(endTime); c.isStopping && len(c.running) == 0 && end.Before(c.endAt) {
-				c.endAt = end
+			if c.endAt.IsZero() && c.isStopping && !c.isWorking() {
+				c.endAt = now.Add(endTime)
 			}
 			if c.isOver() && c.stream != nil {
 				c.stream.cancel()
 			}
 		}
-		c.news.Signal()
+		c.news.Broadcast()
 		c.mutex.Unlock()
 	}
 }
 
+// isWorking returns whether a handler runs whose job is not abandoned.
+func (c *consumer) isWorking() bool {
+	for _, task := range c.running {
+		if !task.isSettled {
+			return true
+		}
+	}
+	return false
+}
+
 // isOver returns whether the consumer stops without further answers.
 func (c *consumer) isOver() bool {
-	return c.isStopping && c.endAt.Before(time.Now())
+	return !c.endAt.IsZero() && c.endAt.Before(time.Now())
 }
 
 // consume returns nil after the consumer was stopped.
-func (c *consumer) consume() *Error {
+func (c *consumer) consume() error {
 	var delays delays
+	isQueueMissing := false
 	for {
 		stream := c.client.nodes.open("Subscribe")
 		c.mutex.Lock()
@@ -399,7 +408,9 @@ func (c *consumer) consume() *Error {
 		if stream.err == nil {
 			go c.sendAll(stream)
 		}
-		stream.headers()
+		if len(stream.headers()) > 0 {
+			isQueueMissing = false
+		}
 		response := &proto.SubscribeResponse{}
 		err := stream.receive(response)
 		for err == nil {
@@ -407,17 +418,23 @@ func (c *consumer) consume() *Error {
 			response = &proto.SubscribeResponse{}
 			err = stream.receive(response)
 		}
-		if c.leaveStream() {
+		switch {
+		case c.leaveStream():
 			return nil
-		}
-		if err.isRejected() || err.Code == codes.NotFound || err.Code == codes.InvalidArgument ||
-			err.Code == codes.FailedPrecondition {
+		case isClosed(c.client.nodes.closed):
+			return ErrClosed
+		case err.isRejected() || err.Code == codes.InvalidArgument || err.Code == codes.FailedPrecondition:
 			return err
 		}
-		c.client.nodes.leave(stream)
 		delay := delays.next()
-		if delays.hasPeaked {
-			log.Printf("Queue %s: cannot receive messages, trying again: %v", c.queue, err)
+		if err.Code != codes.NotFound {
+			c.client.nodes.leave(stream)
+			if delays.hasPeaked {
+				c.warn("cannot receive messages, trying again: %v", err)
+			}
+		} else if !isQueueMissing {
+			isQueueMissing = true
+			c.warn("the queue does not exist. The worker starts as soon as it is created")
 		}
 		time.Sleep(delay)
 	}
@@ -429,23 +446,24 @@ func (c *consumer) leaveStream() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.stream = nil
-	c.news.Signal() // Ends sendAll.
+	c.news.Broadcast() // Ends sendAll.
 	c.credit = 0
-	var again []*Job
-	for _, jobs := range c.unanswered {
-		for _, job := range jobs {
-			if job != nil {
-				again = append(again, job)
+	var again []*task
+	for _, request := range c.unanswered {
+		for _, sent := range request {
+			if !sent.isExtension {
+				sent.task.isRepeated = true
+				again = append(again, sent.task)
 			}
 		}
 	}
 	c.settled = append(append(again, c.failed...), c.settled...)
 	c.failed, c.unanswered = nil, nil
-	for _, job := range c.running {
-		job.extendAt = time.Time{}
-		if !job.isSettled && (c.started == nil || c.started.startedAt.Before(job.startedAt)) {
-			c.started = job
+	for _, task := range c.running {
+		task.extendAt = time.Time{}
+		if !task.isSettled && (c.started == nil || c.started.startedAt.Before(task.startedAt)) {
+			c.started = task
 		}
 	}
-	return c.isStopping && (len(c.settled) == 0 || c.isOver())
+	return c.isOver() || c.isStopping && len(c.settled) == 0 && !c.isWorking()
 }

@@ -1,7 +1,10 @@
 package vez
 
 import (
+	"errors"
+	"fmt"
 	"time"
+	"unicode/utf8"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/codes"
@@ -10,10 +13,18 @@ import (
 	"example.com/vez/internal/proto"
 )
 
-const outcomeUnknown = "OUTCOME_UNKNOWN"
+const (
+	outcomeUnknown = "OUTCOME_UNKNOWN"
 
-// Error describes a call that failed, or whose outcome is unknown. All methods of this package return it as *Error,
-// unless a context has ended.
+	// The broker has lower limits for some texts.
+	textBytesMax = 1_024
+)
+
+// ErrClosed is returned by the methods of a client that is closed.
+var ErrClosed = errors.New("the client is closed")
+
+// Error describes a call that failed, or whose outcome is unknown. The methods of a client return it as *Error, or else
+// ErrClosed or the error of a context.
 type Error struct {
 	// Code is the gRPC status code, such as codes.NotFound.
 	Code codes.Code
@@ -26,10 +37,16 @@ type Error struct {
 	RetryAfter time.Duration
 
 	message string
+	cause   error
 }
 
 func (e *Error) Error() string {
 	return e.message
+}
+
+// Unwrap returns the error of the context if that has ended the call, otherwise nil.
+func (e *Error) Unwrap() error {
+	return e.cause
 }
 
 // Retryable returns whether the request was certainly not executed, and a retry may succeed.
@@ -44,6 +61,22 @@ func (e *Error) Retryable() bool {
 // isRejected returns whether any stream would end with the same error.
 func (e *Error) isRejected() bool {
 	return e.Code == codes.Unauthenticated || e.Code == codes.PermissionDenied || e.Code == codes.Unimplemented
+}
+
+func invalid(format string, values ...interface{}) *Error {
+	return &Error{Code: codes.InvalidArgument, Reason: "INVALID_ARGUMENT", message: fmt.Sprintf(format, values...)}
+}
+
+// checkText checks a name or key. One that protobuf cannot encode, or the broker cannot read, would end the stream that
+// other messages use too.
+func checkText(field, text string) error {
+	if len(text) > textBytesMax {
+		return invalid("%s: expected at most %d bytes, but got %d", field, textBytesMax, len(text))
+	}
+	if !utf8.ValidString(text) {
+		return invalid("%s: expected valid UTF-8, but got %.40q", field, text)
+	}
+	return nil
 }
 
 func unknown(why string) *Error {

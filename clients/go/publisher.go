@@ -2,12 +2,12 @@ package vez
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	protobuf "google.golang.org/protobuf/proto"
 
 	"example.com/vez/internal/proto"
@@ -27,9 +27,12 @@ const (
 
 	// After this time without messages for a queue, its stream ends.
 	idleTime = 10 * time.Second
+
+	headersMax = 128
+	tenYears   = 3_650 * 24 * time.Hour
 )
 
-// Message is a message to publish.
+// Message is a message to publish. All strings must be valid UTF-8.
 type Message struct {
 	// Payload is the content, which the broker never interprets.
 	Payload []byte
@@ -41,10 +44,10 @@ type Message struct {
 	// within the last 10 minutes, or is still there, the broker returns its ID and does not enqueue this one.
 	IdempotencyKey string
 
-	// Delay is how long the message waits before it can be delivered, up to ten years.
+	// Delay is how long the message waits before it can be delivered, up to ten years. A negative delay counts as 0.
 	Delay time.Duration
 
-	// TTL is for how long it can be delivered after that; 0 for ever. An expired message is removed.
+	// TTL is for how long it can be delivered after that, up to ten years; 0 for ever. An expired message is removed.
 	TTL time.Duration
 
 	// Name is for replacing and cancelling the message. It is unique in the queue and has at most 128 bytes. If a message
@@ -56,16 +59,46 @@ type Message struct {
 	MaxDelay time.Duration
 }
 
-func (m *Message) encode(headers map[string]string) *proto.NewMessage {
+// encode checks the message, and copies its payload.
+func (m *Message) encode() (*proto.NewMessage, error) {
+	if len(m.Headers) > headersMax {
+		return nil, invalid("Headers: expected at most %d, but got %d", headersMax, len(m.Headers))
+	}
+	for name, value := range m.Headers {
+		if !utf8.ValidString(name) || !utf8.ValidString(value) {
+			return nil, invalid("Headers: expected valid UTF-8, but got %.40q: %.40q", name, value)
+		}
+	}
+	if m.Delay < 0 {
+		m.Delay = 0
+	}
+	for _, err := range []error{
+		checkText("IdempotencyKey", m.IdempotencyKey),
+		checkText("Name", m.Name),
+		checkDuration("Delay", m.Delay),
+		checkDuration("TTL", m.TTL),
+		checkDuration("MaxDelay", m.MaxDelay),
+	} {
+		if err != nil {
+			return nil, err
+		}
+	}
 	return &proto.NewMessage{
-		Payload:        m.Payload,
-		Headers:        headers,
+		Payload:        append([]byte(nil), m.Payload...),
+		Headers:        m.Headers,
 		IdempotencyKey: m.IdempotencyKey,
 		DelayMs:        millis(m.Delay),
 		TtlMs:          millis(m.TTL),
 		Name:           m.Name,
 		MaxDelayMs:     millis(m.MaxDelay),
+	}, nil
+}
+
+func checkDuration(field string, duration time.Duration) error {
+	if duration < 0 || duration > tenYears {
+		return invalid("%s: expected a duration from 0 to ten years, but got %s", field, duration)
 	}
+	return nil
 }
 
 // millis rounds up, so that a message is never early.
@@ -73,52 +106,75 @@ func millis(duration time.Duration) uint64 {
 	return uint64((duration + time.Millisecond - 1) / time.Millisecond)
 }
 
+// Published is a message that the broker has accepted.
+type Published struct {
+	// ID of the message, a UUID.
+	ID string
+
+	// Duplicate is whether the broker had already accepted a message with the same idempotency key. Then ID is the ID of
+	// that message, and the new one was not enqueued.
+	Duplicate bool
+}
+
 // Result is the outcome of a message, which may not be known yet.
 type Result struct {
-	done chan struct{}
-	id   string
-	err  error
+	publisher *publisher
+	queue     string
+	size      int
+	done      chan struct{}
+
+	// All fields below are guarded by the mutex of the publisher, until done is closed.
+	message   *proto.NewMessage // nil when it is done
+	timeout   *time.Timer
+	waiters   int
+	isSent    bool // Whether the current attempt may have reached the broker.
+	isUnknown bool // Whether an earlier attempt may have been accepted.
+	published Published
+	err       error
 }
 
-// Get waits until the message is durable, and returns its ID.
-func (r *Result) Get(ctx context.Context) (string, error) {
+// Get waits until the message is durable or has failed. If ctx ends first, Get returns its error, and the client keeps
+// trying to publish the message.
+func (r *Result) Get(ctx context.Context) (Published, error) {
+	r.addWaiters(1)
+	defer r.addWaiters(-1)
 	select {
 	case <-r.done:
-		return r.id, r.err
 	case <-ctx.Done():
-		return "", ctx.Err()
+		if !isClosed(r.done) {
+			return Published{}, ctx.Err()
+		}
 	}
+	return r.published, r.err
 }
 
-// outcome is the ID of a message, or the reason why it was not accepted.
-type outcome struct {
-	id  string
-	err *Error
-}
-
-// outgoing is a message that is not answered.
-type outgoing struct {
-	message   *proto.NewMessage
-	size      int
-	deadline  time.Time
-	result    *Result
-	isUnknown bool // Whether an earlier attempt may have been accepted.
+func (r *Result) addWaiters(count int) {
+	r.publisher.mutex.Lock()
+	defer r.publisher.mutex.Unlock()
+	r.waiters += count
 }
 
 // mayRepeat returns whether sending the message again may help, and creates no duplicate.
-func (o *outgoing) mayRepeat(err *Error) bool {
+func (r *Result) mayRepeat(err *Error) bool {
 	if err.Reason == outcomeUnknown {
-		o.isUnknown = true
-		return o.message.IdempotencyKey != ""
+		r.isUnknown = true
+		return r.message.IdempotencyKey != ""
 	}
 	return err.Retryable()
 }
 
+// outcome is the answer to one attempt.
+type outcome struct {
+	published Published
+	err       *Error
+}
+
 // publisher sends messages to any number of queues.
 type publisher struct {
-	nodes   *nodes
-	timeout time.Duration
-	closing chan struct{}
+	nodes    *nodes
+	timeout  time.Duration
+	closing  chan struct{}
+	failures failureLog
 
 	mutex      sync.Mutex
 	outboxes   map[string]*outbox
@@ -136,36 +192,27 @@ func newPublisher(nodes *nodes, timeout time.Duration) *publisher {
 	}
 }
 
-func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMessage) (*Result, error) {
-	size := protobuf.Size(message)
+// send adds a message to the outbox of its queue. A failure is logged unless the message is awaited.
+func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMessage, isAwaited bool) (*Result, error) {
+	start := time.Now()
+	result := &Result{publisher: p, queue: queue, size: protobuf.Size(message), done: make(chan struct{}), message: message}
+	if isAwaited {
+		result.waiters = 1
+	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	for p.unanswered > 0 && p.unanswered+size+messageBytes > unansweredBytes && !p.isClosed() {
-		answered := p.answered
-		p.mutex.Unlock()
-		select {
-		case <-answered:
-		case <-ctx.Done():
-		}
-		p.mutex.Lock()
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
+	if err := p.awaitRoom(ctx, result.size+messageBytes, start); err != nil {
+		return nil, err
 	}
-	if p.isClosed() {
-		return nil, errors.New("the client is closed")
-	}
-	p.unanswered += size + messageBytes
+	p.unanswered += result.size + messageBytes
 	box := p.outboxes[queue]
 	if box == nil {
 		box = &outbox{publisher: p, queue: queue, arrival: make(chan struct{}, 1), bytesMax: firstBatchBytes}
 		p.outboxes[queue] = box
 		go box.run()
 	}
-	result := &Result{done: make(chan struct{})}
-	box.messages = append(box.messages, &outgoing{
-		message: message, size: size, deadline: time.Now().Add(p.timeout), result: result,
-	})
+	box.messages = append(box.messages, result)
+	result.timeout = time.AfterFunc(p.timeout-time.Since(start), func() { p.giveUp(result, context.DeadlineExceeded) })
 	select {
 	case box.arrival <- struct{}{}:
 	default:
@@ -173,11 +220,85 @@ func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMe
 	return result, nil
 }
 
-// close waits until every message has succeeded or failed.
-func (p *publisher) close() {
+// awaitRoom waits until there is room for more unanswered bytes, and releases the mutex meanwhile. Other messages make room
+// at their timeouts at the latest.
+func (p *publisher) awaitRoom(ctx context.Context, bytes int, start time.Time) error {
+	for {
+		switch {
+		case isClosed(p.closing):
+			return ErrClosed
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case p.unanswered == 0 || p.unanswered+bytes <= unansweredBytes:
+			return nil
+		case time.Since(start) >= p.timeout:
+			return &Error{Code: codes.DeadlineExceeded, message: "not accepted in time: too many messages are unanswered"}
+		}
+		answered := p.answered
+		p.mutex.Unlock()
+		select {
+		case <-answered:
+		case <-ctx.Done():
+		}
+		p.mutex.Lock()
+	}
+}
+
+// await waits for the outcome of a message, and gives the message up if the context ends first.
+func (p *publisher) await(ctx context.Context, result *Result) (Published, error) {
+	select {
+	case <-result.done:
+	case <-ctx.Done():
+		p.giveUp(result, ctx.Err())
+	}
+	return result.published, result.err
+}
+
+// giveUp fails a message because a context or its timeout has ended, unless it is done.
+func (p *publisher) giveUp(result *Result, cause error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if !p.isClosed() {
+	if result.message == nil {
+		return
+	}
+	why := "the broker has not answered"
+	if last := p.outboxes[result.queue].lastFailure; last != nil {
+		why = last.message
+	}
+	err := &Error{Code: status.FromContextError(cause).Code(), message: "not accepted in time: " + why}
+	if result.isSent || result.isUnknown {
+		err = unknown("no answer in time: " + why)
+	}
+	err.cause = cause
+	p.finish(result, outcome{err: err})
+}
+
+// finish completes a message. The caller holds the mutex.
+func (p *publisher) finish(result *Result, last outcome) {
+	if last.err == nil {
+		result.published = last.published
+	} else if result.isUnknown && last.err.Reason != outcomeUnknown {
+		result.err = unknown("an earlier attempt may have succeeded, and the retry failed: " + last.err.message)
+	} else {
+		result.err = last.err
+	}
+	if result.err != nil && result.waiters == 0 {
+		p.failures.add(result.queue, result.err)
+	}
+	result.message = nil
+	result.timeout.Stop()
+	close(result.done)
+	p.unanswered -= result.size + messageBytes
+	close(p.answered)
+	p.answered = make(chan struct{})
+}
+
+// close waits until every message has succeeded or failed.
+func (p *publisher) close() {
+	defer p.failures.flush()
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if !isClosed(p.closing) {
 		close(p.closing)
 	}
 	for p.unanswered > 0 {
@@ -188,31 +309,6 @@ func (p *publisher) close() {
 	}
 }
 
-func (p *publisher) isClosed() bool {
-	select {
-	case <-p.closing:
-		return true
-	default:
-		return false
-	}
-}
-
-func (p *publisher) finish(message *outgoing, result outcome) {
-	if result.err == nil {
-		message.result.id = result.id
-	} else if message.isUnknown && result.err.Reason != outcomeUnknown {
-		message.result.err = unknown("an earlier attempt may have succeeded, and the retry failed: " + result.err.message)
-	} else {
-		message.result.err = result.err
-	}
-	close(message.result.done)
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.unanswered -= message.size + messageBytes
-	close(p.answered)
-	p.answered = make(chan struct{})
-}
-
 // outbox sends the messages of one queue over a stream of its own.
 //
 // Only one batch is in flight at a time. So the messages keep their order, also if some must be sent again. Those that
@@ -221,15 +317,20 @@ type outbox struct {
 	publisher *publisher
 	queue     string
 	arrival   chan struct{}
-	messages  []*outgoing // Guarded by the mutex of the publisher.
 	stream    *stream
 	bytesMax  int // Maximum size of a batch. A larger message is in a batch of its own.
 	delays    delays
+
+	// Guarded by the mutex of the publisher.
+	messages    []*Result // May contain some that were given up.
+	lastFailure *Error    // Why messages of the last batch are sent again.
 }
 
 func (o *outbox) run() {
 	for batch := o.take(); len(batch) > 0; batch = o.take() {
-		o.finish(batch, o.send(batch))
+		if failure := o.finish(batch, o.send(batch)); failure != nil {
+			o.pause(failure)
+		}
 	}
 	if o.stream != nil {
 		o.stream.cancel()
@@ -237,12 +338,15 @@ func (o *outbox) run() {
 }
 
 // take waits for messages. If there are none for a while, it returns none, and the outbox is over.
-func (o *outbox) take() []*outgoing {
+func (o *outbox) take() []*Result {
 	o.publisher.mutex.Lock()
 	defer o.publisher.mutex.Unlock()
 	idle := time.NewTimer(idleTime)
 	defer idle.Stop()
-	for isOver := false; len(o.messages) == 0; {
+	for isOver := false; ; {
+		if batch := o.nextBatch(); len(batch) > 0 {
+			return batch
+		}
 		if isOver {
 			delete(o.publisher.outboxes, o.queue)
 			return nil
@@ -257,21 +361,22 @@ func (o *outbox) take() []*outgoing {
 		}
 		o.publisher.mutex.Lock()
 	}
-	count, size := 0, 0
-	for count < len(o.messages) && count < batchMessages {
-		size += o.messages[count].size
-		if count > 0 && size > o.bytesMax {
-			break
+}
+
+func (o *outbox) nextBatch() (batch []*Result) {
+	for size := 0; len(o.messages) > 0 && len(batch) < batchMessages; o.messages = o.messages[1:] {
+		if next := o.messages[0]; next.message != nil {
+			if size += next.size; len(batch) > 0 && size > o.bytesMax {
+				break
+			}
+			batch = append(batch, next)
 		}
-		count++
 	}
-	batch := o.messages[:count:count]
-	o.messages = o.messages[count:]
 	return batch
 }
 
-// send returns the outcome of each message.
-func (o *outbox) send(batch []*outgoing) []outcome {
+// send returns the outcome of each message that has not been given up.
+func (o *outbox) send(batch []*Result) map[*Result]outcome {
 	if o.stream == nil {
 		opened, err := o.publisher.nodes.publish()
 		if err != nil {
@@ -284,44 +389,65 @@ func (o *outbox) send(batch []*outgoing) []outcome {
 	}
 	if batch[0].size > o.stream.messageBytesMax {
 		// The broker could not read it, and would end the stream.
-		return same(batch, &Error{
-			Code:   codes.InvalidArgument,
-			Reason: "INVALID_ARGUMENT",
-			message: fmt.Sprintf("expected a message of at most %d bytes with its headers, but got %d (server.max_message_bytes)",
-				o.stream.messageBytesMax, batch[0].size),
-		})
+		return same(batch, invalid(
+			"expected a message of at most %d bytes with its headers, but got %d (server.max_message_bytes)",
+			o.stream.messageBytesMax, batch[0].size))
 	}
-	request := &proto.PublishRequest{Queue: o.queue}
-	for _, each := range batch {
-		request.Messages = append(request.Messages, each.message)
+	request, sent := o.request(batch)
+	if len(sent) == 0 {
+		return nil
 	}
+	// By then, all its messages have timed out. A node that is still silent is replaced by another.
+	o.stream.timer.Reset(min(o.publisher.timeout, tenYears) + openTime)
+	defer o.stream.timer.Stop()
+	// SendMsg fails without writing if the stream has already ended, for example because an idle connection was reset.
+	isWritten := o.stream.call.SendMsg(request) == nil
 	response := &proto.PublishResponse{}
-	o.stream.call.SendMsg(request) // If this fails, receive returns the reason.
 	if err := o.stream.receive(response); err != nil {
 		o.leave()
 		if err.isRejected() || err.Reason != "" && err.Retryable() {
-			return same(batch, err)
+			return same(sent, err)
+		} else if !isWritten {
+			return same(sent, &Error{Code: codes.Unavailable, message: err.message})
 		}
-		return same(batch, unknown(err.message))
+		return same(sent, unknown(err.message))
 	}
 	if response.Failure != nil {
-		return same(batch, errorOfFailure(response.Failure))
+		return same(sent, errorOfFailure(response.Failure))
 	}
-	outcomes := make([]outcome, len(batch))
+	if len(response.Results) != len(sent) {
+		return same(sent, unknown("the answer is incomplete"))
+	}
+	outcomes := make(map[*Result]outcome, len(sent))
 	for i, each := range response.Results {
 		if failure := each.GetFailure(); failure != nil {
-			outcomes[i].err = errorOfFailure(failure)
+			outcomes[sent[i]] = outcome{err: errorOfFailure(failure)}
 		} else {
-			outcomes[i].id = each.GetMessageId()
+			outcomes[sent[i]] = outcome{published: Published{ID: each.GetMessageId(), Duplicate: each.Duplicate}}
 		}
 	}
 	return outcomes
 }
 
-func same(batch []*outgoing, err *Error) []outcome {
-	outcomes := make([]outcome, len(batch))
-	for i := range outcomes {
-		outcomes[i].err = err
+// request marks the messages as sent, except those that were given up while the stream was opened.
+func (o *outbox) request(batch []*Result) (request *proto.PublishRequest, sent []*Result) {
+	o.publisher.mutex.Lock()
+	defer o.publisher.mutex.Unlock()
+	request = &proto.PublishRequest{Queue: o.queue}
+	for _, each := range batch {
+		if each.message != nil {
+			each.isSent = true
+			request.Messages = append(request.Messages, each.message)
+			sent = append(sent, each)
+		}
+	}
+	return request, sent
+}
+
+func same(batch []*Result, err *Error) map[*Result]outcome {
+	outcomes := make(map[*Result]outcome, len(batch))
+	for _, each := range batch {
+		outcomes[each] = outcome{err: err}
 	}
 	return outcomes
 }
@@ -332,41 +458,37 @@ func (o *outbox) leave() {
 	o.stream = nil
 }
 
-// finish completes the messages that need not be sent again. If there are others, it waits before the next attempt.
-func (o *outbox) finish(batch []*outgoing, outcomes []outcome) {
-	var again, overdue []*outgoing
-	var last *Error
-	for i, each := range batch {
-		if err := outcomes[i].err; err != nil && each.mayRepeat(err) {
+// finish completes the messages that need not be sent again. If there are others, it returns why.
+func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
+	o.publisher.mutex.Lock()
+	defer o.publisher.mutex.Unlock()
+	var again []*Result
+	o.lastFailure = nil
+	for _, each := range batch {
+		if each.message == nil {
+			continue // It was given up.
+		}
+		each.isSent = false
+		if err := outcomes[each].err; err != nil && each.mayRepeat(err) {
 			again = append(again, each)
-			last = err
+			o.lastFailure = err
 		} else {
-			o.publisher.finish(each, outcomes[i])
+			o.publisher.finish(each, outcomes[each])
 		}
 	}
-	if last == nil {
-		return
+	if len(again) > 0 {
+		o.messages = append(again, o.messages...)
 	}
-	now := time.Now()
-	o.publisher.mutex.Lock()
-	o.messages = append(again, o.messages...)
-	for len(o.messages) > 0 && !o.messages[0].deadline.After(now) {
-		overdue = append(overdue, o.messages[0])
-		o.messages = o.messages[1:]
-	}
-	o.publisher.mutex.Unlock()
-	tooLate := &Error{
-		Code:    codes.DeadlineExceeded,
-		message: fmt.Sprintf("not accepted within %s: %s", o.publisher.timeout, last.message),
-	}
-	for _, each := range overdue {
-		o.publisher.finish(each, outcome{err: tooLate})
-	}
-	if o.stream != nil && (last.Reason == "NOT_LEADER" || last.Reason == "DRAINING") {
+	return o.lastFailure
+}
+
+// pause waits before the next attempt.
+func (o *outbox) pause(failure *Error) {
+	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING") {
 		o.leave()
 	}
-	if last.RetryAfter > 0 {
-		time.Sleep(last.RetryAfter)
+	if failure.RetryAfter > 0 {
+		time.Sleep(failure.RetryAfter)
 	} else {
 		time.Sleep(o.delays.next())
 	}

@@ -9,7 +9,9 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -49,6 +51,10 @@ func number(text string) int {
 	return value
 }
 
+func millis(text string) time.Duration {
+	return time.Duration(number(text)) * time.Millisecond
+}
+
 // traceKey finds the trace in a context, where a program would use OpenTelemetry.
 type traceKey struct{}
 
@@ -71,7 +77,22 @@ func handle(ctx context.Context, job *vez.Job) error {
 	for int(atomic.LoadInt32(&started)) < number(job.Headers["together"]) {
 		time.Sleep(10 * time.Millisecond)
 	}
-	time.Sleep(time.Duration(number(job.Headers["takes_ms"])) * time.Millisecond)
+	select {
+	case <-time.After(millis(job.Headers["takes_ms"])):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	time.Sleep(millis(job.Headers["blocks_ms"]))
+	switch job.Headers["fails_with"] {
+	case "invalid_text":
+		return errors.New("Ann \xed\xa0\xbd")
+	case "huge_text":
+		return errors.New(strings.Repeat("€", 3_500_000))
+	case "no_text":
+		return (*os.PathError)(nil) // Its method Error panics.
+	case "fatal":
+		runtime.Goexit()
+	}
 	if text := job.Headers["fails"]; text != "" {
 		return errors.New(text)
 	}
@@ -79,43 +100,64 @@ func handle(ctx context.Context, job *vez.Job) error {
 	return nil
 }
 
-func publish(ctx context.Context, client *vez.Client, order command) ([]string, error) {
+func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Published, error) {
 	if trace := order.Headers["trace"]; trace != "" {
 		ctx = context.WithValue(ctx, traceKey{}, trace)
 	}
 	var messages []vez.Message
 	for _, payload := range order.Payloads {
 		messages = append(messages, vez.Message{
-			Payload: []byte(payload),
-			Headers: order.Headers,
-			Delay:   time.Duration(number(order.Headers["delay_ms"])) * time.Millisecond,
-			Name:    order.Headers["name"],
+			Payload:        []byte(payload),
+			Headers:        order.Headers,
+			Delay:          millis(order.Headers["delay_ms"]),
+			IdempotencyKey: order.Headers["key"],
+			Name:           order.Headers["name"],
 		})
 	}
 	switch order.How {
 	case "single":
-		id, err := client.Publish(ctx, order.Queue, messages[0])
-		return []string{id}, err
+		published, err := client.Publish(ctx, order.Queue, messages[0])
+		return []vez.Published{published}, err
 	case "batch":
 		return client.PublishAll(ctx, order.Queue, messages)
 	}
-	var ids []string
 	var results []*vez.Result
-	for _, message := range messages {
+	var buffer []byte
+	for i, message := range messages {
+		if order.How == "reuse" {
+			buffer = append(buffer[:0], message.Payload...)
+			message.Payload = buffer
+			message.Headers["index"] = strconv.Itoa(i)
+		}
 		result, err := client.Send(ctx, order.Queue, message)
 		if err != nil {
 			return nil, err
 		}
 		results = append(results, result)
+		if order.How == "reuse" {
+			copy(buffer, make([]byte, len(buffer)))
+			message.Headers["index"] = "overwritten"
+		}
 	}
+	var all []vez.Published
 	for _, result := range results {
-		id, err := result.Get(ctx)
+		published, err := result.Get(ctx)
 		if err != nil {
 			return nil, err
 		}
-		ids = append(ids, id)
+		all = append(all, published)
 	}
-	return ids, nil
+	return all, nil
+}
+
+func sayPublished(all []vez.Published) {
+	var ids []string
+	var duplicates []bool
+	for _, each := range all {
+		ids = append(ids, each.ID)
+		duplicates = append(duplicates, each.Duplicate)
+	}
+	say(event{"published": ids, "duplicates": duplicates})
 }
 
 func reason(err error) string {
@@ -127,7 +169,13 @@ func reason(err error) string {
 }
 
 func main() {
-	client, err := vez.NewClient(vez.Options{Idempotent: true, Inject: inject, Extract: extract})
+	client, err := vez.NewClient(vez.Options{
+		Timeout:         millis(os.Getenv("DRIVER_TIMEOUT_MS")),
+		ShutdownTimeout: millis(os.Getenv("DRIVER_SHUTDOWN_MS")),
+		Idempotent:      os.Getenv("DRIVER_IDEMPOTENT") != "false",
+		Inject:          inject,
+		Extract:         extract,
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -136,6 +184,7 @@ func main() {
 	var consumers sync.WaitGroup
 	go func() {
 		lines := bufio.NewScanner(os.Stdin)
+		lines.Buffer(nil, 64<<20)
 		for lines.Scan() {
 			var order command
 			if err := json.Unmarshal(lines.Bytes(), &order); err != nil {
@@ -156,10 +205,10 @@ func main() {
 					log.Fatal(err)
 				}
 				say(event{"cancelled": result})
-			} else if ids, err := publish(ctx, client, order); err != nil {
+			} else if all, err := publish(ctx, client, order); err != nil {
 				say(event{"rejected": reason(err)})
 			} else {
-				say(event{"published": ids})
+				sayPublished(all)
 			}
 		}
 		os.Exit(1) // The test has ended.

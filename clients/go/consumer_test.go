@@ -1,0 +1,148 @@
+package vez_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"example.com/vez"
+)
+
+// unprintable panics with itself, which fmt does not survive.
+type unprintable struct{}
+
+func (u unprintable) Error() string { panic(u) }
+
+func TestFaultOfAHandlerFailsOnlyItsJob(t *testing.T) {
+	faults := map[string]func(*vez.Job) error{
+		"panic":        func(*vez.Job) error { panic("oops") },
+		"nil panic":    func(*vez.Job) error { panic(nil) },
+		"Goexit":       func(*vez.Job) error { runtime.Goexit(); return nil },
+		"typed nil":    func(*vez.Job) error { return (*os.PathError)(nil) },
+		"unprintable":  func(*vez.Job) error { return unprintable{} },
+		"empty text":   func(*vez.Job) error { return errors.New("") },
+		"invalid text": func(*vez.Job) error { return errors.New("Ann \xed\xa0\xbd") },
+		"huge text":    func(*vez.Job) error { return errors.New(strings.Repeat("€", 1_000_000)) },
+		"invalid key":  func(job *vez.Job) error { job.Used = map[string]uint64{"\xff": 1}; return nil },
+		"huge key":     func(job *vez.Job) error { job.Used = map[string]uint64{strings.Repeat("k", 100_000): 1}; return nil },
+		"huge amount":  func(job *vez.Job) error { job.Used = map[string]uint64{"tokens": 1 << 63}; return nil },
+	}
+	queue, client := newQueue(t), newClient(t, vez.Options{})
+	consume(t, client, queue, 1, func(_ context.Context, job *vez.Job) error {
+		if fault := faults[string(job.Payload)]; fault != nil {
+			return fault(job)
+		}
+		job.Headers["changed"], job.ID = "by the handler", "another"
+		return nil
+	})
+	for name := range faults {
+		publish(t, client, queue, name)
+		publish(t, client, queue, "succeeds")
+	}
+
+	awaitDepth(t, queue, 0)
+	awaitDepth(t, queue+".dlq", len(faults))
+}
+
+func TestManyLongErrorsAtOnceFitIntoRequests(t *testing.T) {
+	const count = 300
+	queue, client := newQueue(t), newClient(t, vez.Options{})
+	_, err := client.PublishAll(background, queue, make([]vez.Message, count))
+	must(t, err)
+	var all sync.WaitGroup
+	all.Add(count)
+	consume(t, client, queue, count, func(context.Context, *vez.Job) error {
+		all.Done()
+		all.Wait()
+		return errors.New(strings.Repeat("x", 1_000))
+	})
+
+	awaitDepth(t, queue+".dlq", count)
+	if warnings(queue, "lost the lease")+warnings(queue, "trying again") > 0 {
+		t.Error("Expected that the broker accepts every request")
+	}
+}
+
+func TestWorkerWaitsForItsQueue(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{})
+	jobs := receive(t, client, queue)
+	for round := 1; round <= 2; round++ {
+		await(t, "a warning", func() bool { return warnings(queue, "does not exist") == round })
+		createQueue(t, queue)
+		publish(t, client, queue, "hello")
+		next(t, jobs)
+		awaitDepth(t, queue, 0)
+		must(t, call("fila.v1.FilaAdmin/DeleteQueue", object{"queue": queue}, nil))
+	}
+}
+
+// startJob returns when a handler has started a job, which ends when finish is closed or its context ends.
+func startJob(t *testing.T, client *vez.Client, queue string) (id string, finish chan<- bool, stop func(), ended <-chan error) {
+	id = publish(t, client, queue, "job")
+	started, finished := make(chan bool, 1), make(chan bool)
+	stop, ended = consume(t, client, queue, 1, func(ctx context.Context, _ *vez.Job) error {
+		started <- true
+		select {
+		case <-finished:
+		case <-ctx.Done():
+		}
+		return nil
+	})
+	next(t, started)
+	return id, finished, stop, ended
+}
+
+func TestAbandonedJobIsNeitherAckedNorReleased(t *testing.T) {
+	queue, client := newQueue(t), newClient(t, vez.Options{ShutdownTimeout: 100 * time.Millisecond})
+	id, _, stop, ended := startJob(t, client, queue)
+
+	stop()
+
+	must(t, next(t, ended))
+	if _, leased := stats(t, queue); leased != 1 || warnings("abandoned", id) != 1 {
+		t.Errorf("Expected that the job is still leased and logged, but got %d leases and:\n%s", leased, logged.String())
+	}
+}
+
+func TestShutdownSurvivesABrokenConnection(t *testing.T) {
+	queue, proxy := newQueue(t), newProxy(t)
+	id, finish, stop, ended := startJob(t, newClient(t, vez.Options{Address: proxy.address, ShutdownTimeout: patience}), queue)
+
+	stop()
+	await(t, "new connections", func() bool { return proxy.reset() >= 3 || len(ended) > 0 })
+	close(finish)
+
+	must(t, next(t, ended))
+	if pending, leased := stats(t, queue); pending+leased > 0 || warnings(id, "") > 0 {
+		t.Errorf("Expected that the job is acked, but got:\n%s", logged.String())
+	}
+}
+
+func TestLostLeaseIsLogged(t *testing.T) {
+	queue := newQueue(t)
+	id, finish, _, _ := startJob(t, newClient(t, vez.Options{}), queue)
+	must(t, call("fila.v1.FilaService/Ack", object{"queue": queue, "messageId": id}, nil))
+
+	close(finish)
+
+	await(t, "a warning", func() bool { return warnings("lost the lease", id) == 1 })
+}
+
+func TestHandlerMayCloseTheClient(t *testing.T) {
+	queue, client := newQueue(t), newClient(t, vez.Options{})
+	id := publish(t, client, queue, "job")
+	_, ended := consume(t, client, queue, 1, func(ctx context.Context, _ *vez.Job) error {
+		client.Close()
+		<-ctx.Done()
+		return nil
+	})
+
+	if err := next(t, ended); err != vez.ErrClosed || warnings("abandoned", id) != 1 {
+		t.Errorf("Expected ErrClosed and an abandoned job, but got %v and:\n%s", err, logged.String())
+	}
+}
