@@ -128,4 +128,7 @@ def _used(job: Job) -> dict[str, int]:
     used = _arguments.mapping("job.used", job.used)
     _arguments.integer("number of keys in job.used", len(used), 0, _USED_KEYS_MAX)
     _arguments.text("all keys in job.used", "".join(used), bytes_max=_USED_BYTES_MAX)
-    return {key: _arguments.integer(f"job.used[{key!r}]", amount, 0, _USED_MAX) for key, amount in used.items()}
+    for key, amount in used.items():
+        _arguments.text("key in job.used", key, required=True)
+        used[key] = _arguments.integer(f"job.used[{key!r}]", amount, 0, _USED_MAX)
+    return used
