@@ -1,0 +1,149 @@
+"""A real broker, a proxy that injects faults, and programs that use the client."""
+
+import base64
+import json
+import signal
+import socket
+import struct
+import subprocess
+import threading
+import time
+import urllib.request
+import uuid
+from contextlib import suppress
+
+PATIENCE = 30
+
+
+def wait_until(condition):
+    """Returns the first true result."""
+    deadline = time.monotonic() + PATIENCE
+    while not (result := condition()):
+        assert time.monotonic() < deadline, "the condition was not met in time"
+        time.sleep(0.02)
+    return result
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return server.getsockname()[1]
+
+
+def http(url, body=None):
+    request = urllib.request.Request(url, body, {"Content-Type": "application/json"})
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=PATIENCE) as response:
+        return response.read()
+
+
+class Broker:
+    """A broker process. Tests inspect it through its JSON API, independently of the client."""
+
+    def __init__(self, command, folder):
+        self.port, self._http_port = free_port(), free_port()
+        self.address = f"http://127.0.0.1:{self.port}"
+        settings = [
+            f"server.listen_addr=127.0.0.1:{self.port}",
+            f"http.listen_addr=127.0.0.1:{self._http_port}",
+            "server.max_message_bytes=65536",
+        ]
+        self.process = subprocess.Popen(
+            [command, "server", f"--data-dir={folder}/data", *(f"--set={each}" for each in settings)], cwd=folder
+        )
+
+    def is_ready(self):
+        assert self.process.poll() is None, "the broker has ended"
+        with suppress(OSError):
+            return bool(self.call("fila.v1.FilaAdmin/CreateQueue", name="ready"))
+
+    def call(self, method, **request):
+        return json.loads(http(f"http://127.0.0.1:{self._http_port}/api/{method}", json.dumps(request).encode()))
+
+    def create_queue(self, name=None, lease_ms=30_000, max_attempts=1):
+        name = name or uuid.uuid4().hex
+        self.call("fila.v1.FilaAdmin/CreateQueue", name=name, config={"visibilityTimeoutMs": lease_ms})
+        self.call("fila.v1.FilaAdmin/SetConfig", key=f"queue.{name}.max_attempts", value=str(max_attempts))
+        return name
+
+    def stat(self, queue, name):
+        return int(self.call("fila.v1.FilaAdmin/GetStats", queue=queue).get(name, 0))
+
+    def depth(self, queue):
+        return self.stat(queue, "depth")
+
+    def take(self, queue):
+        """Waits for a message and removes it. Returns its payload and headers."""
+        response = self.call("vez.v1.VezService/Receive", queue=queue, waitMs=20_000)
+        (delivery,) = response["deliveries"]
+        self.call("vez.v1.VezService/SettleBatch", queue=queue, acks=[delivery["leaseId"]])
+        return base64.b64decode(delivery["message"].get("payload", "")), delivery["message"].get("headers", {})
+
+    def failure(self, queue):
+        """Waits for a dead letter and removes it. Returns the error that the worker has reported."""
+        return self.take(queue + ".dlq")[1]["vez-failure"]
+
+
+class Proxy:
+    """Forwards connections to a port, and can reset them or discard what they carry."""
+
+    def __init__(self, port):
+        self.is_silent = False
+        self._sockets = []
+        self._server = socket.create_server(("127.0.0.1", 0))
+        self.address = f"http://127.0.0.1:{self._server.getsockname()[1]}"
+        threading.Thread(target=self._accept, args=[port], daemon=True).start()
+
+    def _accept(self, port):
+        with suppress(OSError):
+            while True:
+                pair = [self._server.accept()[0], socket.create_connection(("127.0.0.1", port))]
+                self._sockets += pair
+                for each in (pair, pair[::-1]):
+                    threading.Thread(target=self._forward, args=each, daemon=True).start()
+
+    def _forward(self, source, target):
+        with suppress(OSError):
+            while data := source.recv(65536):
+                if not self.is_silent:
+                    target.sendall(data)
+
+    def reset(self):
+        sockets, self._sockets = self._sockets, []
+        for each in sockets:
+            with suppress(OSError), each:
+                each.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                each.shutdown(socket.SHUT_RD)  # Wakes the thread that reads it.
+
+    def close(self):
+        self._server.shutdown(socket.SHUT_RDWR)
+        self._server.close()
+        self.reset()
+
+
+class Program:
+    """A process whose standard output and error go to a file."""
+
+    def __init__(self, command, folder, environment):
+        self._log = folder / f"{uuid.uuid4().hex}.log"
+        with self._log.open("w") as log:
+            self.process = subprocess.Popen(
+                command,
+                cwd=folder,
+                env=environment,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # Background jobs ignore it.
+            )
+
+    @property
+    def output(self):
+        return self._log.read_text()
+
+    def await_output(self, text):
+        wait_until(lambda: self.process.poll() is not None or text in self.output)
+        assert text in self.output
+
+    def finish(self, status=0):
+        """Waits for the end of the program, and returns its output."""
+        assert self.process.wait(PATIENCE) == status, self.output
+        return self.output

@@ -1,0 +1,148 @@
+"""A mistake raises an error that names it, before the client connects."""
+
+import functools
+import math
+import pickle
+import re
+from datetime import datetime, timedelta
+
+import pytest
+
+import vez
+
+
+async def coroutine(job, database=None):
+    pass
+
+
+def generator(job):
+    yield
+
+
+async def async_generator(job):
+    yield
+
+
+class AsyncCallable:
+    async def __call__(self, job):
+        pass
+
+
+def cases(**values):
+    return [pytest.param(name, value, id=f"{name}={value!r:.30}") for name in values for value in values[name]]
+
+
+NOT_DURATIONS = [True, "5", None, math.nan, math.inf, -math.inf, 10**400, datetime(2030, 1, 1), timedelta.max]
+NOT_TEXTS = [b"a", 1, "\ud83d"]
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    cases(
+        payload=["text", {"a": 1}, 5, None, [1, 2]],
+        headers=[None, [("a", "b")], "a", *({"a": each} for each in NOT_TEXTS), *({each: "a"} for each in NOT_TEXTS)],
+        idempotency_key=[*NOT_TEXTS, None, "é" * 65],
+        name=[*NOT_TEXTS, None, "é" * 65],
+        delay=[*NOT_DURATIONS, 1_800_000_000],
+        ttl=[*NOT_DURATIONS, -1],
+        max_delay=[*NOT_DURATIONS, -1],
+        delay_ms=[5],
+    ),
+)
+def test_rejects_invalid_message(field, value):
+    with pytest.raises((TypeError, ValueError), match=field):
+        vez.Message(**{"payload": b"", field: value})
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    cases(
+        address=["", 5555, ["a"], "grpc://a", "a:0", "a:99999", "a:b", "http://a/b", "a,", "http://a,https://b"],
+        api_key=[*NOT_TEXTS, "key\n", "schlüssel"],
+        tls_ca=[True, "/missing.pem", __file__.replace("test_arguments", "conftest")],
+        timeout=[*NOT_DURATIONS, 0, -1],
+        shutdown_timeout=[*NOT_DURATIONS, -1],
+        idempotent=["false", 1, None],
+        retries=[3],
+    ),
+)
+def test_rejects_invalid_client_option(field, value):
+    with pytest.raises((TypeError, ValueError), match=field):
+        vez.Client(**{"address": "https://localhost", field: value})
+
+
+@pytest.mark.parametrize("options", [{"address": "http://a:s3cret@b"}, {"tls_key": "-----BEGIN s3cret"}])
+def test_does_not_repeat_secrets(options):
+    with pytest.raises(ValueError) as error:
+        vez.Client(**options)
+    assert "s3cret" not in str(error.value)
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    cases(
+        queue=[*NOT_TEXTS, None, "", "q" * 256],
+        concurrency=[0, 1001, True, 2.0, "2"],
+        handler=[None, lambda: None, lambda job, database: None],
+    )
+    + [
+        ("handler", each)
+        for handler in (coroutine, generator, async_generator, AsyncCallable())
+        for each in (handler, functools.partial(handler))
+    ],
+)
+def test_rejects_invalid_consumer(field, value):
+    with vez.Client() as client, pytest.raises((TypeError, ValueError), match=field):
+        client.consume(**{"queue": "q", "handler": print, field: value})
+
+
+@pytest.mark.parametrize(
+    ("method", "arguments", "field"),
+    [
+        *((method, [each, b""], "queue") for method in ("publish", "send") for each in NOT_TEXTS),
+        *(("publish_all", ["q", each], "messages") for each in ("", "ab", b"", b"ab", {b"a": 1}, vez.Message(b""))),
+        *(("cancel", ["q", each], "name") for each in (*NOT_TEXTS, "", ["a"])),
+        ("cancel", [None, "name"], "queue"),
+        ("publish", ["q", "text"], "encode()"),
+    ],
+)
+def test_rejects_invalid_call(method, arguments, field):
+    with vez.Client() as client, pytest.raises((TypeError, ValueError), match=re.escape(field)):
+        getattr(client, method)(*arguments)
+
+
+def test_rejects_calls_after_close():
+    client = vez.Client()
+    client.close()
+    client.close()
+    for method, argument in [(client.publish, b""), (client.send, b""), (client.cancel, "a"), (client.consume, print)]:
+        with pytest.raises(RuntimeError, match="closed"):
+            method("q", argument)
+
+
+def test_explains_why_it_cannot_be_pickled():
+    with pytest.raises(TypeError, match="Create one in each process"):
+        pickle.dumps(vez.Client())
+
+
+@pytest.mark.parametrize(
+    ("address", "warnings"),
+    [
+        ("http://broker.example", 1),
+        ("localhost,192.0.2.1,192.0.2.2", 1),
+        ("https://broker.example", 0),
+        ("http://LOCALHOST,127.0.0.2,[::1]", 0),
+    ],
+)
+def test_warns_about_api_key_in_clear_text(address, warnings, caplog):
+    vez.Client(address, api_key="s3cret")
+    assert caplog.text.count("clear text") == warnings
+    assert "s3cret" not in caplog.text
+
+
+@pytest.mark.parametrize("address", ["HTTPS://localhost", "localhost"])
+def test_uses_tls_variable_unless_address_says_http(address, monkeypatch):
+    monkeypatch.setenv("VEZ_TLS_CA_CERT", "/missing.pem")
+    vez.Client("http://localhost")
+    with pytest.raises(ValueError, match="VEZ_TLS_CA_CERT"):
+        vez.Client(address)

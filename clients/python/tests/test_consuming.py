@@ -1,0 +1,199 @@
+import asyncio
+import functools
+import sys
+import threading
+import uuid
+from concurrent.futures import Future, ThreadPoolExecutor
+from multiprocessing.pool import ThreadPool
+from queue import SimpleQueue
+
+import grpc
+import pytest
+from harness import PATIENCE, wait_until
+
+import vez
+
+
+async def coroutine(job):
+    pass
+
+
+async def async_generator(job):
+    yield
+
+
+class Awaitable:
+    def __await__(self):
+        yield
+
+
+class Unprintable(Exception):
+    def __str__(self):
+        sys.exit()
+
+
+def throw(error):
+    raise error
+
+
+def completed(result):
+    future = Future()
+    future.set_result(result)
+    return future
+
+
+FAILING = {
+    "coroutine": (lambda job: coroutine(job), "coroutine"),
+    "awaitable": (lambda job: Awaitable(), "Awaitable"),
+    "generator": (lambda job: (each for each in job.payload), "generator"),
+    "async generator": (lambda job: async_generator(job), "async_generator"),
+    "function": (lambda job: throw, "function"),
+    "partial": (lambda job: functools.partial(throw, job), "partial"),
+    "future of a coroutine": (lambda job: completed(coroutine(job)), "coroutine"),
+    "surrogate": (lambda job: throw(ValueError("Ann \ud83d")), "Ann \\ud83d"),
+    "huge text": (lambda job: throw(ValueError("€" * 4_000_000)), "€€€"),
+    "no text": (lambda job: throw(Unprintable()), "Unprintable"),
+    "exit": (lambda job: sys.exit(3), "SystemExit: 3"),
+    "interrupt": (lambda job: throw(KeyboardInterrupt()), "KeyboardInterrupt"),
+    "cancelled": (lambda job: throw(asyncio.CancelledError()), "CancelledError"),
+    "used float": (lambda job: job.used.update(tokens=1.5), "job.used['tokens']"),
+    "used negative": (lambda job: job.used.update(tokens=-1), "job.used['tokens']"),
+    "used none": (lambda job: setattr(job, "used", None), "job.used"),
+    "used surrogate": (lambda job: job.used.update({"\ud83d": 1}), "job.used"),
+    "used empty key": (lambda job: job.used.update({"": 1}), "job.used"),
+    "used huge key": (lambda job: job.used.update({"k" * 5_000_000: 1}), "job.used"),
+    "used many keys": (lambda job: job.used.update({str(each): 1 for each in range(101)}), "job.used"),
+    "used and error": (lambda job: job.used.update(tokens="x") or throw(OSError("disk")), "disk"),
+    "misspelled attribute": (lambda job: setattr(job, "uses", {}), "uses"),
+    "changed id": (lambda job: setattr(job, "id", []) or throw(OSError("disk")), "disk"),
+}
+
+
+@pytest.mark.parametrize(("handler", "error"), FAILING.values(), ids=list(FAILING))
+def test_fails_only_the_job(broker, client, queue, handler, error):
+    client.consume(queue, lambda job: handler(job) if job.payload == b"bad" else None)
+    client.publish_all(queue, [b"bad", b"good"])
+    assert error in broker.failure(queue)
+    wait_until(lambda: broker.depth(queue) == 0)
+    assert broker.depth(queue + ".dlq") == 0
+
+
+@pytest.mark.parametrize(("pool", "submit"), [(ThreadPoolExecutor, "submit"), (ThreadPool, "apply_async")])
+def test_job_ends_with_the_future_that_its_handler_returns(broker, client, queue, pool, submit):
+    with pool(1) as threads:
+        client.consume(queue, lambda job: getattr(threads, submit)(lambda: throw(OSError("in the pool"))))
+        client.publish(queue, b"")
+        assert "in the pool" in broker.failure(queue)
+
+
+def test_settles_more_at_once_than_fits_into_a_request(broker, client, queue):
+    together = threading.Barrier(200)
+
+    def handle(job):
+        job.used["k" * 10_000] = 1
+        together.wait(PATIENCE)
+
+    client.publish_all(queue, [b""] * 200)
+    client.consume(queue, handle, concurrency=200)
+    wait_until(lambda: broker.depth(queue) == 0)
+    assert broker.depth(queue + ".dlq") == 0
+
+
+def test_waits_for_its_queue_to_be_created_and_recreated(broker, client, caplog):
+    queue, jobs = uuid.uuid4().hex, SimpleQueue()
+    client.consume(queue, jobs.put)
+    for times in (1, 2):
+        wait_until(lambda times=times: caplog.text.count("does not exist") == times)
+        broker.create_queue(queue)
+        assert client.publish(queue, b"").id == jobs.get(timeout=PATIENCE).id
+        wait_until(lambda: broker.depth(queue) == 0)
+        broker.call("fila.v1.FilaAdmin/DeleteQueue", queue=queue)
+
+
+def test_logs_and_raises_rejection(caplog):
+    server = grpc.server(ThreadPoolExecutor(1))  # It has no services.
+    port = server.add_insecure_port("127.0.0.1:0")
+    server.start()
+    client = vez.Client(f"127.0.0.1:{port}")
+    client.consume("q", print)
+    with pytest.raises(vez.VezError) as error:
+        client.run()
+    server.stop(None).wait()
+    assert error.value.code == grpc.StatusCode.UNIMPLEMENTED
+    assert "the worker stops" in caplog.text
+
+
+def test_logs_lost_lease(broker, client, proxy, caplog):
+    queue = broker.create_queue(lease_ms=1_000, max_attempts=5)
+    jobs, release = SimpleQueue(), threading.Event()
+    with vez.Client(proxy.address) as worker:
+        worker.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE))
+        published = client.publish(queue, b"")
+        jobs.get(timeout=PATIENCE)
+        proxy.is_silent = True
+        broker.take(queue)
+        proxy.is_silent = False
+        proxy.reset()
+        wait_until(lambda: f"lost the lease of message {published.id}" in caplog.text)
+        release.set()
+    assert caplog.text.count("lost the lease") == 1
+
+
+def test_abandoned_job_is_logged_and_neither_acked_nor_released(broker, queue, caplog):
+    jobs, release = SimpleQueue(), threading.Event()
+    with vez.Client(broker.address, shutdown_timeout=0.1) as client:
+        client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
+        client.publish_all(queue, [b"", b""])
+        ids = [jobs.get(timeout=PATIENCE).id for _ in range(2)]
+    release.set()
+    assert "abandoned" in caplog.text and all(each in caplog.text for each in ids)
+    wait_until(lambda: broker.stat(queue, "activeConsumers") == 0)
+    assert broker.stat(queue, "inFlight") == 2
+
+
+def test_stopping_consumer_returns_new_messages_at_once(broker, client, queue):
+    jobs, release = SimpleQueue(), threading.Event()
+    consumer = client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
+    client.publish(queue, b"running")
+    jobs.get(timeout=PATIENCE)
+    consumer.stop(PATIENCE)
+    client.publish(queue, b"new")
+    assert broker.take(queue)[0] == b"new"
+    release.set()
+    consumer.wait()
+    assert (broker.depth(queue), broker.depth(queue + ".dlq"), jobs.empty()) == (0, 0, True)
+
+
+def test_finishes_job_if_connection_breaks_during_shutdown(broker, proxy, queue):
+    jobs, release = SimpleQueue(), threading.Event()
+    with vez.Client(proxy.address) as client:
+        consumer = client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE))
+        client.publish(queue, b"")
+        jobs.get(timeout=PATIENCE)
+        consumer.stop()
+        proxy.reset()
+        wait_until(lambda: consumer._stream_number > 0)
+        release.set()
+    assert (broker.depth(queue), broker.depth(queue + ".dlq")) == (0, 0)
+
+
+@pytest.mark.parametrize("method", ["stop", "close"])
+def test_handler_may_end_run_in_another_thread(broker, client, queue, method):
+    def handle(job):
+        for _ in range(2):
+            consumer.stop() if method == "stop" else client.close()
+        client.publish(queue + ".dlq", b"still possible")
+
+    consumer = client.consume(queue, handle)
+    client.publish_all(queue, [b"first", b"second"])
+    with ThreadPoolExecutor(1) as thread:
+        thread.submit(client.run).result(15)
+    assert broker.depth(queue) == 1
+    assert broker.take(queue + ".dlq")[0] == b"still possible"
+
+
+@pytest.mark.parametrize("method", ["wait", "run"])
+def test_handler_cannot_wait_for_itself(broker, client, queue, method):
+    consumer = client.consume(queue, lambda job: consumer.wait() if method == "wait" else client.run())
+    client.publish(queue, b"")
+    assert "waits for the handler" in broker.failure(queue)

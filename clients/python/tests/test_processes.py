@@ -1,0 +1,172 @@
+"""The ways in which Python programs are started, forked and ended."""
+
+import re
+import signal
+from pathlib import Path
+
+import pytest
+from harness import free_port, http, wait_until
+
+SEND = "def send():\n    for _ in range(1000): client.send(queue, b'')\n"
+
+
+@pytest.mark.parametrize(
+    ("code", "status"),
+    [
+        ("send()", 0),
+        ("send(); sys.exit(3)", 3),
+        ("send(); 1 / 0", 1),
+        ("send(); del client", 0),
+        ("threading.Thread(target=lambda: threading.main_thread().join() or send()).start()", 0),
+        ("import atexit; atexit.register(send)", 0),
+    ],
+)
+def test_sends_messages_before_program_ends(python, broker, queue, code, status):
+    python(SEND + code).finish(status)
+    assert broker.depth(queue) == 1000
+
+
+def test_logs_failure_of_future_that_is_kept_until_the_end(python):
+    assert "does not exist" in python("future = client.send('missing', b'')").finish()
+
+
+def test_daemon_thread_that_keeps_sending_does_not_prevent_the_end(python):
+    python("""
+        def send():
+            while True: client.send(queue, b'')
+        threading.Thread(target=send, daemon=True).start()
+        client.publish(queue, b'')
+        """).finish()
+
+
+@pytest.mark.parametrize("method", ["fork", "spawn", "forkserver"])
+def test_child_of_multiprocessing_sends_its_messages(python, broker, queue, method):
+    start = f"import multiprocessing; multiprocessing.get_context({method!r}).Process(target=send).start()"
+    python(f"{SEND}if __name__ == '__main__': {start}").finish()
+    assert broker.depth(queue) == 1000
+
+
+def test_parent_and_child_publish_after_early_fork(python, broker, queue):
+    python("""
+        child = os.fork()
+        client.send(queue, b'')
+        if child: assert os.wait()[1] == 0
+        """).finish()
+    assert broker.depth(queue) == 2
+
+
+def test_child_of_late_fork_fails_at_once_and_leaves_its_parent_alone(python, broker, queue):
+    output = python("""
+        client.publish(queue, b'')
+        client.consume(queue + '.dlq', print)
+        client.send(queue, b'')
+        if not os.fork():
+            for each in (client, vez.Client()):
+                calls = [(each.publish, b''), (each.send, b''), (each.cancel, 'a'), (each.consume, print)]
+                for method, argument in calls:
+                    try: method(queue, argument)
+                    except RuntimeError as error: print(error)
+                each.close()
+            sys.exit()
+        assert os.wait()[1] == 0
+        client.publish(queue, b'')
+        """).finish()
+    assert output.count("forked after its parent") == 8
+    assert broker.depth(queue) == 3
+
+
+def test_handler_may_use_a_forking_pool(python, broker, client, queue):
+    client.publish(queue, b"")
+    python("""
+        import multiprocessing, signal
+        def work(job):
+            open(job.id, 'w').close()
+            time.sleep(60)
+        def handle(job):
+            while signal.getsignal(signal.SIGTERM) == signal.SIG_DFL: time.sleep(0.01)  # Until run() has begun.
+            with multiprocessing.get_context('fork').Pool(1) as pool:  # Ends its child with SIGTERM.
+                pool.apply_async(work, [job])
+                while not os.path.exists(job.id): time.sleep(0.01)
+            client.close()
+        client.consume(queue, handle)
+        client.run()
+        """).finish()
+    assert (broker.depth(queue), broker.depth(queue + ".dlq")) == (0, 0)
+
+
+def test_gunicorn_with_preload(python, broker, queue):
+    port = free_port()
+    app = """
+        def app(environment, respond):
+            client.send(queue, b'')
+            respond('200 OK', [])
+            return [client.publish(queue, b'').id.encode()]
+        """
+    server = python(app, "-m", "gunicorn", "--preload", "--workers=2", f"--bind=127.0.0.1:{port}", "app:app")
+    server.await_output("Booting worker")
+    assert len({http(f"http://127.0.0.1:{port}/") for _ in range(10)}) == 10
+    server.process.terminate()
+    server.finish()
+    assert broker.depth(queue) == 20
+
+
+WORKER = """
+    client = vez.Client(shutdown_timeout={shutdown_timeout})
+    def handle(job):
+        print('started')
+        while not os.path.exists('finish'): time.sleep(0.01)
+    def report():
+        while not consumer._is_stopping: time.sleep(0.01)
+        print('stopping')
+    consumer = client.consume(queue, handle)
+    threading.Thread(target=report, daemon=True).start()
+    {end}
+    """
+
+
+@pytest.mark.parametrize(
+    ("end", "number", "status"),
+    [
+        ("client.run()", signal.SIGTERM, 0),
+        ("client.run()", signal.SIGINT, 0),
+        ("consumer.wait()", signal.SIGINT, -signal.SIGINT),
+    ],
+)
+def test_signal_lets_running_job_finish(python, broker, client, queue, tmp_path, end, number, status):
+    client.publish_all(queue, [b"first", b"second"])
+    worker = python(WORKER.format(shutdown_timeout=60, end=end))
+    worker.await_output("started")
+    worker.process.send_signal(number)
+    worker.await_output("stopping")
+    (tmp_path / "finish").touch()
+    assert "abandoned" not in worker.finish(status)
+    assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (1, 0)
+
+
+@pytest.mark.parametrize(("shutdown_timeout", "signals"), [(0.1, [signal.SIGTERM]), (60, [signal.SIGINT] * 2)])
+def test_abandons_job_after_timeout_or_second_interrupt(python, client, queue, shutdown_timeout, signals):
+    published = client.publish(queue, b"")
+    worker = python(WORKER.format(shutdown_timeout=shutdown_timeout, end="client.run()"))
+    worker.await_output("started")
+    for each in signals:
+        worker.process.send_signal(each)
+        worker.await_output("stopping")
+    assert re.search(f"abandoned .*{published.id}", worker.finish())
+
+
+def test_warns_if_program_forgets_to_run(python):
+    assert "Call run()" in python("client.consume(queue, print)").finish()
+
+
+def test_examples_of_the_readme_run_and_have_correct_types(python, broker, tmp_path):
+    readme = (Path(__file__).parent.parent / "README.md").read_text()
+    *producers, worker = examples = re.findall("```python\n(.*?)```", readme, re.DOTALL)
+    broker.create_queue("orders")
+    assert "CANCELLED" in "".join(python(each, prelude=False).finish() for each in producers)
+    assert broker.depth("orders") == 103
+    program = python(worker, prelude=False)
+    wait_until(lambda: broker.depth("orders") == 0)
+    program.process.terminate()
+    assert "hello" in program.finish()
+    assert broker.depth("orders.dlq") == 0
+    python("\n".join(examples), "-m", "mypy", "--strict", "app.py", prelude=False).finish()

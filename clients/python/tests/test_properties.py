@@ -1,0 +1,113 @@
+"""Whatever a program passes in arrives unchanged or is rejected, and the worker keeps working."""
+
+from datetime import timedelta
+from queue import SimpleQueue
+
+from harness import PATIENCE, wait_until
+from hypothesis import Phase, given, settings
+from hypothesis import strategies as st
+
+import vez
+
+VALID_TEXT = st.text(max_size=20)
+TEXT = VALID_TEXT | st.text(st.characters() | st.sampled_from("\0\n\ud83d\udc00"), max_size=200)
+ANYTHING = st.recursive(
+    st.one_of(st.none(), st.booleans(), st.integers(), st.floats(), TEXT, st.binary(), st.timedeltas(), st.datetimes()),
+    lambda inner: st.lists(inner, max_size=3) | st.dictionaries(TEXT | st.integers(), inner, max_size=3),
+    max_leaves=4,
+)
+PLAUSIBLE = {
+    "payload": st.binary() | st.binary().map(bytearray) | st.integers(60_000, 70_000).map(bytes),
+    "headers": st.dictionaries(VALID_TEXT, VALID_TEXT, max_size=4) | st.dictionaries(TEXT, TEXT, max_size=2),
+    "idempotency_key": TEXT,
+    "name": TEXT,
+    "delay": st.floats(max_value=0.01) | st.timedeltas(max_value=timedelta(0)),
+    "ttl": st.integers(60, 10**8),
+}
+# No shrinking, because a failure may leave the worker or its queue in any state.
+SETTINGS = settings(max_examples=150, deadline=None, database=None, phases=[Phase.generate], report_multiple_bugs=False)
+
+
+def seconds(duration):
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+
+
+def test_message_arrives_unchanged_or_is_rejected(broker, client, queue):
+    jobs, arrived = SimpleQueue(), set()
+    client.consume(queue, jobs.put)
+
+    @SETTINGS
+    @given(
+        st.fixed_dictionaries({}, optional=PLAUSIBLE),
+        st.just({}) | st.dictionaries(st.sampled_from([*PLAUSIBLE, "max_delay", "unknown"]), ANYTHING, max_size=1),
+    )
+    def check(plausible, arbitrary):
+        fields = {"payload": b"", **plausible, **arbitrary}
+        try:
+            message = vez.Message(**fields)
+        except (TypeError, ValueError) as error:
+            assert any(each in str(error) for each in fields)
+            return
+        arrives_in_time = seconds(message.delay) <= 0.01 and not 0 < seconds(message.ttl) < 60
+        target = queue if arrives_in_time else queue + ".later"
+        try:
+            published = client.publish(target, message)
+        except vez.VezError as error:
+            assert error.reason == "INVALID_ARGUMENT"
+            return
+        assert published.duplicate == (published.id in arrived) or not arrives_in_time
+        if arrives_in_time and not published.duplicate:
+            job = jobs.get(timeout=PATIENCE)
+            assert (job.id, job.payload, job.headers) == (published.id, fields["payload"], fields.get("headers", {}))
+            arrived.add(job.id)
+
+    broker.create_queue(queue + ".later")
+    check()
+    assert len(arrived) > 10
+    wait_until(lambda: broker.depth(queue) == 0)
+    assert broker.depth(queue + ".dlq") == 0
+
+
+def test_worker_survives_whatever_a_handler_raises_returns_or_reports(broker, client, queue):
+    plans, done = SimpleQueue(), SimpleQueue()
+
+    def handle(job):
+        if job.payload == b"probe":
+            return done.put(job.id)
+        kind, value, job.used = plans.get()
+        if kind:
+            raise kind(value)
+        return value
+
+    @SETTINGS
+    @given(
+        st.sampled_from([None, ValueError, KeyError, SystemExit, GeneratorExit, StopIteration, BaseException]),
+        VALID_TEXT | ANYTHING,
+        st.dictionaries(VALID_TEXT, st.integers(0, 10**9), max_size=3) | ANYTHING,
+    )
+    def check(kind, value, used):
+        plans.put((kind, value, used))
+        probe = client.publish_all(queue, [b"job", b"probe"])[1]
+        assert done.get(timeout=PATIENCE) == probe.id
+        wait_until(lambda: broker.depth(queue) == 0)
+        if kind:
+            failure = broker.failure(queue)
+            assert kind.__name__ in failure
+            if kind is ValueError and isinstance(value, str) and value.isprintable():
+                assert value in failure
+        elif not is_valid(used):
+            assert "job.used" in broker.failure(queue)
+
+    client.consume(queue, handle)
+    check()
+    assert broker.depth(queue + ".dlq") == 0
+
+
+def is_valid(used):
+    return isinstance(used, dict) and all(
+        isinstance(key, str)
+        and key.encode(errors="ignore").decode() == key != ""
+        and type(amount) is int
+        and 0 <= amount <= 10**9
+        for key, amount in used.items()
+    )

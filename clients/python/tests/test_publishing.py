@@ -1,0 +1,129 @@
+import pickle
+import socket
+import sys
+import time
+from concurrent.futures import Future
+from datetime import timedelta
+
+import grpc
+import pytest
+from harness import PATIENCE, free_port, wait_until
+
+import vez
+
+
+def test_reports_duplicates(client, queue):
+    first, second = (client.publish(queue, vez.Message(b"", idempotency_key="key")) for _ in range(2))
+    assert (first.duplicate, second) == (False, vez.Published(first.id, duplicate=True))
+
+
+@pytest.mark.parametrize("delay", [-0.001, -1e12, timedelta(seconds=-5)])
+def test_negative_delay_means_now(broker, client, queue, delay):
+    client.publish(queue, vez.Message(b"late", delay=delay))
+    assert broker.take(queue)[0] == b"late"
+
+
+def test_caller_may_reuse_buffer_and_headers(broker, client, queue):
+    buffer, headers, messages = bytearray(1), {}, []
+    for index in range(3):
+        buffer[0], headers["index"] = index, str(index)
+        messages.append(vez.Message(memoryview(buffer), headers))
+    client.publish_all(queue, messages)
+    assert [broker.take(queue) for _ in range(3)] == [(bytes([each]), {"index": str(each)}) for each in range(3)]
+
+
+def test_publishes_nothing_of_a_batch_that_cannot_be_read(broker, client, queue):
+    with pytest.raises(ZeroDivisionError):
+        client.publish_all(queue, (bytes(1 // each) for each in (1, 0)))
+    with pytest.raises(TypeError):
+        client.publish_all(queue, [b"valid", "invalid"])
+    assert client.publish_all(queue, []) == []
+    client.flush()
+    assert broker.depth(queue) == 0
+
+
+def test_oversized_message_fails_alone(broker, client, queue):
+    futures = [client.send(queue, each) for each in (b"a", bytes(5_000_000), b"b")]
+    assert [each.exception() and each.exception().reason for each in futures] == [None, "INVALID_ARGUMENT", None]
+
+
+def test_logs_only_failures_that_nobody_retrieves(client, caplog):
+    client.send("retrieved", b"").exception()
+    with pytest.raises(vez.VezError):
+        client.publish_all("raised", [b"", b""])
+    client.send("ignored", b"")
+    wait_until(lambda: "Queue ignored: send() failed" in caplog.text)
+    assert len(caplog.records) == 1
+
+
+def test_errors_can_leave_a_process_pool(client):
+    error = client.send("missing", b"").exception()
+    copy = pickle.loads(pickle.dumps(error))
+    assert (copy.code, copy.reason, str(copy)) == (grpc.StatusCode.NOT_FOUND, "QUEUE_NOT_FOUND", str(error))
+
+
+def test_callbacks_cannot_block_or_end_the_publisher(queue, caplog):
+    port = free_port()
+    with vez.Client(f"localhost:{port}", timeout=0.3) as client:
+        called = Future()
+        future = client.send(queue, b"")
+        future.add_done_callback(lambda _: client.flush())
+        future.add_done_callback(lambda _: called.set_result(None) or sys.exit())
+        called.result(PATIENCE)
+        assert client.send(queue, b"").exception(PATIENCE).code == grpc.StatusCode.DEADLINE_EXCEEDED
+    assert "cannot wait for messages" in caplog.text
+
+
+def test_uses_new_connection_after_idle_one_was_reset(broker, proxy, queue):
+    with vez.Client(proxy.address) as client:
+        client.publish(queue, b"before")
+        proxy.reset()
+        wait_until(lambda: client._publisher.outboxes[queue]._stream.has_ended)
+        client.publish(queue, b"after")
+    assert broker.depth(queue) == 2
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda client: client.publish("q", b""),
+        lambda client: client.publish_all("q", [b""] * 20_000),  # More than send() accepts without blocking.
+        lambda client: client.cancel("q", "name"),
+    ],
+    ids=["publish", "publish_all", "cancel"],
+)
+def test_timeout_bounds_call_to_broker_that_never_answers(call):
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        started = time.monotonic()
+        client = vez.Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=1)
+        with client, pytest.raises(vez.VezError) as error:
+            call(client)
+        assert time.monotonic() - started < 4
+        assert error.value.reason != "OUTCOME_UNKNOWN"
+
+
+def test_timeout_bounds_call_to_broker_that_stops_answering(broker, proxy, queue):
+    with vez.Client(proxy.address, timeout=2) as client:
+        client.publish(queue, b"answered")
+        proxy.is_silent = True
+        started = time.monotonic()
+        written = client.send(queue, b"written")
+        assert written.exception().reason == "OUTCOME_UNKNOWN"
+        assert 2 <= time.monotonic() - started < 5
+        proxy.is_silent = False
+        proxy.reset()
+        client.publish(queue, b"answered again")
+
+
+def test_send_blocks_while_too_much_is_unanswered():
+    with vez.Client(f"localhost:{free_port()}", timeout=0.5) as client:
+        futures = [client.send("q", bytes(20_000_000)) for _ in range(2)]
+        assert futures[0].done()
+        assert all(each.exception() for each in futures)
+
+
+@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"])
+def test_loopback_bypasses_proxy(python, broker, host):
+    dead = f"http://127.0.0.1:{free_port()}"
+    variables = {"http_proxy": dead, "https_proxy": dead, "no_proxy": "", "VEZ_ADDR": f"http://{host}:{broker.port}"}
+    python("vez.Client(timeout=10).publish(queue, b'')", **variables).finish()
