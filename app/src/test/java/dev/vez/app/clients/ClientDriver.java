@@ -1,5 +1,7 @@
 package dev.vez.app.clients;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.vez.app.cli.support.Json;
@@ -7,23 +9,23 @@ import dev.vez.ports.runtime.Conditions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A program that uses a client, as {@code clients/conformance/README.md} describes. */
 final class ClientDriver implements AutoCloseable {
 
-  /** What the clients log, such as the errors of handlers. */
-  private static final Path LOG = Path.of("target", "client-drivers.log");
-
   private final Process process;
   private final List<Struct> events = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Struct> answers = new LinkedBlockingQueue<>();
+
+  /** What the client has logged, such as the errors of handlers. */
+  private final List<String> log = new CopyOnWriteArrayList<>();
 
   /**
    * Starts the program.
@@ -31,13 +33,24 @@ final class ClientDriver implements AutoCloseable {
    * @param environment names the broker
    */
   ClientDriver(List<String> command, Map<String, String> environment) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(LOG.toFile()));
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("PYTHONPATH", Language.CLIENTS.resolve("python").toString());
     builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
     builder.environment().putAll(environment);
     process = builder.start();
     Thread.ofVirtual().start(this::read);
+    Thread.ofVirtual().start(this::readLog);
+  }
+
+  private void readLog() {
+    try (BufferedReader errors = process.errorReader()) {
+      for (String line = errors.readLine(); line != null; line = errors.readLine()) {
+        log.add(line);
+        System.err.println(line.substring(0, Math.min(line.length(), 1_000)));
+      }
+    } catch (IOException closed) {
+      // The test is over.
+    }
   }
 
   private void read() {
@@ -61,10 +74,17 @@ final class ClientDriver implements AutoCloseable {
   /**
    * Publishes messages, and waits for the answer.
    *
-   * @param how {@code single}, {@code batch} or {@code stream}
+   * @param how {@code single}, {@code batch}, {@code stream} or {@code reuse}
    * @return the reason why a message was not accepted, or an empty text
    */
   String publish(String how, String queue, Map<String, String> headers, List<String> payloads) {
+    return answer(how, queue, headers, payloads)
+        .getFieldsOrDefault("rejected", Value.getDefaultInstance())
+        .getStringValue();
+  }
+
+  /** Publishes messages, and returns the event with the answer. */
+  Struct answer(String how, String queue, Map<String, String> headers, List<String> payloads) {
     command(
         Map.of(
             "do", "publish", "how", how, "queue", queue, "headers", headers, "payloads", payloads));
@@ -73,7 +93,7 @@ final class ClientDriver implements AutoCloseable {
       if (answer == null) {
         throw new AssertionError("Waited a minute for an answer, but got " + events);
       }
-      return answer.getFieldsOrDefault("rejected", Value.getDefaultInstance()).getStringValue();
+      return answer;
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -119,6 +139,20 @@ final class ClientDriver implements AutoCloseable {
           }
           return events(kind).contains(text);
         });
+  }
+
+  /** Waits for a line of the log that contains all of these texts. */
+  void awaitLog(String... texts) {
+    Conditions.await(
+        "a log line with " + List.of(texts),
+        () -> log.stream().anyMatch(line -> Stream.of(texts).allMatch(line::contains)));
+  }
+
+  /** Sends a signal, such as {@code STOP}. */
+  void signal(String name) throws IOException, InterruptedException {
+    assertThat(
+            new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor())
+        .isZero();
   }
 
   /** Sends SIGTERM. */

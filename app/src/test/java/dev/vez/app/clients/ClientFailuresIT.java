@@ -1,0 +1,320 @@
+package dev.vez.app.clients;
+
+import static dev.vez.app.server.Answers.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.LinkProxy;
+import dev.vez.app.harness.SharedBroker;
+import dev.vez.client.Consumer;
+import dev.vez.client.NewQueue;
+import dev.vez.client.ReceivedMessage;
+import dev.vez.client.SubscribeOptions;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.fila.v1.GetStatsResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * What the client of each language must do if its user makes a mistake, a handler misbehaves, or a
+ * connection breaks. Languages that are not installed are skipped.
+ */
+@Tag("long")
+@Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
+final class ClientFailuresIT extends SharedBroker {
+
+  private static final Duration SHORT_LEASE = Duration.ofSeconds(1);
+  private static final Duration LONG_LEASE = Duration.ofMinutes(5);
+
+  /** Longer than the broker keeps an expired lease for a worker whose connection broke. */
+  private static final Duration FROZEN = Duration.ofSeconds(12);
+
+  @TempDir private static Path folder;
+
+  private final Map<Language, List<String>> commands = new EnumMap<>(Language.class);
+
+  // Publishing
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLetTheCallerReuseItsBufferAndHeaders(Language language) throws Exception {
+    String queue = createQueue(language, "reused", LONG_LEASE);
+    List<String> lines = IntStream.range(0, 1_000).mapToObj(i -> "line " + i).toList();
+    try (ClientDriver driver = start(language, Map.of())) {
+      assertThat(driver.publish("reuse", queue, Map.of(), lines)).isEmpty();
+    }
+
+    List<ReceivedMessage> messages = take(queue, lines.size());
+    assertThat(messages).map(each -> each.payload().toStringUtf8()).isEqualTo(lines);
+    assertThat(messages).map(each -> "line " + each.headers().get("index")).isEqualTo(lines);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldDeliverAMessageAtOnceIfItsDelayIsNegative(Language language) throws Exception {
+    String queue = createQueue(language, "overdue", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      var _ = publish(driver, queue, Map.of("delay_ms", "-3600000"));
+    }
+
+    assertThat(take(queue, 1)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldTellThatAMessageIsADuplicate(Language language) throws Exception {
+    String queue = createQueue(language, "duplicate", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      Struct first = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
+      Struct second = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
+
+      assertThat(only(first, "duplicates").getBoolValue()).isFalse();
+      assertThat(only(second, "duplicates").getBoolValue()).isTrue();
+      assertThat(only(second, "published")).isEqualTo(only(first, "published"));
+    }
+  }
+
+  // Connections
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldIgnoreProxiesAndCertificatesOfTheEnvironmentForALocalHttpAddress(Language language)
+      throws Exception {
+    String queue = createQueue(language, "direct", LONG_LEASE);
+    int nobody = LoopbackPorts.free();
+    Map<String, String> environment = new HashMap<>();
+    for (String name : List.of("http_proxy", "https_proxy", "HTTPS_PROXY", "grpc_proxy")) {
+      environment.put(name, "http://127.0.0.1:" + nobody);
+    }
+    environment.put("no_proxy", "");
+    environment.put("NO_PROXY", "");
+    environment.put("JAVA_TOOL_OPTIONS", "-Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=" + nobody);
+    environment.put("VEZ_TLS_CA_CERT", folder.resolve("of-another-broker.pem").toString());
+    environment.put("VEZ_ADDR", "http://localhost:" + broker.address().port());
+    try (ClientDriver driver = start(language, environment)) {
+      var _ = publish(driver, queue, Map.of());
+    }
+  }
+
+  /** This address is not a loopback address, but leads to this machine. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldWarnIfItSendsAnApiKeyInClearText(Language language) throws Exception {
+    String address = "http://0.0.0.0:" + broker.address().port();
+    try (ClientDriver driver = start(language, Map.of("VEZ_ADDR", address, "VEZ_API_KEY", "key"))) {
+      var _ = publish(driver, createQueue(language, "clear", LONG_LEASE), Map.of());
+
+      driver.awaitLog("clear text");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldPublishOverANewConnectionIfTheIdleOneWasReset(Language language) throws Exception {
+    String queue = createQueue(language, "reset", LONG_LEASE);
+    int port = LoopbackPorts.free();
+    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+        ClientDriver driver =
+            start(language, Map.of("VEZ_ADDR", address(port), "DRIVER_IDEMPOTENT", "false"))) {
+      var _ = publish(driver, queue, Map.of());
+      proxy.breakConnections();
+      Elapse.of(Duration.ofSeconds(2));
+
+      var _ = publish(driver, queue, Map.of());
+    }
+    assertThat(stats(queue).getDepth()).isEqualTo(2);
+  }
+
+  /** Connecting alone may take 20 seconds in gRPC. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepItsTimeoutIfTheBrokerDoesNotAnswer(Language language) throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        ClientDriver driver =
+            start(
+                language,
+                Map.of("VEZ_ADDR", address(silent.getLocalPort()), "DRIVER_TIMEOUT_MS", "1000"))) {
+      // The first call also waits for the program to start.
+      assertThat(driver.publish("single", "q", Map.of(), List.of("a"))).isNotEmpty();
+      long begin = System.nanoTime();
+
+      String reason = driver.publish("single", "q", Map.of(), List.of("b"));
+
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(8));
+      assertThat(reason).isNotEmpty().isNotEqualTo("OUTCOME_UNKNOWN");
+    }
+  }
+
+  // Workers
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldFailOnlyTheJobWhateverItsHandlerThrows(Language language) throws Exception {
+    String queue = createQueue(language, "throwing", LONG_LEASE);
+    join(client.setConfig("queue." + queue + ".max_attempts", "1"));
+    List<String> failures = List.of("invalid_text", "huge_text", "no_text", "fatal");
+    try (ClientDriver driver = start(language, Map.of())) {
+      failures.forEach(each -> publish(driver, queue, Map.of("fails_with", each)));
+      var _ = publish(driver, queue, Map.of("takes_ms", "1"));
+
+      driver.consume(queue, 1);
+
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      assertThat(driver.events("finished")).hasSize(1);
+    }
+    assertThat(take(queue + ".dlq", failures.size()))
+        .allMatch(each -> each.headers().getOrDefault("vez-attempts", "").contains("nacked"))
+        .map(each -> each.headers().get("fails_with"))
+        .containsExactlyInAnyOrderElementsOf(failures);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldWaitForAQueueThatDoesNotExist(Language language) throws Exception {
+    String queue = "late-" + language;
+    try (ClientDriver driver = start(language, Map.of())) {
+      driver.consume(queue, 1);
+      driver.awaitLog(queue, "does not exist");
+
+      for (String payload : List.of("created", "created again")) {
+        var _ = createQueue(language, "late", LONG_LEASE);
+        assertThat(driver.publish("single", queue, Map.of(), List.of(payload))).isEmpty();
+        driver.await("finished", payload);
+        join(client.deleteQueue(queue));
+      }
+      assertThat(driver.events("ended")).isEmpty();
+    }
+  }
+
+  /** If it released the message, the job could run twice at the same time. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldLogAndNotSettleAJobThatOutlastsTheShutdownTimeout(Language language) throws Exception {
+    String queue = createQueue(language, "abandoned", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
+      String id = publish(driver, queue, Map.of("blocks_ms", "600000"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+
+      driver.terminate();
+
+      driver.awaitLog("abandoned", id);
+      Conditions.await(() -> stats(queue).getActiveConsumers() == 0);
+      Elapse.of(Duration.ofMillis(500));
+      assertThat(stats(queue).getInFlight()).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepTheJobOfAFrozenWorkerForItsVisibilityTimeout(Language language) throws Exception {
+    String queue = createQueue(language, "frozen", LONG_LEASE);
+    int port = LoopbackPorts.free();
+    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
+      var _ = publish(driver, queue, Map.of("together", "2"));
+      driver.consume(queue, 2);
+      driver.await("started", "job");
+
+      driver.signal("STOP");
+      proxy.breakConnections();
+      Elapse.of(FROZEN);
+      assertThat(stats(queue).getInFlight()).isOne();
+      driver.signal("CONT");
+
+      assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      assertThat(driver.events("started")).containsExactly("job", "next");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLogALeaseThatItHasLost(Language language) throws Exception {
+    String queue = createQueue(language, "lost", SHORT_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      String id = publish(driver, queue, Map.of("takes_ms", "600000"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+
+      driver.signal("STOP");
+      assertThat(take(queue, 1)).map(ReceivedMessage::id).containsExactly(id);
+      driver.signal("CONT");
+
+      driver.awaitLog("lost the lease", id);
+    }
+  }
+
+  private ClientDriver start(Language language, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    assumeTrue(language.isInstalled(), "requires " + language.requirement);
+    Map<String, String> environment = new HashMap<>(settings);
+    environment.putIfAbsent("VEZ_ADDR", broker.address().toString());
+    return new ClientDriver(command(language), environment);
+  }
+
+  private synchronized List<String> command(Language language)
+      throws IOException, InterruptedException {
+    if (!commands.containsKey(language)) {
+      commands.put(language, language.prepare(folder));
+    }
+    return commands.get(language);
+  }
+
+  private static String address(int port) {
+    return "http://127.0.0.1:" + port;
+  }
+
+  private String createQueue(Language language, String name, Duration lease) {
+    return join(
+        client.createQueue(NewQueue.named(name + "-" + language).withVisibilityTimeout(lease)));
+  }
+
+  /** Publishes a message with the payload {@code job}, and returns its ID. */
+  private static String publish(ClientDriver driver, String queue, Map<String, String> headers) {
+    return only(driver.answer("single", queue, headers, List.of("job")), "published")
+        .getStringValue();
+  }
+
+  private static Value only(Struct answer, String list) {
+    assertThat(answer.getFieldsMap()).containsKey(list);
+    return answer.getFieldsOrThrow(list).getListValue().getValues(0);
+  }
+
+  private GetStatsResponse stats(String queue) {
+    return join(client.queueStats(queue));
+  }
+
+  private List<ReceivedMessage> take(String queue, int count) {
+    List<ReceivedMessage> taken = new CopyOnWriteArrayList<>();
+    try (Consumer _ =
+        client.subscribe(
+            queue,
+            SubscribeOptions.DEFAULT.withLimit(count),
+            delivery -> taken.add(delivery.message()))) {
+      Conditions.await(() -> taken.size() == count);
+    }
+    return taken;
+  }
+}
