@@ -61,6 +61,9 @@ public final class Delivery {
   /** Whether the ack or nack was sent more than once. */
   private boolean isRepeated;
 
+  /** Unlike {@link #settled}, this changes in the same step in which the nack is queued. */
+  private boolean isNacked;
+
   Delivery(Subscriber subscriber, dev.vez.protos.vez.v1.Delivery delivery, long receivedNanos) {
     this.subscriber = subscriber;
     this.message = ReceivedMessage.of(delivery.getMessage());
@@ -211,6 +214,14 @@ public final class Delivery {
    */
   public boolean isLost() {
     return lost;
+  }
+
+  void nacked() {
+    isNacked = true;
+  }
+
+  boolean isNacked() {
+    return isNacked;
   }
 
   void lose() {

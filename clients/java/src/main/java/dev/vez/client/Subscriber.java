@@ -4,7 +4,6 @@ import dev.vez.client.Delivery.Settling;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -106,7 +105,9 @@ final class Subscriber implements Consumer {
   private final Condition written = lock.newCondition();
 
   // All fields below are guarded by the lock.
-  private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
+
+  /** Messages by ID that no handler has started, in the order of delivery. */
+  private final Map<String, Delivery> waiting = new LinkedHashMap<>();
 
   /** Messages by ID that handlers have started, until the broker has confirmed their settlement. */
   private final Map<String, Delivery> begun = new HashMap<>();
@@ -349,7 +350,7 @@ final class Subscriber implements Consumer {
     lock.lock();
     try {
       while (!closing) {
-        Delivery next = waiting.poll();
+        Delivery next = pollWaiting();
         long now = System.nanoTime();
         if (next == null) {
           // There is nothing else to do, so settlements need not wait for more.
@@ -387,6 +388,10 @@ final class Subscriber implements Consumer {
     } finally {
       lock.unlock();
     }
+  }
+
+  private @Nullable Delivery pollWaiting() {
+    return waiting.isEmpty() ? null : waiting.remove(waiting.keySet().iterator().next());
   }
 
   /**
@@ -470,6 +475,8 @@ final class Subscriber implements Consumer {
         acked.add(delivery);
       } else if (settling.kind() == Settling.Kind.EXTEND) {
         delivery.extended(System.nanoTime(), settling.millis());
+      } else if (settling.kind() == Settling.Kind.NACK) {
+        delivery.nacked();
       }
       if (settlings.size() >= BATCH_MAX || waiting.isEmpty()) {
         flush();
@@ -608,7 +615,7 @@ final class Subscriber implements Consumer {
     String id = delivery.getMessage().getId();
     Delivery before = begun.get(id);
     if (before != null
-        && (acked.contains(before) || (!before.isSettled() && handling.containsValue(before)))) {
+        && (acked.contains(before) || (!before.isNacked() && handling.containsValue(before)))) {
       before.lease(delivery, now); // The ack will name it.
       toReport = before;
       grantMore();
@@ -624,7 +631,8 @@ final class Subscriber implements Consumer {
       return;
     }
     if (!closing) {
-      waiting.add(new Delivery(this, delivery, now));
+      waiting.remove(id); // The lease of an earlier delivery has expired.
+      waiting.put(id, new Delivery(this, delivery, now));
       arrival.signal();
     }
   }

@@ -400,6 +400,26 @@ final class SubscriberTest {
     assertThat(broker.acked()).containsExactly("again-a");
   }
 
+  /** The first delivery was delayed, so its lease has not expired by the client's clock. */
+  @Test
+  void shouldRunAJobOnceThatIsDeliveredAgainWhileItWaitsForAHandler() {
+    CountDownLatch released = new CountDownLatch(1);
+    SubscribeOptions options = SubscribeOptions.DEFAULT.withConcurrency(2).withPrefetch(10);
+    try (Consumer _ = client.subscribe("orders", options, noteUntil(released))) {
+      broker.deliver("a", "b", "c");
+      broker.deliverAgain("c");
+      until(() -> handled.size() == 2);
+      // The client reports this one as started at once, so all earlier ones have arrived by then.
+      broker.deliverAgain("a");
+      until(() -> broker.started.contains(ByteString.copyFromUtf8("lease-of-again-a")));
+      broker.deliver("d");
+      released.countDown();
+      until(() -> broker.acked().contains("d"));
+    }
+    assertThat(handled).containsExactlyInAnyOrder("a", "b", "c", "d");
+    assertThat(broker.acked()).containsExactlyInAnyOrder("again-a", "b", "again-c", "d");
+  }
+
   /** Like a worker that leaves a message to its visibility timeout after an error. */
   @Test
   void shouldRunAJobAgainThatWasNotSettled() {
