@@ -8,6 +8,7 @@ const { inspect, types } = require('node:util');
 const DURATION_MS_MAX = 315_360_000_000;
 const HEADERS_MAX = 128;
 const USED_KEYS_MAX = 100;
+const USED_KEY_BYTES = 256;
 const USED_MAX = 1_000_000_000;
 
 const show = (value) => inspect(value, { depth: 0, breakLength: Infinity, maxStringLength: 60 }).slice(0, 200);
@@ -115,7 +116,12 @@ const message = (value) => {
   };
 };
 
-const used = (value) => record('job.used', value, USED_KEYS_MAX, (field, amount) => number(field, amount, 0, USED_MAX));
+/** The broker would reject an invalid report together with the acks of other jobs. */
+const used = (value) => {
+  const copy = record('job.used', value, USED_KEYS_MAX, (field, amount) => number(field, amount, 0, USED_MAX));
+  Object.keys(copy).forEach((key) => identifier('each key of job.used', key, USED_KEY_BYTES));
+  return copy;
+};
 
 /** Rejects handlers that return before they have done the job. */
 const handler = (value) => {

@@ -71,6 +71,7 @@ test('acks no job whose handler has not done it', async (t) => {
 test('acks a finished job whose handler has damaged it, and logs an invalid report', async (t) => {
   const log = logOf(t);
   const reports = [null, new Map(), { a: NaN }, { a: -1 }, { a: '1' }, { a: 1e10 }, { '\ud83d': 1 }];
+  reports.push({ '': 1 }, { ['k'.repeat(100_000)]: 1 });
   const handlers = reports.map((used) => (job) => Object.assign(job, { used, id: null }));
   assert.deepEqual(await failuresOf(t, { ...handlers, fraction: (job) => (job.used.a = 0.5) }), {});
   assert.equal(log().match(/is not reported.*job\.used/g).length, reports.length);
@@ -194,9 +195,13 @@ test('abandons a job after the shutdown timeout, keeps its lease, and ends the p
 const blockedWorker = async (t, queue, env, afterwards = '') => {
   const worker = program(
     t,
-    `import { readSync } from 'node:fs';
+    `import { execSync } from 'node:child_process';
     const client = new Client();
-    client.consume('${queue}', async () => { console.log('started'); readSync(0, Buffer.alloc(1)); ${afterwards} });
+    client.consume('${queue}', async () => {
+      console.log('started');
+      execSync('read line', { stdio: 'inherit' });
+      ${afterwards}
+    });
     await client.run();`,
     env,
   );

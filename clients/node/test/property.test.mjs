@@ -15,7 +15,7 @@ const anything = fc.anything({
 const mostly = (usual, unusual = anything) => fc.oneof({ arbitrary: usual, weight: 12 }, unusual);
 const text = mostly(
   fc.fullUnicodeString(),
-  fc.constantFrom('__proto__', 'constructor', '\0', '\ufeffa', 'a\ud83d', '\udc00'),
+  fc.constantFrom('', '__proto__', 'constructor', '\0', '\ufeffa', 'a\ud83d', '\udc00'),
 );
 
 const messages = fc.record(
@@ -46,7 +46,7 @@ test('delivers any message unchanged or rejects it, and the worker survives any 
   });
   client.consume(`${queue}.dlq`, ({ id }) => letters.add(id));
   const outcomes = fc.record(
-    { error: fc.oneof(anything, text.map(Error)), used: fc.oneof(anything, fc.dictionary(text, fc.double())) },
+    { error: fc.oneof(anything, text.map(Error)), used: fc.oneof(anything, fc.dictionary(text, mostly(fc.nat(1e9)))) },
     { requiredKeys: ['used'] },
   );
   const failed = new Set();
