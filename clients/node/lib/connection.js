@@ -11,8 +11,8 @@ const validate = require('./validate.js');
 /** Codes with which any stream ends if a retry cannot succeed. */
 const REJECTED = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'UNIMPLEMENTED'];
 
-/** Any broker accepts a request of this size. */
-const SAFE_REQUEST_BYTES = 48 * 1024;
+/** Any broker accepts a message or a request of this size. */
+const SAFE_REQUEST_BYTES = 32 * 1024;
 
 const BATCH_ITEMS = 512;
 
@@ -21,12 +21,16 @@ const DEFAULT_PORT = 5555;
 // A node that has not opened a stream after this time is replaced by another.
 const OPEN_MS = 5_000;
 
+// gRPC has no timeout for connecting, so a channel that has been without a connection for this time is replaced.
+const CONNECT_MS = 10_000;
+
 // Enough for gRPC to write a request.
 const CANCEL_MS = 200;
 
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1\]):\d+$/i;
 
 const OPTIONS = {
+  'grpc.use_local_subchannel_pool': 1, // A new channel makes a new connection.
   'grpc.service_config_disable_resolution': 1, // Saves a DNS query, for which every call would wait.
   'grpc.max_receive_message_length': -1, // The broker has a limit. That of gRPC, 4 MiB, may be lower.
   // Without pings, consumers would never notice that the node hangs, or has lost its power or its network.
@@ -76,7 +80,7 @@ class Stream {
     const response = root.lookupType(`vez.v1.${method}Response`);
     this.node = node;
     this.#method = method;
-    this.#call = node.makeBidiStreamRequest(
+    this.#call = node.client().makeBidiStreamRequest(
       `/vez.v1.VezService/${method}`,
       (value) => request.encode(value).finish(),
       (bytes) => response.toObject(response.decode(bytes), { longs: Number, enums: String, defaults: true }),
@@ -187,6 +191,35 @@ const credentialsOf = (tls, isSecure) => {
   return grpc.credentials.createSsl(trusted, pem('tls.key', key), pem('tls.cert', cert));
 };
 
+/** The channel to one node. */
+class Node {
+  #create;
+  #client;
+  #usableAt;
+
+  constructor(target, credentials) {
+    const options = { ...OPTIONS, 'grpc.enable_http_proxy': LOOPBACK.test(target) ? 0 : 1 };
+    this.#create = () => new grpc.Client(`dns:${target}`, credentials, options);
+  }
+
+  /** Returns the gRPC client for the next call. */
+  client() {
+    const { IDLE, READY } = grpc.connectivityState;
+    if ([IDLE, READY].includes(this.#client?.getChannel().getConnectivityState(false))) {
+      this.#usableAt = performance.now();
+    } else if (!this.#client || performance.now() - this.#usableAt > CONNECT_MS) {
+      this.close();
+      this.#client = this.#create();
+      this.#usableAt = performance.now();
+    }
+    return this.#client;
+  }
+
+  close() {
+    this.#client?.close();
+  }
+}
+
 /**
  * The nodes of a cluster. New calls go to the same node until it fails, then to the next one.
  *
@@ -206,13 +239,7 @@ class Nodes {
     if (apiKey && !isSecure && !targets.every((target) => LOOPBACK.test(target))) {
       warn(`The API key is sent to ${addresses} in clear text, so others on the network can read it. Use https://`);
     }
-    this.#nodes = targets.map(
-      (target) =>
-        new grpc.Client(`dns:${target}`, credentials, {
-          ...OPTIONS,
-          'grpc.enable_http_proxy': LOOPBACK.test(target) ? 0 : 1,
-        }),
-    );
+    this.#nodes = targets.map((target) => new Node(target, credentials));
     // So that clients with the same addresses use all nodes.
     this.#nodes.unshift(...this.#nodes.splice(Math.floor(Math.random() * this.#nodes.length)));
     if (apiKey) {
@@ -234,7 +261,7 @@ class Nodes {
     for (;;) {
       const node = this.#nodes[0];
       const answer = await new Promise((resolve) => {
-        node.makeUnaryRequest(
+        node.client().makeUnaryRequest(
           '/vez.v1.VezService/Cancel',
           (value) => request.encode(value).finish(),
           (bytes) => response.toObject(response.decode(bytes), { enums: String }),

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { Client } from 'vez-client';
-import { clientOf, createQueue, depth, freePort, logOf, program, proxyOf, take } from './support/index.mjs';
+import { clientOf, createQueue, depth, freePort, logOf, program, proxyOf, take, until } from './support/index.mjs';
 
 const texts = (jobs) => jobs.map(({ payload }) => payload.toString());
 
@@ -155,7 +155,7 @@ test('reports duplicates', async (t) => {
 test('rejects only the message that is too large', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
-  const [large, small] = [client.publish(queue, Buffer.alloc(70_000)), client.publish(queue, 'x')];
+  const [large, small] = [client.publish(queue, Buffer.alloc(40_000)), client.publish(queue, 'x')];
   await assert.rejects(large, /max_message_bytes/);
   await small;
 });
@@ -186,12 +186,12 @@ test('publishes after the connection was reset while the event loop was blocked'
 
 test('gives up in time if the broker does not answer, and never sends the message later', async (t) => {
   const proxy = await proxyOf(t);
-  const client = clientOf(t, { address: proxy.address, timeoutMs: 1_000 });
+  const client = clientOf(t, { address: proxy.address, timeoutMs: 2_000 });
   const queue = await createQueue();
   const timesOut = async (call, expected) => {
     const start = performance.now();
     await assert.rejects(call, expected);
-    assert.ok(performance.now() - start < 4_000);
+    assert.ok(performance.now() - start < 4_500);
   };
   await client.publish(queue, 'first');
   proxy.isSilent = true;
@@ -202,6 +202,16 @@ test('gives up in time if the broker does not answer, and never sends the messag
   proxy.reset();
   await client.publish(queue, 'last');
   assert.deepEqual(texts(await take(queue, 2)), ['first', 'last']);
+});
+
+test('replaces a connection whose handshake is never answered', async (t) => {
+  const proxy = await proxyOf(t);
+  const client = clientOf(t, { address: proxy.address, timeoutMs: 1_000 });
+  const queue = await createQueue();
+  proxy.isSilent = true;
+  await assert.rejects(client.publish(queue, 'x'), { code: 'DEADLINE_EXCEEDED' });
+  proxy.isSilent = false;
+  await until(() => client.publish(queue, 'x').catch(() => false));
 });
 
 test('rejects calls after close, which may be called twice', async () => {

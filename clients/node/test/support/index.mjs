@@ -94,8 +94,8 @@ export const program = (t, source, env) =>
   node(t, ['--input-type=module', '--eval', `import { Client } from 'vez-client'; ${source}`], { env });
 
 /**
- * Starts a TCP proxy for the broker. While `isSilent` is set, it drops all data. After `forget`, it resets the existing
- * connections when the client next uses them, as a NAT gateway does.
+ * Starts a TCP proxy for the broker. While `isSilent` is set, it drops all data, and new connections never get an
+ * answer. After `forget`, it resets the existing connections when the client next uses them, as a NAT gateway does.
  */
 export const proxyOf = async (t) => {
   const sockets = new Set();
@@ -106,9 +106,13 @@ export const proxyOf = async (t) => {
     forget: () => sockets.forEach((socket) => forgotten.add(socket)),
   };
   const server = createServer({ noDelay: true }, (client) => {
-    const broker = connect({ port: new URL(process.env.VEZ_ADDR).port, host: '127.0.0.1', noDelay: true });
     sockets.add(client);
     client.on('close', () => sockets.delete(client));
+    if (proxy.isSilent) {
+      client.on('error', () => {});
+      return;
+    }
+    const broker = connect({ port: new URL(process.env.VEZ_ADDR).port, host: '127.0.0.1', noDelay: true });
     for (const [from, to] of [
       [client, broker],
       [broker, client],
