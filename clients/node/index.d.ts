@@ -68,8 +68,8 @@ export interface Job {
    * Amounts that the work has used, by throttle key, such as the tokens of a language model. Set them before the
    * handler ends. The broker then corrects its limits by the difference to the estimated amounts.
    *
-   * At most 100 keys of 1 to 256 bytes, with numbers from 0 to 1,000,000,000, which are rounded up. An invalid report
-   * is logged and not sent.
+   * At most 100 keys of 32 KiB together, with numbers from 0 to 1,000,000,000, which are rounded up. An invalid
+   * report is logged and not sent.
    */
   used: Record<string, number>;
 }

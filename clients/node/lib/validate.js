@@ -8,7 +8,7 @@ const { inspect, types } = require('node:util');
 const DURATION_MS_MAX = 315_360_000_000;
 const HEADERS_MAX = 128;
 const USED_KEYS_MAX = 100;
-const USED_KEY_BYTES = 256;
+const USED_BYTES_MAX = 32 * 1024;
 const USED_MAX = 1_000_000_000;
 
 const show = (value) => inspect(value, { depth: 0, breakLength: Infinity, maxStringLength: 60 }).slice(0, 200);
@@ -119,7 +119,10 @@ const message = (value) => {
 /** The broker would reject an invalid report together with the acks of other jobs. */
 const used = (value) => {
   const copy = record('job.used', value, USED_KEYS_MAX, (field, amount) => number(field, amount, 0, USED_MAX));
-  Object.keys(copy).forEach((key) => identifier('each key of job.used', key, USED_KEY_BYTES));
+  const keys = Object.keys(copy);
+  if (keys.includes('') || Buffer.byteLength(keys.join('')) > USED_BYTES_MAX) {
+    fail('the keys of job.used', `not empty, and at most ${USED_BYTES_MAX} bytes together`, keys, RangeError);
+  }
   return copy;
 };
 
