@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 final class StockGrpcClientIT {
 
-  private enum Security {
+  enum Security {
     NONE,
     TLS_AND_API_KEYS,
     CLIENT_CERTIFICATES_TOO
