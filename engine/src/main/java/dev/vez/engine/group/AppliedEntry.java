@@ -1,7 +1,6 @@
 package dev.vez.engine.group;
 
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.ports.result.Rejection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ record AppliedEntry(
       try {
         beforeAnswers.run();
       } catch (RuntimeException | Error failure) {
-        refuse(new Rejection.OutcomeUnknown("the replica has failed"));
+        refuse();
         throw failure;
       }
     }
@@ -43,9 +42,10 @@ record AppliedEntry(
     }
   }
 
-  void refuse(Rejection reason) {
+  /** Rejects the requests, because the replica has failed. */
+  void refuse() {
     if (waiting != null) {
-      waiting.refuse(reason);
+      waiting.refuse(ProposedEntry.FAILED);
     }
   }
 }

@@ -17,6 +17,7 @@ import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +57,7 @@ public final class GroupReplica<M extends StateMachine> {
   private final GroupStatusListener statusListener;
   private final SerialExecutor groupThread;
   private final SerialExecutor syncExecutor;
-  private final Inbox<M> inbox;
+  private final Inbox inbox;
   private final ApplyBackpressure applyBackpressure;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -101,7 +102,7 @@ public final class GroupReplica<M extends StateMachine> {
     this.logTimeEstimate = new LogTimeEstimate(ports.clock());
     this.groupThread = ports.executors().serial("group-loop");
     this.syncExecutor = ports.executors().serial("group-sync");
-    this.inbox = new Inbox<>(this::wake);
+    this.inbox = new Inbox(this::wake);
     this.applyBackpressure =
         new ApplyBackpressure(options.unappliedEntriesMax(), options.unappliedBytesMax());
   }
@@ -142,6 +143,19 @@ public final class GroupReplica<M extends StateMachine> {
     inbox.offer(request);
   }
 
+  /** Submits a task, or refuses it if this node is not the leader. */
+  public void submitTask(LeaderTask task) {
+    inbox.offer(task);
+  }
+
+  /**
+   * Like {@link #propose}, for the group thread while this node is the leader. The command of a
+   * {@link LeaderTask} can share an entry with the requests that were submitted before the task.
+   */
+  public void proposeAsLeader(InternalCommand command) {
+    Objects.requireNonNull(leader, "leader").proposeSoon(command);
+  }
+
   /** Proposes an internal command, and re-proposes it until it is applied. */
   public void propose(InternalCommand command) {
     inbox.offer(command);
@@ -178,8 +192,9 @@ public final class GroupReplica<M extends StateMachine> {
    * @param question must be short; an exception stops the replica
    */
   public <R> CompletableFuture<Result<R>> query(Function<? super M, ? extends R> question) {
-    StateQuery<M, R> query = new StateQuery<>(question);
-    inbox.offer(query);
+    StateQuery<R> query =
+        new StateQuery<>(() -> question.apply(Objects.requireNonNull(machine, "machine")));
+    inbox.offerQuery(query);
     return query;
   }
 
@@ -342,12 +357,7 @@ public final class GroupReplica<M extends StateMachine> {
     ConsensusGroup joined = ports.consensus().open(number(), opened.logged(), List.of());
     consensus = joined;
     syncBatcher =
-        new SyncBatcher(
-            () -> sync(opened()),
-            syncExecutor,
-            joined.isDurableOnCommit(),
-            new Rejection.OutcomeUnknown("the replica has failed"),
-            this::fail);
+        new SyncBatcher(() -> sync(opened()), syncExecutor, joined.isDurableOnCommit(), this::fail);
     joined.start(appliedIndex, new Listener());
     CompletionStage<Void> _ = joined.whenOpen().thenRun(() -> execute(this::onOpen));
   }
@@ -384,26 +394,8 @@ public final class GroupReplica<M extends StateMachine> {
     if (ended || leader == null) {
       inbox.rejectWaiting(NOT_LEADING);
     } else {
-      run(this::serveInbox);
+      run(leader::pump);
     }
-  }
-
-  private void serveInbox() {
-    Leader current = leader;
-    M asked = machine;
-    if (current == null || asked == null) {
-      inbox.rejectWaiting(NOT_LEADING);
-      return;
-    }
-    for (StateQuery<M, ?> each = inbox.pollQuery(); each != null; each = inbox.pollQuery()) {
-      try {
-        each.run(asked);
-      } catch (Throwable failure) {
-        each.refused(NOT_LEADING); // The exception stops this replica.
-        throw failure;
-      }
-    }
-    current.pump();
   }
 
   private void onCommitted(long index, long term, Supplier<Proposal> proposal) {
@@ -446,21 +438,32 @@ public final class GroupReplica<M extends StateMachine> {
     boolean ownTerm = current != null && current.term() == entry.term() && !applied.staleTerm();
     boolean wasServing = current != null && current.isServing();
     ProposedEntry waiting = current == null ? null : current.applied(entry, applied);
-    Runnable beforeAnswers = listener.beforeAnswers(entry, applied);
-    Runnable afterAnswers = listener.onApplied(entry, applied, ownTerm);
-    if (current != null && waiting != null) {
-      current.appliedWithin(ports.clock().monotonicNanos() - startNanos);
+    Runnable beforeAnswers;
+    Runnable afterAnswers;
+    boolean isAlone = false;
+    try {
+      beforeAnswers = listener.beforeAnswers(entry, applied);
+      afterAnswers = listener.onApplied(entry, applied, ownTerm);
+      if (current != null && waiting != null) {
+        current.appliedWithin(ports.clock().monotonicNanos() - startNanos);
+        isAlone =
+            options.syncsOnGroupThread()
+                && waiting.messages() <= MESSAGES_ALONE_MAX
+                && !current.hasWork();
+        waiting.applied(applied.outcomes());
+      }
+    } catch (Throwable cause) {
+      // The leader has already forgotten the entry, and the batcher does not know it yet.
+      if (waiting != null) {
+        waiting.refuse(ProposedEntry.FAILED);
+      }
+      throw cause;
     }
     if (waiting != null || beforeAnswers != null || afterAnswers != null) {
       Runnable onCompleted =
           current == null || waiting == null
               ? null
               : () -> execute(() -> current.answered(waiting));
-      boolean isAlone =
-          options.syncsOnGroupThread()
-              && waiting != null
-              && waiting.messages() <= MESSAGES_ALONE_MAX
-              && inbox.isEmpty();
       currentBatcher.written(
           new AppliedEntry(waiting, applied.outcomes(), beforeAnswers, afterAnswers, onCompleted),
           isAlone);

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Lock-free. Clients take turns ({@link ClientTurns}). Nothing is limited here: the transport
  * limits the requests of clients, and each source of internal commands has only one of them, or one
  * batch, at a time.
- *
- * @param <M> type of the state machine
  */
-final class Inbox<M> {
+final class Inbox {
 
   /** Requests that the group thread has not seen yet. */
   private final ConcurrentLinkedQueue<CommandRequest> arrived = new ConcurrentLinkedQueue<>();
@@ -26,7 +24,7 @@ final class Inbox<M> {
 
   private final ConcurrentLinkedQueue<InternalCommand> internalCommands =
       new ConcurrentLinkedQueue<>();
-  private final ConcurrentLinkedQueue<StateQuery<M, ?>> queries = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<LeaderTask> tasks = new ConcurrentLinkedQueue<>();
 
   /** True after the group thread was signalled, until it reads the inbox. */
   private final AtomicBoolean signalled = new AtomicBoolean();
@@ -59,13 +57,17 @@ final class Inbox<M> {
     wakeGroupThread(request.messages() <= 1);
   }
 
-  void offer(StateQuery<M, ?> query) {
+  void offerQuery(StateQuery<?> query) {
     Rejection reason = refusal;
-    if (reason != null) {
+    if (reason == null) {
+      offer(query);
+    } else {
       query.refused(reason);
-      return;
     }
-    queries.add(query);
+  }
+
+  void offer(LeaderTask task) {
+    tasks.add(task);
     wakeGroupThread(true);
   }
 
@@ -123,12 +125,19 @@ final class Inbox<M> {
     return internalCommands.poll();
   }
 
-  @Nullable StateQuery<M, ?> pollQuery() {
-    return queries.poll();
+  void runTasks() {
+    for (LeaderTask each = tasks.poll(); each != null; each = tasks.poll()) {
+      try {
+        each.run();
+      } catch (Throwable failure) {
+        each.refused(new Rejection.LeaderUnknown()); // The exception stops this replica.
+        throw failure;
+      }
+    }
   }
 
   boolean isEmpty() {
-    return !hasRequests() && internalCommands.isEmpty() && queries.isEmpty();
+    return !hasRequests() && internalCommands.isEmpty() && tasks.isEmpty();
   }
 
   /** Accepts requests from now on. */
@@ -141,7 +150,7 @@ final class Inbox<M> {
     refusal = reason;
   }
 
-  /** Rejects all requests and queries in the inbox. */
+  /** Rejects all requests and tasks in the inbox. */
   void rejectWaiting(Rejection reason) {
     for (CommandRequest each = pollRequest(); each != null; each = pollRequest()) {
       each.refused(reason);
@@ -154,7 +163,7 @@ final class Inbox<M> {
     for (CommandRequest each = arrived.poll(); each != null; each = arrived.poll()) {
       each.refused(reason);
     }
-    for (StateQuery<M, ?> each = pollQuery(); each != null; each = pollQuery()) {
+    for (LeaderTask each = tasks.poll(); each != null; each = tasks.poll()) {
       each.refused(reason);
     }
     for (InternalCommand each = pollInternalCommand(); each != null; each = pollInternalCommand()) {

@@ -7,7 +7,7 @@ import dev.vez.ports.result.Rejection;
 /**
  * A command of the engine itself. It does not count towards the limits of the inbox. While this
  * node is the leader, the command is re-proposed until an entry with it is applied, so it must be
- * idempotent. Exactly one of {@link #applied} and {@link #abandoned} is called.
+ * idempotent. Exactly one of {@link #durable} and {@link #abandoned} is called.
  */
 public interface InternalCommand {
 
@@ -39,13 +39,21 @@ public interface InternalCommand {
   }
 
   /**
-   * Called when the entry with the command is applied and durable. Not always on the group thread:
-   * the next entries may be applied at the same time.
+   * Called on the group thread when the entry with the command is applied, after the {@linkplain
+   * GroupListener#onApplied listener}. The entry may still be lost, so clients must not learn of it
+   * yet.
    */
   default void applied(CommandOutcome outcome) {}
 
   /**
+   * Called when the entry is also durable. Not always on the group thread: the next entries may be
+   * applied at the same time.
+   */
+  default void durable(CommandOutcome outcome) {}
+
+  /**
    * Called if this node is not, or no longer, the leader. The command may have been applied or not.
+   * On any thread.
    */
   default void abandoned(Rejection reason) {}
 }

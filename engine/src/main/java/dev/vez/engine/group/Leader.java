@@ -51,7 +51,7 @@ final class Leader {
 
   private final long term;
   private final LogClock logClock;
-  private final Inbox<?> inbox;
+  private final Inbox inbox;
   private final ConsensusGroup consensus;
   private final GroupOptions options;
   private final BecomeLeader takeOver;
@@ -79,6 +79,9 @@ final class Leader {
   private boolean serving;
   private boolean resigned;
 
+  /** Whether {@link #pump} will take the internal commands that are added now. */
+  private boolean isPumpDue;
+
   /**
    * Creates a leader that accepts no requests yet. Call {@link #takeOver} next.
    *
@@ -88,7 +91,7 @@ final class Leader {
   Leader(
       long term,
       LogClock logClock,
-      Inbox<?> inbox,
+      Inbox inbox,
       ConsensusGroup consensus,
       GroupOptions options,
       BecomeLeader takeOver,
@@ -129,17 +132,25 @@ final class Leader {
     return inFlight == 0 && internalCommands.isEmpty() && inbox.isEmpty();
   }
 
+  /** Whether anything waits for the next entry. */
+  boolean hasWork() {
+    return internalCommands.hasDue() || !inbox.isEmpty();
+  }
+
   /** Proposes {@link BecomeLeader} in an entry of its own. */
   void takeOver() {
     internalCommands.add(new TakeOver(takeOver));
     pump();
   }
 
-  /** Proposes what is waiting, up to the limit of entries in flight. */
+  /** Runs the waiting tasks, and proposes what is waiting, up to the limit of entries in flight. */
   void pump() {
     if (resigned) {
       return;
     }
+    isPumpDue = true;
+    inbox.runTasks();
+    isPumpDue = false;
     if (serving) { // Before that, only BecomeLeader is proposed.
       takeOwnCommands();
     }
@@ -231,9 +242,13 @@ final class Leader {
     internalCommands.abandon(ofWaiting);
   }
 
-  private void proposeSoon(InternalCommand command) {
+  /** Proposes a command after the current task of the group thread. */
+  void proposeSoon(InternalCommand command) {
     internalCommands.add(command);
-    loop.execute(this::pump);
+    if (!isPumpDue) {
+      isPumpDue = true;
+      loop.execute(this::pump);
+    }
   }
 
   private void takeOwnCommands() {

@@ -14,31 +14,41 @@ import java.util.List;
 record ProposedEntry(
     long sequence, List<InternalCommand> internalCommands, List<CommandRequest> requests) {
 
+  /** The rejection of proposed requests when the replica fails. */
+  static final Rejection FAILED = new Rejection.OutcomeUnknown("the replica has failed");
+
   /**
-   * Answers everything, when the entry is applied and durable.
+   * Reports the outcomes to the internal commands, when the entry is applied.
    *
    * @throws IllegalStateException if the number of outcomes differs from the number of commands
    */
+  void applied(List<CommandOutcome> outcomes) {
+    if (outcomes.size() != size()) {
+      throw new IllegalStateException(
+          "Expected " + size() + " outcomes, but got " + outcomes.size());
+    }
+    for (int i = 0; i < internalCommands.size(); i++) {
+      internalCommands.get(i).applied(outcomes.get(i));
+    }
+  }
+
+  /** Answers everything, when the entry is durable. */
   void answer(List<CommandOutcome> outcomes) {
     int own = internalCommands.size();
     int all = size();
     int answered = 0;
     try {
-      if (outcomes.size() != all) {
-        throw new IllegalStateException(
-            "Expected " + all + " outcomes, but got " + outcomes.size());
-      }
       while (answered < all) {
         int next = answered++;
         if (next < own) {
-          internalCommands.get(next).applied(outcomes.get(next));
+          internalCommands.get(next).durable(outcomes.get(next));
         } else {
           requests.get(next - own).answered(outcomes.get(next));
         }
       }
     } catch (Throwable broken) {
       // The exception stops the group, so the rest must be rejected here.
-      part(sequence, answered, all).refuse(new Rejection.OutcomeUnknown("the group has failed"));
+      part(sequence, answered, all).refuse(FAILED);
       throw broken;
     }
   }

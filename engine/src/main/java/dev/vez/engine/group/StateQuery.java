@@ -3,27 +3,28 @@ package dev.vez.engine.group;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A query on the state machine, with its pending result.
  *
- * @param <M> type of the state machine
  * @param <R> type of the result
  */
-final class StateQuery<M, R> extends CompletableFuture<Result<R>> {
+final class StateQuery<R> extends CompletableFuture<Result<R>> implements LeaderTask {
 
-  private final Function<? super M, ? extends R> question;
+  private final Supplier<? extends R> question;
 
-  StateQuery(Function<? super M, ? extends R> question) {
+  StateQuery(Supplier<? extends R> question) {
     this.question = question;
   }
 
-  void run(M machine) {
-    complete(Result.accepted(question.apply(machine)));
+  @Override
+  public void run() {
+    complete(Result.accepted(question.get()));
   }
 
-  void refused(Rejection reason) {
+  @Override
+  public void refused(Rejection reason) {
     complete(Result.rejected(reason));
   }
 }

@@ -1,6 +1,5 @@
 package dev.vez.engine.group;
 
-import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,6 @@ final class SyncBatcher {
   private final Runnable sync;
   private final SerialExecutor syncExecutor;
   private final boolean isDurableOnCommit;
-  private final Rejection ofFailure;
   private final Consumer<Throwable> onFailure;
   private final ConcurrentLinkedQueue<AppliedEntry> written = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -35,19 +33,16 @@ final class SyncBatcher {
    * @param sync makes everything durable that was written before; throws if it fails
    * @param syncExecutor runs the syncs and completes the entries
    * @param isDurableOnCommit whether entries are durable without a sync
-   * @param ofFailure rejection of pending requests if the group has failed
    * @param onFailure called if a sync fails
    */
   SyncBatcher(
       Runnable sync,
       SerialExecutor syncExecutor,
       boolean isDurableOnCommit,
-      Rejection ofFailure,
       Consumer<Throwable> onFailure) {
     this.sync = sync;
     this.syncExecutor = syncExecutor;
     this.isDurableOnCommit = isDurableOnCommit;
-    this.ofFailure = ofFailure;
     this.onFailure = onFailure;
   }
 
@@ -118,7 +113,7 @@ final class SyncBatcher {
     }
     for (AppliedEntry entry : entries) {
       if (failed) {
-        entry.refuse(ofFailure);
+        entry.refuse();
       } else {
         failOnThrow(entry::complete);
       }

@@ -386,7 +386,7 @@ public final class RekeyRunner {
     }
 
     @Override
-    public void applied(CommandOutcome outcome) {
+    public void durable(CommandOutcome outcome) {
       end(turn);
       next(turn.queue());
     }

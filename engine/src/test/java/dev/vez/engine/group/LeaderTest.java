@@ -15,7 +15,7 @@ class LeaderTest {
   @Test
   void shouldTakeOverBeforeItServesWhatWaitsAlready() {
     VirtualProcess process = new VirtualScheduler().process();
-    Inbox<ScriptedMachine> inbox = new Inbox<>(_ -> {});
+    Inbox inbox = new Inbox(_ -> {});
     inbox.open();
     inbox.offer(new TestRequest("early", 10, () -> {}));
     ManualConsensusGroup consensus = new ManualConsensusGroup(false);

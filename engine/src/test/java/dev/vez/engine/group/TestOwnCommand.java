@@ -42,7 +42,7 @@ final class TestOwnCommand implements InternalCommand {
   }
 
   @Override
-  public void applied(CommandOutcome outcome) {
+  public void durable(CommandOutcome outcome) {
     ends.add("applied");
   }
 

@@ -1,0 +1,17 @@
+package dev.vez.engine.group;
+
+import dev.vez.ports.result.Rejection;
+
+/**
+ * A short task that the leader runs on the group thread, between two entries and before it proposes
+ * the next one. Tasks run in the order of their submission.
+ */
+@FunctionalInterface
+public interface LeaderTask {
+
+  /** Runs the task. An exception stops the replica, after {@link #refused} was called. */
+  void run();
+
+  /** Called instead of {@link #run} if this node is not the leader. On any thread. */
+  default void refused(Rejection reason) {}
+}
