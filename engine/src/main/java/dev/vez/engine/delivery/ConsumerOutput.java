@@ -10,7 +10,7 @@ import java.util.Deque;
 
 /**
  * The deliveries to the transport of one consumer: each one once, and in order. Only used on the
- * delivery thread, except for {@link #close}.
+ * delivery thread, except for {@link #close}, which any thread may call.
  */
 final class ConsumerOutput {
 
@@ -77,7 +77,14 @@ final class ConsumerOutput {
     sink.end(reason);
   }
 
-  /** Releases the transport, because leases may refer to its session for hours. On any thread. */
+  /** Whether deliveries can still be sent to the consumer. */
+  boolean isOpen() {
+    return sink != CLOSED;
+  }
+
+  /**
+   * Stops the deliveries, and releases the transport: leases may refer to its session for hours.
+   */
   void close() {
     sink = CLOSED;
   }

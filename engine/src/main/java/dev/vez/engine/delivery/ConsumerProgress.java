@@ -10,7 +10,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Consumers start messages in the order of delivery. So a consumer has started all messages up
  * to the last one that it has reported as started or has settled. If it does not report starts, it
- * is also working on the next one. Only used on the group thread, except for {@link #started},
- * {@link #settled} and {@link #startedMessages}.
+ * is also working on the next one. Only used on the group thread.
  */
 final class ConsumerProgress {
 
@@ -51,16 +51,16 @@ final class ConsumerProgress {
    * Messages of earlier connections that the consumer continues to process: it has extended their
    * leases over this connection. In the order of their leases.
    */
-  private final ConcurrentSkipListMap<LeaseId, MessageId> resumed = new ConcurrentSkipListMap<>();
+  private final Map<LeaseId, MessageId> resumed = new TreeMap<>();
 
   /** The first lease of the consumer over this connection, or none. */
-  private volatile LeaseId firstLease = LeaseId.NONE;
+  private LeaseId firstLease = LeaseId.NONE;
 
   /** The last message that the consumer has reported as started. */
-  private volatile LeaseId lastStarted = LeaseId.NONE;
+  private final Supplier<LeaseId> lastStarted;
 
   /** The last lease of the consumer, even if it has ended. */
-  private volatile LeaseId lastLease = LeaseId.NONE;
+  private LeaseId lastLease = LeaseId.NONE;
 
   /** The last message that the consumer has settled, in the order of delivery. */
   private LeaseId lastSettled = LeaseId.NONE;
@@ -77,7 +77,11 @@ final class ConsumerProgress {
    */
   private LeaseId lastPrefetched = LeaseId.NONE;
 
-  synchronized void leaseBegun(Deliver deliver, long nowMicros) {
+  ConsumerProgress(Supplier<LeaseId> lastStarted) {
+    this.lastStarted = lastStarted;
+  }
+
+  void leaseBegun(Deliver deliver, long nowMicros) {
     next.put(
         deliver.lease(),
         new InFlight(deliver.message().id(), nowMicros, deliver.deadlineMicros() - nowMicros));
@@ -88,13 +92,14 @@ final class ConsumerProgress {
   }
 
   /** Removes a message that was never sent. Its end says nothing about the earlier messages. */
-  synchronized void leaseWithdrawn(LeaseId lease) {
+  End leaseWithdrawn(LeaseId lease) {
     overtaken.remove(lease);
     next.remove(lease);
+    return End.RETURNED;
   }
 
   /** Removes a message. Returns how its lease has ended. */
-  synchronized End leaseEnded(LeaseId lease, long nowMicros) {
+  End leaseEnded(LeaseId lease, long nowMicros) {
     InFlight ended = next.remove(lease);
     if (ended == null) {
       overtaken.remove(lease);
@@ -126,7 +131,7 @@ final class ConsumerProgress {
         : End.SETTLED;
   }
 
-  /** Called when the consumer settles messages over its connection. On any thread. */
+  /** Called when the consumer settles messages over its connection. */
   void settled(List<Settlement> settlements) {
     for (Settlement each : settlements) {
       LeaseId lease = each.message().lease();
@@ -136,13 +141,6 @@ final class ConsumerProgress {
           && resumed.size() < COMMAND_MESSAGES_MAX) {
         resumed.put(lease, each.message().id());
       }
-    }
-  }
-
-  /** Called when the consumer reports messages as started. On any thread. */
-  synchronized void started(LeaseId last) {
-    if (last.compareTo(lastStarted()) > 0) {
-      lastStarted = last;
     }
   }
 
@@ -173,10 +171,11 @@ final class ConsumerProgress {
       return false;
     }
     message.hasExpired = true;
-    if (overtaken.containsKey(lease) || lease.compareTo(lastStarted()) <= 0) {
+    LeaseId started = lastStarted.get();
+    if (overtaken.containsKey(lease) || lease.compareTo(started) <= 0) {
       return true;
     }
-    if (reportsStarts()) {
+    if (reportsStarts(started)) {
       return false;
     }
     if (stuck.equals(LeaseId.NONE)
@@ -188,13 +187,10 @@ final class ConsumerProgress {
     return lease.equals(stuck);
   }
 
-  /**
-   * Returns the messages that the consumer has started, as many as fit into one command. On any
-   * thread.
-   */
-  synchronized List<LeasedMessage> startedMessages() {
-    LeaseId started = lastStarted();
-    boolean isReported = reportsStarts();
+  /** Returns the messages that the consumer has started, as many as fit into one command. */
+  List<LeasedMessage> startedMessages() {
+    LeaseId started = lastStarted.get();
+    boolean isReported = reportsStarts(started);
     List<LeasedMessage> messages = new ArrayList<>();
     resumed.forEach((lease, message) -> messages.add(new LeasedMessage(message, lease)));
     overtaken.forEach((lease, message) -> messages.add(new LeasedMessage(message.id, lease)));
@@ -229,23 +225,13 @@ final class ConsumerProgress {
   }
 
   /** Whether the consumer has reported the start of what it settled last, or of a later message. */
-  private boolean reportsStarts() {
-    LeaseId started = lastStarted();
+  private boolean reportsStarts(LeaseId started) {
     return !started.equals(LeaseId.NONE) && started.compareTo(lastSettled) >= 0;
   }
 
   private @Nullable InFlight find(LeaseId lease) {
     InFlight found = next.get(lease);
     return found == null ? overtaken.get(lease) : found;
-  }
-
-  /**
-   * The last reported start. None if it is a later lease than this consumer has had: the client may
-   * report anything, for example a lease of another broker.
-   */
-  private LeaseId lastStarted() {
-    LeaseId reported = lastStarted;
-    return reported.compareTo(lastLease) > 0 ? LeaseId.NONE : reported;
   }
 
   /** A message and its lease. */

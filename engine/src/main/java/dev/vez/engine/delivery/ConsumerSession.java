@@ -14,25 +14,15 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.group.InternalCommand;
 import dev.vez.ports.delivery.ConsumerIdentity;
-import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.SubscribeRequest;
-import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer on the leader, from attach to detach.
+ * One consumer on the leader, from attach to detach. Only used on the group thread, except for
+ * {@link #durable}. Other threads use its {@link ConsumerSubscription}.
  *
  * <p>At most one of its commands is proposed at any time. The {@link State} determines which, and
  * the outcome of the command leads to the next state. The group re-proposes a lost command with
@@ -42,9 +32,7 @@ import org.slf4j.LoggerFactory;
  * detached, the last one first. Unless the consumer itself has ended the subscription, it keeps
  * those that it is working on, so that it can continue over another connection.
  */
-final class ConsumerSession implements InternalCommand, Subscription {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
+final class ConsumerSession implements InternalCommand {
 
   /**
    * How long a consumer whose connection broke keeps the messages that it is working on at least,
@@ -57,7 +45,7 @@ final class ConsumerSession implements InternalCommand, Subscription {
    * What the group knows about the consumer.
    *
    * <pre>
-   * NEW -> ATTACHING -> ATTACHED -> DETACHED -> GONE
+   * NEW -> ATTACHING -> ATTACHED -> DETACHED
    * </pre>
    */
   private enum State {
@@ -74,76 +62,61 @@ final class ConsumerSession implements InternalCommand, Subscription {
     ATTACHED,
 
     /** It was closed and gets no more messages. Those in flight are being returned. */
-    DETACHED,
-
-    /** Nothing any more. No command is proposed. */
-    GONE
+    DETACHED
   }
+
+  /**
+   * The end of the subscription.
+   *
+   * @param lastSent later leases are returned to the queue by the detach command
+   * @param isBroken whether the consumer may still be working on messages, because it has not ended
+   *     the subscription itself
+   */
+  private record Closed(LeaseId lastSent, boolean isBroken) {}
 
   private final ConsumerId id;
   private final QueueId queue;
-  private final SubscribeRequest request;
-  private final ConsumerSessionRegistry consumers;
-  private final Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler;
-  private final ConsumerOutput output;
   private final ConsumerIdentity consumer;
+  private final ConsumerSubscription subscription;
+  private final ConsumerSessionRegistry consumers;
   private final DeliveryCredit credit;
-  private final ConsumerProgress progress = new ConsumerProgress();
-  private final CompletableFuture<Result<Subscription>> accepted = new CompletableFuture<>();
-
-  /** Only changes while a command is {@linkplain #proposing proposed}. */
-  private volatile State state = State.NEW;
+  private final InFlightLimit limit;
+  private final ConsumerProgress progress;
+  private State state = State.NEW;
 
   /** Whether a command is proposed and not yet applied. */
-  private final AtomicBoolean proposing = new AtomicBoolean();
+  private boolean isProposing;
 
-  /** Whether the consumer is to be detached. */
-  private volatile boolean closed;
+  /** Null while the subscription is open. */
+  private @Nullable Closed closed;
 
-  /** Whether the consumer may still be working on messages, because it has not closed itself. */
-  private volatile boolean isBroken;
-
-  /** The messages that the consumer keeps after it was detached. Guarded by {@link #proposing}. */
+  /** The messages that the consumer keeps after it was detached. */
   private List<LeasedMessage> kept = List.of();
 
-  /** Whether the leases of {@link #kept} were extended. Guarded by {@link #proposing}. */
-  private boolean isKeeping;
+  /** Whether the leases of {@link #kept} must still be extended. */
+  private boolean mustKeep;
 
-  /** The session has ended: no more commands are proposed, and the sink is not called again. */
-  private volatile boolean over;
+  /** Whether the session has ended, so that it proposes no more commands. */
+  private boolean isOver;
 
-  /** The last lease that the transport has sent. Written before its credit is returned. */
-  private final AtomicReference<LeaseId> sent = new AtomicReference<>(LeaseId.NONE);
-
+  /**
+   * @param maxPerConsumer the configured limit of the queue on messages in flight, 0 for none
+   */
   ConsumerSession(
-      ConsumerId id,
       QueueId queue,
-      SubscribeRequest request,
+      ConsumerIdentity consumer,
       int maxPerConsumer,
-      DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler,
+      ConsumerSubscription subscription,
       ConsumerSessionRegistry consumers) {
-    this.id = id;
     this.queue = queue;
-    this.request = request;
+    this.consumer = consumer;
+    this.subscription = subscription;
     this.consumers = consumers;
-    this.settler = settler;
-    output = new ConsumerOutput(sink);
-    consumer = sink.consumer();
-    boolean hasLimitOfQueue = request.maxInFlight() == SubscribeRequest.LIMIT_OF_QUEUE;
-    credit =
-        new DeliveryCredit(
-            request.credit(),
-            hasLimitOfQueue ? maxPerConsumer : request.maxInFlight(),
-            /* isPaced= */ hasLimitOfQueue && maxPerConsumer == 0);
-  }
-
-  ConsumerId id() {
-    return id;
-  }
-
-  String queueName() {
-    return request.queue();
+    id = subscription.id();
+    credit = subscription.credit();
+    progress = new ConsumerProgress(subscription::lastStarted);
+    limit = new InFlightLimit(subscription.request().maxInFlight(), maxPerConsumer);
+    credit.limitTo(limit.total());
   }
 
   QueueId queue() {
@@ -155,54 +128,36 @@ final class ConsumerSession implements InternalCommand, Subscription {
     return consumer;
   }
 
-  /** Completes when the consumer is attached, or cannot be. */
-  CompletableFuture<Result<Subscription>> accepted() {
-    return accepted;
-  }
-
-  /** Whether deliveries can still be sent to the consumer. */
-  boolean isOpen() {
-    return !closed && !over;
-  }
-
-  /** Whether the group has detached the consumer. */
-  boolean isDetached() {
-    return state == State.DETACHED || state == State.GONE;
-  }
-
-  /** Called when a message is leased to this consumer. On the group thread, in log order. */
-  void leaseBegun(Deliver deliver, long logTimeMicros) {
-    credit.leaseBegun();
-    progress.leaseBegun(deliver, logTimeMicros);
-  }
-
-  /** Called when one of those leases has ended. On the group thread. */
-  void leaseEnded(LeaseId lease, long logTimeMicros) {
-    if (closed && lease.compareTo(sent.get()) > 0) {
-      progress.leaseWithdrawn(lease);
-    } else {
-      adaptPace(progress.leaseEnded(lease, logTimeMicros));
-    }
-    credit.leaseEnded();
-    proposeNext();
-  }
-
-  private void adaptPace(ConsumerProgress.End end) {
-    switch (end) {
-      case SETTLED_FAST -> credit.settled(true);
-      case SETTLED -> credit.settled(false);
-      case EXPIRED -> credit.expired();
-      case RETURNED -> {}
-    }
-  }
-
-  private boolean isReleasing() {
-    return request.atEnd() == SubscribeRequest.AtEnd.RELEASE;
+  ConsumerSubscription subscription() {
+    return subscription;
   }
 
   /** Its messages in flight. */
   ConsumerProgress progress() {
     return progress;
+  }
+
+  boolean isDetached() {
+    return state == State.DETACHED;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Called when a message is leased to this consumer, in log order. */
+  void leaseBegun(Deliver deliver, long logTimeMicros) {
+    limit.leaseBegun();
+    progress.leaseBegun(deliver, logTimeMicros);
+  }
+
+  /** Called when one of those leases has ended. */
+  void leaseEnded(LeaseId lease, long logTimeMicros) {
+    boolean isUnsent = closed != null && lease.compareTo(closed.lastSent()) > 0;
+    limit.leaseEnded(
+        isUnsent ? progress.leaseWithdrawn(lease) : progress.leaseEnded(lease, logTimeMicros));
+    credit.limitTo(limit.total());
+    proposeNext();
   }
 
   /**
@@ -211,115 +166,42 @@ final class ConsumerSession implements InternalCommand, Subscription {
    * another consumer may get it.
    */
   boolean needsExtensions(LeaseId lease) {
-    return request.maxInFlight() == SubscribeRequest.LIMIT_OF_QUEUE
-        && lease.compareTo(sent.get()) <= 0;
+    return subscription.request().maxInFlight() == SubscribeRequest.LIMIT_OF_QUEUE
+        && lease.compareTo(closed == null ? subscription.lastSent() : closed.lastSent()) <= 0;
   }
 
-  @Override
-  public void grant(long messages) {
-    credit.grant(messages);
-    proposeNext();
-  }
-
-  @Override
-  public void sent(LeaseId last, int count) {
-    if (!closed) {
-      sent.accumulateAndGet(last, (known, next) -> next.compareTo(known) > 0 ? next : known);
-      credit.sent(count);
+  /**
+   * Detaches the consumer. Only the first call has an effect.
+   *
+   * @param isBroken true if its connection broke or this node has ended the subscription, false if
+   *     the consumer has ended it
+   */
+  void close(boolean isBroken) {
+    if (closed == null) {
+      closed = new Closed(subscription.lastSent(), isBroken);
       proposeNext();
     }
   }
 
-  @Override
-  public void ready() {
-    consumers.resumeLater(this);
-  }
-
-  @Override
-  public void started(LeaseId last) {
-    progress.started(last);
-  }
-
-  @Override
-  public CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch) {
-    progress.settled(batch.settlements());
-    return settler.apply(batch);
-  }
-
-  /** Detaches the consumer because its connection broke, or this node has ended it. */
-  @Override
-  public void disconnected() {
-    if (isOpen()) {
-      isBroken = true;
-    }
-    close();
-  }
-
-  /** Detaches the consumer because it has ended the subscription. */
-  @Override
-  public void close() {
-    closed = true;
-    proposeNext();
-  }
-
-  /** The transport of the consumer. */
-  ConsumerOutput output() {
-    return output;
-  }
-
-  /** Passes a delivery to the transport. On the delivery thread. */
-  void deliver(Delivery delivery) {
-    credit.delivered(delivery);
-    try {
-      output.deliver(delivery);
-    } catch (RuntimeException faulty) {
-      LOG.warn("Consumer {}: its transport failed, so it is detached", id, faulty);
-      close();
-    }
-  }
-
-  /** Returns the credit of a delivery whose lease ended before it was sent. */
-  void dropDelivery() {
-    credit.dropped();
-    proposeNext();
-  }
-
   /**
-   * Ends the session without a detach command, because the group has already removed the consumer
-   * or will do so. On the delivery thread.
+   * Ends the session without a detach command, because the group has removed the consumer or will
+   * do so.
    */
-  void terminate(Rejection reason) {
-    if (!over) {
-      over = true;
-      consumers.remove(this);
-      report(reason);
-      output.close();
-    }
-  }
-
-  /** Ends the session and detaches the consumer. On the delivery thread. */
-  void dismiss(Rejection reason) {
-    if (isOpen()) {
-      report(reason);
-      disconnected();
-    }
-  }
-
-  private void report(Rejection reason) {
-    if (!accepted.complete(Result.rejected(reason)) && !closed) {
-      output.end(reason);
-    }
+  void terminate() {
+    isOver = true;
   }
 
   /** Proposes the next command, unless one is already proposed or none is needed. */
   void proposeNext() {
-    if (isCommandNeeded() && proposing.compareAndSet(false, true)) {
+    if (!isOver && !isProposing && (!isGranting() || credit.renewRequest())) {
+      isProposing = true;
       consumers.propose(this);
     }
   }
 
-  private boolean isCommandNeeded() {
-    return !over && (state != State.ATTACHED || closed || credit.isRaiseDue());
+  /** Whether its commands only grant credit. */
+  private boolean isGranting() {
+    return state == State.ATTACHED && closed == null;
   }
 
   @Override
@@ -327,7 +209,7 @@ final class ConsumerSession implements InternalCommand, Subscription {
     if (state == State.NEW) {
       credit.raise();
       state = State.ATTACHING;
-    } else if (state == State.ATTACHED && !closed) {
+    } else if (isGranting()) {
       credit.raise();
     }
   }
@@ -337,15 +219,15 @@ final class ConsumerSession implements InternalCommand, Subscription {
     return switch (state) {
       case NEW, ATTACHING -> new AttachConsumer(queue, id, credit.proposed());
       case ATTACHED ->
-          closed
-              ? new DetachConsumer(queue, id, sent.get())
-              : new GrantCredit(queue, id, credit.proposed(), sent.get());
-      case DETACHED, GONE -> returnMessages();
+          closed == null
+              ? new GrantCredit(queue, id, credit.proposed(), subscription.lastSent())
+              : new DetachConsumer(queue, id, closed.lastSent());
+      case DETACHED -> returnMessages();
     };
   }
 
   private Command returnMessages() {
-    if (!kept.isEmpty() && !isKeeping) {
+    if (mustKeep) {
       return new KeepLeases(queue, kept, RECONNECT_MILLIS, /* isDisconnected= */ true);
     }
     LeaseId lastKept = kept.isEmpty() ? LeaseId.NONE : kept.getLast().lease();
@@ -355,86 +237,70 @@ final class ConsumerSession implements InternalCommand, Subscription {
   @Override
   public int messages() {
     return switch (state) {
-      case ATTACHED -> closed ? credit.unsent() : 0;
-      case DETACHED -> (int) Math.min(credit.inFlight(), ConsumerProgress.COMMAND_MESSAGES_MAX);
-      case NEW, ATTACHING, GONE -> 0;
+      case NEW, ATTACHING -> 0;
+      case ATTACHED ->
+          closed == null
+              ? 0
+              : Math.clamp(limit.leased() - credit.done(), 0, DeliveryCredit.AHEAD_MAX);
+      case DETACHED -> (int) Math.min(limit.inFlight(), ConsumerProgress.COMMAND_MESSAGES_MAX);
     };
   }
 
-  /** Only credit can wait. */
   @Override
   public boolean canWait() {
-    return state == State.ATTACHED && !closed;
+    return isGranting();
   }
 
   @Override
   public void applied(CommandOutcome outcome) {
-    state =
-        switch (outcome) {
-          case AttachConsumer.Outcome attach -> onAttach(attach);
-          case GrantCredit.Outcome grant -> onGrant(grant);
-          case DetachConsumer.Detached _ -> onDetached();
-          case CommandOutcome.Applied() -> {
-            isKeeping = true;
-            yield afterDetach();
-          }
-          case ReleaseLeases.Released(var messages) -> messages > 0 ? afterDetach() : finish();
-          default ->
-              throw new IllegalStateException(
-                  "Expected the outcome of a consumer's command, but got " + outcome);
-        };
-    // After the last command the flag stays set, so that nothing more is proposed.
-    if (state != State.GONE) {
-      proposing.set(false);
-      proposeNext();
+    switch (outcome) {
+      case AttachConsumer.Attached() -> state = State.ATTACHED;
+      case GrantCredit.Granted _ -> {}
+      case CommandOutcome.QueueNotFound(), GrantCredit.ConsumerNotFound() -> terminate();
+      case DetachConsumer.Detached _ -> onDetached();
+      case CommandOutcome.Applied() -> mustKeep = false;
+      case ReleaseLeases.Released(var messages) -> {
+        if (messages == 0) {
+          consumers.remove(this);
+        }
+      }
+      default ->
+          throw new IllegalStateException(
+              "Expected the outcome of a consumer's command, but got " + outcome);
     }
+    if (state == State.DETACHED && !hasMessagesToReturn()) {
+      consumers.remove(this);
+    }
+    isProposing = false;
+    proposeNext();
   }
 
-  @Override
-  public void abandoned(Rejection reason) {
-    consumers.terminateLater(this, reason);
-  }
-
-  private State onAttach(AttachConsumer.Outcome outcome) {
-    return switch (outcome) {
-      case AttachConsumer.Attached() -> {
-        accepted.complete(Result.accepted(this));
-        yield State.ATTACHED;
-      }
-      case CommandOutcome.QueueNotFound() -> {
-        consumers.terminateLater(this, new Rejection.QueueNotFound(request.queue()));
-        yield State.GONE;
-      }
-    };
-  }
-
-  private State onGrant(GrantCredit.Outcome outcome) {
-    return switch (outcome) {
-      case GrantCredit.Granted _ -> State.ATTACHED;
-      case GrantCredit.ConsumerNotFound() -> {
-        // If the reason is known, an earlier effect has already reported it.
-        consumers.terminateLater(this, new Rejection.LeaderUnknown());
-        yield State.GONE;
-      }
-    };
-  }
-
-  private State onDetached() {
-    if (isBroken) {
+  private void onDetached() {
+    state = State.DETACHED;
+    if (closed != null && closed.isBroken()) {
       kept = progress.startedMessages();
+      mustKeep = !kept.isEmpty();
     }
-    return afterDetach();
   }
 
-  private State afterDetach() {
-    boolean mustKeep = !kept.isEmpty() && !isKeeping;
-    return isReleasing() && (credit.inFlight() > 0 || mustKeep) ? State.DETACHED : finish();
+  private boolean hasMessagesToReturn() {
+    return subscription.request().atEnd() == SubscribeRequest.AtEnd.RELEASE
+        && (limit.inFlight() > 0 || mustKeep);
   }
 
-  private State finish() {
-    over = true;
-    consumers.remove(this);
-    output.close();
-    return State.GONE;
+  /** Passes on the outcomes that the consumer must learn. Does not touch the session's state. */
+  @Override
+  public void durable(CommandOutcome outcome) {
+    switch (outcome) {
+      case AttachConsumer.Attached() ->
+          subscription.accepted().complete(Result.accepted(subscription));
+      case CommandOutcome.QueueNotFound() ->
+          consumers.terminateLater(
+              subscription, new Rejection.QueueNotFound(subscription.request().queue()));
+      // If the reason is known, an earlier effect has already reported it.
+      case GrantCredit.ConsumerNotFound() ->
+          consumers.terminateLater(subscription, new Rejection.LeaderUnknown());
+      default -> {}
+    }
   }
 }

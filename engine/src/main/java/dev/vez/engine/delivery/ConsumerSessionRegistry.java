@@ -8,6 +8,7 @@ import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.engine.group.InternalCommand;
+import dev.vez.engine.group.LeaderTask;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -15,47 +16,63 @@ import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of the group while this node leads it in one term. Thread-safe. */
+/**
+ * The consumers of the group while this node leads it in one term. Only used on the group thread,
+ * except for the methods that hand work to it or to the delivery thread.
+ */
 final class ConsumerSessionRegistry {
 
-  private final Map<ConsumerId, ConsumerSession> sessions = new ConcurrentHashMap<>();
+  /**
+   * A session that is over stays here until its subscription has ended, so that none is left open
+   * if the replica fails in between.
+   */
+  private final Map<ConsumerId, ConsumerSession> sessions = new LinkedHashMap<>();
 
   /** Consumers unknown to this node that are being detached from the group. */
-  private final Set<ConsumerId> ghosts = ConcurrentHashMap.newKeySet();
+  private final Set<ConsumerId> ghosts = new HashSet<>();
 
   private final AtomicLong lastNumber = new AtomicLong();
-  private final Consumer<InternalCommand> proposer;
-  private final Executor deliveryThread;
-  private final Consumer<ConsumerSession> resuming;
   private final long term;
+  private final Consumer<InternalCommand> proposer;
+  private final Consumer<LeaderTask> groupThread;
+  private final Executor deliveryThread;
+  private final Consumer<ConsumerSubscription> resuming;
+
+  /** Why this node is no longer the leader, null during the term. */
+  private @Nullable Rejection end;
 
   /**
-   * @param proposer proposes a command until it is applied
-   * @param deliveryThread the only thread that calls sinks
+   * @param proposer proposes a command until it is applied; called on the group thread
+   * @param deliveryThread the only thread that delivers to sinks
    * @param resuming delivers the postponed messages of a consumer; called on the delivery thread
    */
   ConsumerSessionRegistry(
       long term,
       Consumer<InternalCommand> proposer,
+      Consumer<LeaderTask> groupThread,
       Executor deliveryThread,
-      Consumer<ConsumerSession> resuming) {
+      Consumer<ConsumerSubscription> resuming) {
     this.term = term;
     this.proposer = proposer;
+    this.groupThread = groupThread;
     this.deliveryThread = deliveryThread;
     this.resuming = resuming;
   }
+
+  // Called by any thread
 
   /**
    * Attaches a consumer.
@@ -69,26 +86,90 @@ final class ConsumerSessionRegistry {
       int maxPerConsumer,
       DeliverySink sink,
       Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settling) {
+    ConsumerId id = new ConsumerId(term, lastNumber.incrementAndGet());
+    ConsumerSubscription subscription = new ConsumerSubscription(id, request, sink, settling, this);
     ConsumerSession session =
-        new ConsumerSession(
-            new ConsumerId(term, lastNumber.incrementAndGet()),
-            queue,
-            request,
-            maxPerConsumer,
-            sink,
-            settling,
-            this);
-    sessions.put(session.id(), session);
-    session.proposeNext();
-    return session.accepted();
+        new ConsumerSession(queue, sink.consumer(), maxPerConsumer, subscription, this);
+    duringTerm(
+        () -> {
+          sessions.put(id, session);
+          session.proposeNext();
+        },
+        reason -> subscription.accepted().complete(Result.rejected(reason)));
+    return subscription.accepted();
   }
 
+  /** Runs a task for a session on the group thread, unless the session has been removed. */
+  void post(ConsumerId id, Consumer<ConsumerSession> task) {
+    groupThread.accept(
+        () -> {
+          ConsumerSession session = sessions.get(id);
+          if (session != null) {
+            task.accept(session);
+          }
+        });
+  }
+
+  /** Delivers postponed messages, because the transport of the consumer has room again. */
+  void resumeLater(ConsumerSubscription subscription) {
+    deliveryThread.execute(() -> resuming.accept(subscription));
+  }
+
+  void terminateLater(ConsumerSubscription subscription, Rejection reason) {
+    deliveryThread.execute(() -> subscription.terminate(reason));
+  }
+
+  /**
+   * Ends all subscriptions and detaches their consumers. The transports learn it first, so that
+   * they send no message that a detach returns to its queue.
+   *
+   * @return completes when the tasks that propose the detach commands are submitted
+   */
+  CompletionStage<Void> dismissAllLater(Rejection reason) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    duringTerm(
+        () -> {
+          for (ConsumerSession session : List.copyOf(sessions.values())) {
+            ConsumerSubscription subscription = session.subscription();
+            deliveryThread.execute(() -> subscription.dismiss(reason));
+          }
+          deliveryThread.execute(() -> done.complete(null));
+        },
+        _ -> done.complete(null));
+    return done;
+  }
+
+  /** Runs a task on the group thread, or its alternative if the term has ended. */
+  private void duringTerm(Runnable task, Consumer<Rejection> otherwise) {
+    groupThread.accept(
+        new LeaderTask() {
+          @Override
+          public void run() {
+            if (end == null) {
+              task.run();
+            } else {
+              otherwise.accept(end);
+            }
+          }
+
+          @Override
+          public void refused(Rejection reason) {
+            otherwise.accept(reason);
+          }
+        });
+  }
+
+  // Called by the group thread
+
+  /** Returns null if there is no such session, or if it is over. */
   @Nullable ConsumerSession find(ConsumerId id) {
-    return sessions.get(id);
+    ConsumerSession session = sessions.get(id);
+    return session == null || session.isOver() ? null : session;
   }
 
   void remove(ConsumerSession session) {
-    sessions.remove(session.id());
+    session.terminate();
+    sessions.remove(session.subscription().id());
   }
 
   void propose(ConsumerSession session) {
@@ -96,12 +177,11 @@ final class ConsumerSessionRegistry {
   }
 
   /**
-   * Called when an attach command is applied and durable, after the outcomes of all earlier entries
-   * were reported. Detaches the consumer again if it had already been detached, because it would
-   * otherwise stay attached until it gets a message.
+   * Called when an attach command is applied. Detaches the consumer again if it had already been
+   * detached, because it would otherwise stay attached until it gets a message.
    */
   void attached(AttachConsumer command) {
-    ConsumerSession session = sessions.get(command.consumer());
+    ConsumerSession session = find(command.consumer());
     if (session == null || session.isDetached()) {
       detachUnknown(command.queue(), command.consumer());
     }
@@ -117,34 +197,14 @@ final class ConsumerSessionRegistry {
     }
   }
 
-  /** Delivers postponed messages, because the transport of the consumer has room again. */
-  void resumeLater(ConsumerSession session) {
-    deliveryThread.execute(() -> resuming.accept(session));
-  }
-
-  void terminateLater(ConsumerSession session, Rejection reason) {
-    deliveryThread.execute(() -> session.terminate(reason));
-  }
-
   /** Ends all sessions without detaching them, because this node has lost leadership. */
-  void terminateAllLater(Rejection reason) {
-    List<ConsumerSession> current = List.copyOf(sessions.values());
-    deliveryThread.execute(() -> current.forEach(session -> session.terminate(reason)));
-  }
-
-  /**
-   * Ends all sessions and detaches their consumers.
-   *
-   * @return completes on the delivery thread when all detach commands are proposed
-   */
-  CompletionStage<Void> dismissAllLater(Rejection reason) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    deliveryThread.execute(
-        () -> {
-          List.copyOf(sessions.values()).forEach(session -> session.dismiss(reason));
-          done.complete(null);
-        });
-    return done;
+  void terminateAll(Rejection reason) {
+    end = reason;
+    for (ConsumerSession session : List.copyOf(sessions.values())) {
+      remove(session);
+      ConsumerSubscription subscription = session.subscription();
+      deliveryThread.execute(() -> subscription.end(reason));
+    }
   }
 
   /**
@@ -167,11 +227,6 @@ final class ConsumerSessionRegistry {
 
     @Override
     public void applied(CommandOutcome outcome) {
-      ghosts.remove(consumer);
-    }
-
-    @Override
-    public void abandoned(Rejection reason) {
       ghosts.remove(consumer);
     }
   }

@@ -34,18 +34,36 @@ record DeliveryBatch(List<Step> steps, Map<MessagePosition, Bytes> readAhead) {
 
   /**
    * Collects the effects, with payloads that are still in memory. Returns null if no consumer is
-   * affected.
+   * affected. On the group thread, because it also ends the sessions of closed consumers, and
+   * detaches unknown ones.
    */
-  static @Nullable DeliveryBatch of(List<Effect> effects, PayloadCache payloadCache) {
+  static @Nullable DeliveryBatch of(
+      List<Effect> effects, ConsumerSessionRegistry consumers, PayloadCache payloadCache) {
     if (effects.isEmpty()) {
       return null;
     }
     List<Step> steps = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       switch (effect) {
-        case Deliver deliver ->
-            steps.add(new Step.HandOut(deliver, payloadCache.find(deliver.message().enqueued())));
-        case CloseConsumer close -> steps.add(new Step.Close(close));
+        case Deliver deliver -> {
+          ConsumerSession session = consumers.find(deliver.consumer());
+          if (session == null) {
+            consumers.detachUnknown(deliver.queue(), deliver.consumer());
+          } else {
+            steps.add(
+                new Step.HandOut(
+                    session.subscription(),
+                    deliver,
+                    payloadCache.find(deliver.message().enqueued())));
+          }
+        }
+        case CloseConsumer close -> {
+          ConsumerSession session = consumers.find(close.consumer());
+          if (session != null) {
+            session.terminate();
+            steps.add(new Step.Close(session.subscription(), close));
+          }
+        }
         case ScheduleTick _ -> {} // Handled by the group thread.
         case SweepFinished _,
             KeysNeeded _,
@@ -65,7 +83,7 @@ record DeliveryBatch(List<Step> steps, Map<MessagePosition, Bytes> readAhead) {
   /** Whether no payload must be read from the store. */
   boolean isInMemory() {
     for (Step step : steps) {
-      if (step instanceof Step.HandOut(_, var payload) && payload == null) {
+      if (step instanceof Step.HandOut(_, _, var payload) && payload == null) {
         return false;
       }
     }
@@ -82,7 +100,7 @@ record DeliveryBatch(List<Step> steps, Map<MessagePosition, Bytes> readAhead) {
     }
     long bytes = 0;
     for (Step step : steps) {
-      if (step instanceof Step.HandOut(var deliver, var payload)) {
+      if (step instanceof Step.HandOut(_, var deliver, var payload)) {
         if (payload == null || deliver.message().failuresHash() != 0) {
           return false;
         }
@@ -100,9 +118,10 @@ record DeliveryBatch(List<Step> steps, Map<MessagePosition, Bytes> readAhead) {
      *
      * @param payload the payload if it is in memory; null if it must be read from the store
      */
-    record HandOut(Deliver deliver, @Nullable Bytes payload) implements Step {}
+    record HandOut(ConsumerSubscription consumer, Deliver deliver, @Nullable Bytes payload)
+        implements Step {}
 
     /** End the stream of a consumer. */
-    record Close(CloseConsumer close) implements Step {}
+    record Close(ConsumerSubscription consumer, CloseConsumer close) implements Step {}
   }
 }

@@ -3,7 +3,6 @@ package dev.vez.engine.delivery;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.effect.CloseConsumer;
 import dev.vez.domain.effect.Deliver;
-import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -36,19 +35,13 @@ final class DeliveryEffectRunner {
   /** Size of the payloads that are read ahead, about as much as a transport takes at a time. */
   private static final int READ_AHEAD_BYTES = 256 << 10;
 
-  private final ConsumerSessionRegistry consumers;
   private final StoredMessageReader messages;
   private final LeaseCheck leaseCheck;
   private final Clock clock;
   private final LogClock logClock;
 
   DeliveryEffectRunner(
-      ConsumerSessionRegistry consumers,
-      StoredMessageReader messages,
-      LeaseCheck leaseCheck,
-      Clock clock,
-      LogClock logClock) {
-    this.consumers = consumers;
+      StoredMessageReader messages, LeaseCheck leaseCheck, Clock clock, LogClock logClock) {
     this.messages = messages;
     this.leaseCheck = leaseCheck;
     this.clock = clock;
@@ -62,9 +55,10 @@ final class DeliveryEffectRunner {
   void readAhead(DeliveryBatch batch) {
     Map<QueueId, SortedSet<MessagePosition>> unread = new LinkedHashMap<>();
     for (DeliveryBatch.Step step : batch.steps()) {
-      if (step instanceof DeliveryBatch.Step.HandOut(var deliver, var payload)
+      if (step instanceof DeliveryBatch.Step.HandOut(var consumer, var deliver, var payload)
           && payload == null
-          && hasRoom(deliver.consumer())) {
+          && consumer.output().isOpen()
+          && consumer.output().postponed().isEmpty()) {
         unread
             .computeIfAbsent(deliver.queue(), _ -> new TreeSet<>())
             .add(deliver.message().enqueued());
@@ -79,44 +73,32 @@ final class DeliveryEffectRunner {
     }
   }
 
-  private boolean hasRoom(ConsumerId consumer) {
-    ConsumerSession session = consumers.find(consumer);
-    return session != null && session.output().postponed().isEmpty();
-  }
-
   void run(DeliveryBatch batch) {
     for (DeliveryBatch.Step step : batch.steps()) {
       switch (step) {
-        case DeliveryBatch.Step.HandOut(var deliver, var payload) ->
+        case DeliveryBatch.Step.HandOut(var consumer, var deliver, var payload) ->
             handOut(
+                consumer,
                 deliver,
                 payload == null ? batch.readAhead().get(deliver.message().enqueued()) : payload);
-        case DeliveryBatch.Step.Close(var close) -> close(close);
+        case DeliveryBatch.Step.Close(var consumer, var close) -> close(consumer, close);
       }
     }
     // A batch has many steps for few consumers, and a second flush has no effect.
     for (DeliveryBatch.Step step : batch.steps()) {
-      if (step instanceof DeliveryBatch.Step.HandOut(var deliver, _)) {
-        ConsumerSession session = consumers.find(deliver.consumer());
-        if (session != null) {
-          session.output().flush();
-        }
+      if (step instanceof DeliveryBatch.Step.HandOut(var consumer, _, _)) {
+        consumer.output().flush();
       }
     }
   }
 
-  private void handOut(Deliver deliver, @Nullable Bytes fresh) {
-    ConsumerSession session = consumers.find(deliver.consumer());
-    if (session == null) {
-      consumers.detachUnknown(deliver.queue(), deliver.consumer());
-      return;
-    }
-    if (!session.output().advanceTo(deliver.lease())) {
+  private void handOut(ConsumerSubscription consumer, Deliver deliver, @Nullable Bytes fresh) {
+    if (!consumer.output().advanceTo(deliver.lease())) {
       return; // Already delivered.
     }
-    // A closed session releases its postponed messages.
-    Deque<Deliver> postponed = session.output().postponed();
-    if (!session.isOpen() || !postponed.isEmpty() || !deliver(session, deliver, fresh)) {
+    // The detach of a closed consumer returns its postponed messages.
+    Deque<Deliver> postponed = consumer.output().postponed();
+    if (!consumer.output().isOpen() || !postponed.isEmpty() || !deliver(consumer, deliver, fresh)) {
       postponed.add(deliver);
     }
   }
@@ -125,50 +107,53 @@ final class DeliveryEffectRunner {
    * Delivers the postponed messages of a consumer, as many as its transport has room for. Those
    * whose leases have expired are dropped.
    */
-  void resume(ConsumerSession session) {
-    Deque<Deliver> postponed = session.output().postponed();
-    while (!postponed.isEmpty() && session.isOpen()) {
+  void resume(ConsumerSubscription consumer) {
+    Deque<Deliver> postponed = consumer.output().postponed();
+    while (!postponed.isEmpty() && consumer.output().isOpen()) {
       Deliver next = postponed.element();
       if (millisLeft(next.deadlineMicros()) == 0) {
-        session.dropDelivery();
-      } else if (!deliver(session, next, null)) {
+        consumer.dropDelivery();
+      } else if (!deliver(consumer, next, null)) {
         break;
       }
       postponed.remove();
     }
-    session.output().flush();
+    consumer.output().flush();
   }
 
   /** Returns false if the transport has no room for the message. */
-  private boolean deliver(ConsumerSession session, Deliver deliver, @Nullable Bytes fresh) {
+  private boolean deliver(ConsumerSubscription consumer, Deliver deliver, @Nullable Bytes fresh) {
     Optional<Bytes> payload =
         fresh == null ? messages.payload(deliver.queue(), deliver.message()) : Optional.of(fresh);
     Optional<FailureHistory> failures =
-        session.queueName().endsWith(Catalogue.DEAD_LETTER_SUFFIX)
+        consumer.request().queue().endsWith(Catalogue.DEAD_LETTER_SUFFIX)
             ? messages.failures(deliver.queue(), deliver.message())
             : Optional.of(FailureHistory.NONE);
     if (payload.isEmpty() || failures.isEmpty()) {
       leaseCheck.requireEnded(
-          deliver.queue(), deliver.message().id(), deliver.lease(), session::dropDelivery);
+          deliver.queue(), deliver.message().id(), deliver.lease(), consumer::dropDelivery);
       return true;
     }
     Delivery delivery =
-        delivery(session, deliver, new MessageContent(payload.get()), failures.get());
-    if (!session.output().hasRoom(delivery.bytes())) {
+        delivery(consumer, deliver, new MessageContent(payload.get()), failures.get());
+    if (!consumer.output().hasRoom(delivery.bytes())) {
       return false;
     }
-    session.deliver(delivery);
+    consumer.deliver(delivery);
     if (delivery.bytes() >= LARGE_BYTES) {
       // Otherwise large messages for many consumers would be in memory at the same time.
-      session.output().flush();
+      consumer.output().flush();
     }
     return true;
   }
 
   private Delivery delivery(
-      ConsumerSession session, Deliver deliver, MessageContent content, FailureHistory failures) {
+      ConsumerSubscription consumer,
+      Deliver deliver,
+      MessageContent content,
+      FailureHistory failures) {
     return new Delivery(
-        session.queueName(),
+        consumer.request().queue(),
         deliver.lease(),
         deliver.fairnessKey(),
         deliver.message(),
@@ -182,15 +167,12 @@ final class DeliveryEffectRunner {
     return Math.max(0, TimeUnit.MICROSECONDS.toMillis(deadlineMicros - logClock.nowMicros()));
   }
 
-  private void close(CloseConsumer close) {
-    ConsumerSession session = consumers.find(close.consumer());
-    if (session != null) {
-      session.terminate(
-          switch (close.reason()) {
-            case QUEUE_DELETED -> new Rejection.QueueNotFound(session.queueName());
-            case LEADER_CHANGED -> new Rejection.LeaderUnknown();
-          });
-    }
+  private void close(ConsumerSubscription consumer, CloseConsumer close) {
+    consumer.terminate(
+        switch (close.reason()) {
+          case QUEUE_DELETED -> new Rejection.QueueNotFound(consumer.request().queue());
+          case LEADER_CHANGED -> new Rejection.LeaderUnknown();
+        });
   }
 
   /** Reacts to a message that is not in the store, although it was in flight. */

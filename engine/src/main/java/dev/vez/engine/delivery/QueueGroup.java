@@ -336,18 +336,20 @@ public final class QueueGroup {
       this.machine = machine;
       consumers =
           new ConsumerSessionRegistry(
-              term, replica::propose, QueueGroup.this::runDelivery, this::resume);
+              term,
+              replica::proposeAsLeader,
+              replica::submitTask,
+              QueueGroup.this::runDelivery,
+              this::resume);
       inFlightMessages = new InFlightMessages(consumers, logClock.nowMicros());
       failureEffects =
           new FailureEffectRunner(replica::propose, failureJudge.get(), inFlightMessages);
       messages = new StoredMessageReader(store, payloadCache, QueueGroup.this::runDelivery);
-      deliveries =
-          new DeliveryEffectRunner(
-              consumers, messages, this::requireEnded, ports.clock(), logClock);
+      deliveries = new DeliveryEffectRunner(messages, this::requireEnded, ports.clock(), logClock);
     }
 
-    private void resume(ConsumerSession session) {
-      deliveries.resume(session);
+    private void resume(ConsumerSubscription consumer) {
+      deliveries.resume(consumer);
     }
 
     Optional<Bytes> readPayload(LeaseRecord lease) {
@@ -424,7 +426,7 @@ public final class QueueGroup {
       clockJumps.flush();
       if (ended != null) {
         ended.messages.close();
-        ended.consumers.terminateAllLater(reason);
+        ended.consumers.terminateAll(reason);
       }
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
@@ -482,21 +484,20 @@ public final class QueueGroup {
       current.returnedMessages.note(entry, applied);
       Runnable failures = current.failureEffects.of(applied.effects(), asked.logTimeMicros());
       payloadCache.add(entry.index(), applied.mutations());
-      DeliveryBatch batch = DeliveryBatch.of(applied.effects(), payloadCache);
+      DeliveryBatch batch = DeliveryBatch.of(applied.effects(), current.consumers, payloadCache);
       if (batch != null && !batch.isInMemory()) {
         runDelivery(() -> current.deliveries.readAhead(batch));
       }
       Runnable metrics = meter.of(entry, applied);
-      List<AttachConsumer> attached =
-          entry.proposal().commands().stream()
-              .filter(AttachConsumer.class::isInstance)
-              .map(AttachConsumer.class::cast)
-              .toList();
-      if (applied.effects().isEmpty() && metrics == null && attached.isEmpty()) {
+      for (Command command : entry.proposal().commands()) {
+        if (command instanceof AttachConsumer attach) {
+          current.consumers.attached(attach);
+        }
+      }
+      if (applied.effects().isEmpty() && metrics == null) {
         return null;
       }
       return () -> {
-        attached.forEach(current.consumers::attached);
         if (batch != null) {
           Runnable delivery = () -> runOrFail(() -> current.deliveries.run(batch));
           if (batch.isBrief()) {

@@ -12,6 +12,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.group.InternalCommand;
+import dev.vez.engine.group.LeaderTask;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,9 +34,15 @@ class ConsumerSessionTest {
 
   private final ArrayDeque<InternalCommand> proposed = new ArrayDeque<>();
   private final List<Runnable> ends = new ArrayList<>();
+  private Consumer<LeaderTask> groupThread = LeaderTask::run;
   private Executor deliveryThread = Runnable::run;
   private final ConsumerSessionRegistry consumers =
-      new ConsumerSessionRegistry(2, proposed::add, task -> deliveryThread.execute(task), _ -> {});
+      new ConsumerSessionRegistry(
+          2,
+          proposed::add,
+          task -> groupThread.accept(task),
+          task -> deliveryThread.execute(task),
+          _ -> {});
   private final RecordingSink sink = new RecordingSink();
   private CompletableFuture<Result<Subscription>> result = new CompletableFuture<>();
 
@@ -151,11 +159,12 @@ class ConsumerSessionTest {
   }
 
   @Test
-  void shouldEndWhereItsCommandIsAbandoned() {
+  void shouldEndWithTheTerm() {
     Subscription subscription = attached();
     handOver(subscription, 1, 2);
 
-    proposed.remove().abandoned(new Rejection.LeaderAt("other"));
+    proposed.clear();
+    consumers.terminateAll(new Rejection.LeaderAt("other"));
     handOver(subscription, 3, 4);
 
     assertThat(sink.end()).isEqualTo(new Rejection.LeaderAt("other"));
@@ -176,9 +185,71 @@ class ConsumerSessionTest {
   }
 
   @Test
+  void shouldAcceptOnlyWhenTheAttachIsDurable() {
+    InternalCommand attach = proposed.remove();
+
+    attach.applied(new AttachConsumer.Attached());
+    assertThat(result).isNotDone();
+    attach.durable(new AttachConsumer.Attached());
+
+    assertThat(result).isDone();
+  }
+
+  @Test
+  void shouldAnswerAConsumerWhoseRejectionNeverBecomesDurable() {
+    proposed.remove().applied(new CommandOutcome.QueueNotFound());
+
+    consumers.terminateAll(new Rejection.LeaderUnknown());
+
+    assertThat(result).isCompletedWithValue(Result.rejected(new Rejection.LeaderUnknown()));
+  }
+
+  @Test
+  void shouldRejectAConsumerThatReachesTheGroupThreadAfterTheTerm() {
+    attached();
+    List<LeaderTask> tasks = holdTasks();
+    CompletableFuture<Result<Subscription>> late = subscribe();
+
+    consumers.terminateAll(new Rejection.LeaderUnknown());
+    tasks.forEach(LeaderTask::run);
+
+    assertThat(late).isCompletedWithValue(Result.rejected(new Rejection.LeaderUnknown()));
+    assertThat(proposed).isEmpty();
+  }
+
+  @Test
+  void shouldWakeTheGroupThreadOnlyOnceForEachRaise() {
+    Subscription subscription = attached();
+    List<LeaderTask> tasks = holdTasks();
+
+    handOver(subscription, 1, 1);
+    assertThat(tasks).isEmpty();
+    handOver(subscription, 2, 3);
+    assertThat(proposed).isEmpty();
+    tasks.removeFirst().run();
+    handOver(subscription, 4, 4);
+
+    assertThat(tasks).isEmpty();
+    assertThat(nextCommand()).isEqualTo(new GrantCredit(QUEUE, ID, 8, lease(4)));
+  }
+
+  /** The transport may be in the middle of a response when the node ends the subscription. */
+  @Test
+  void shouldNotReturnWhatWasSentBeforeTheGroupThreadLearnedOfTheEnd() {
+    Subscription subscription = attached();
+    List<LeaderTask> tasks = holdTasks();
+
+    subscription.disconnected();
+    subscription.sent(lease(1), 1);
+    tasks.forEach(LeaderTask::run);
+
+    assertThat(nextCommand()).isEqualTo(new DetachConsumer(QUEUE, ID, lease(1)));
+  }
+
+  @Test
   void shouldTakeEachLeaseOnceAndInOrder() {
     attached();
-    ConsumerOutput output = session().output();
+    ConsumerOutput output = session().subscription().output();
 
     assertThat(output.advanceTo(lease(5))).isTrue();
     assertThat(output.advanceTo(lease(5))).isFalse();
@@ -212,6 +283,12 @@ class ConsumerSessionTest {
         .toCompletableFuture();
   }
 
+  private List<LeaderTask> holdTasks() {
+    List<LeaderTask> tasks = new ArrayList<>();
+    groupThread = tasks::add;
+    return tasks;
+  }
+
   private Subscription attached() {
     nextCommand();
     applied(new AttachConsumer.Attached());
@@ -236,7 +313,9 @@ class ConsumerSessionTest {
   }
 
   private void applied(CommandOutcome outcome) {
-    proposed.remove().applied(outcome);
+    InternalCommand command = proposed.remove();
+    command.applied(outcome);
+    command.durable(outcome);
   }
 
   private static void handOver(Subscription subscription, int from, int to) {

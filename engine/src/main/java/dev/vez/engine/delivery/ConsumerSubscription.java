@@ -1,0 +1,191 @@
+package dev.vez.engine.delivery;
+
+import dev.vez.domain.id.ConsumerId;
+import dev.vez.domain.id.LeaseId;
+import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.DeliverySink;
+import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SubscribeRequest;
+import dev.vez.ports.delivery.Subscription;
+import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The side of a consumer that the transport and the delivery thread use. What happens to each
+ * message only advances counters, which the group thread reads when it needs them. Everything else
+ * reaches the {@link ConsumerSession} as a task for the group thread. Thread-safe.
+ */
+final class ConsumerSubscription implements Subscription {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerSubscription.class);
+
+  private final ConsumerId id;
+  private final SubscribeRequest request;
+  private final Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler;
+  private final ConsumerSessionRegistry consumers;
+  private final ConsumerOutput output;
+  private final DeliveryCredit credit;
+  private final CompletableFuture<Result<Subscription>> accepted = new CompletableFuture<>();
+
+  /** The last lease that was passed to the transport. Only written by the delivery thread. */
+  private volatile LeaseId lastDelivered = LeaseId.NONE;
+
+  /** The last lease that the transport has sent. Written before its credit is returned. */
+  private final AtomicReference<LeaseId> lastSent = new AtomicReference<>(LeaseId.NONE);
+
+  private final AtomicReference<LeaseId> lastStarted = new AtomicReference<>(LeaseId.NONE);
+
+  ConsumerSubscription(
+      ConsumerId id,
+      SubscribeRequest request,
+      DeliverySink sink,
+      Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler,
+      ConsumerSessionRegistry consumers) {
+    this.id = id;
+    this.request = request;
+    this.settler = settler;
+    this.consumers = consumers;
+    output = new ConsumerOutput(sink);
+    credit = new DeliveryCredit(request.credit());
+  }
+
+  ConsumerId id() {
+    return id;
+  }
+
+  SubscribeRequest request() {
+    return request;
+  }
+
+  ConsumerOutput output() {
+    return output;
+  }
+
+  DeliveryCredit credit() {
+    return credit;
+  }
+
+  /** Completes when the consumer is attached, or cannot be. */
+  CompletableFuture<Result<Subscription>> accepted() {
+    return accepted;
+  }
+
+  /** The last lease that the transport has sent, or none. */
+  LeaseId lastSent() {
+    return lastSent.get();
+  }
+
+  /** The last lease that the consumer has reported as started, or none. */
+  LeaseId lastStarted() {
+    return lastStarted.get();
+  }
+
+  // Called by the transport
+
+  @Override
+  public void grant(long messages) {
+    credit.grant(messages);
+    requestRaise();
+  }
+
+  @Override
+  public void sent(LeaseId last, int count) {
+    lastSent.accumulateAndGet(last, ConsumerSubscription::later);
+    credit.sent(count);
+    requestRaise();
+  }
+
+  @Override
+  public void ready() {
+    consumers.resumeLater(this);
+  }
+
+  @Override
+  public void started(LeaseId last) {
+    // The client may report anything, for example a lease of another broker.
+    if (last.compareTo(lastDelivered) <= 0) {
+      lastStarted.accumulateAndGet(last, ConsumerSubscription::later);
+    }
+  }
+
+  @Override
+  public CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch) {
+    // First, because the size of the request decides which thread acts as the group thread.
+    CompletionStage<Result<List<Result<Done>>>> results = settler.apply(batch);
+    consumers.post(id, session -> session.progress().settled(batch.settlements()));
+    return results;
+  }
+
+  @Override
+  public void disconnected() {
+    output.close();
+    consumers.post(id, session -> session.close(/* isBroken= */ true));
+  }
+
+  @Override
+  public void close() {
+    output.close();
+    consumers.post(id, session -> session.close(/* isBroken= */ false));
+  }
+
+  // Called by the delivery thread
+
+  /** Passes a delivery to the transport. */
+  void deliver(Delivery delivery) {
+    lastDelivered = delivery.lease();
+    credit.delivered(delivery.bytes());
+    try {
+      output.deliver(delivery);
+    } catch (RuntimeException faulty) {
+      LOG.warn("Consumer {}: its transport failed, so it is detached", id, faulty);
+      close();
+    }
+  }
+
+  /** Returns the credit of a delivery whose lease ended before it was sent. On any thread. */
+  void dropDelivery() {
+    credit.dropped();
+    requestRaise();
+  }
+
+  /** Tells the consumer that the subscription has ended, unless it knows that. */
+  void end(Rejection reason) {
+    if (!accepted.complete(Result.rejected(reason))) {
+      output.end(reason);
+    }
+    output.close();
+  }
+
+  /** Ends the subscription, and detaches the consumer as if its connection had broken. */
+  void dismiss(Rejection reason) {
+    boolean wasOpen = output.isOpen();
+    end(reason);
+    if (wasOpen) { // Otherwise, another thread has closed it and knows how.
+      disconnected();
+    }
+  }
+
+  /** Ends the subscription of a consumer that the group has removed. */
+  void terminate(Rejection reason) {
+    end(reason);
+    consumers.post(id, consumers::remove);
+  }
+
+  private void requestRaise() {
+    if (credit.requestRaise()) {
+      consumers.post(id, ConsumerSession::proposeNext);
+    }
+  }
+
+  private static LeaseId later(LeaseId one, LeaseId other) {
+    return one.compareTo(other) > 0 ? one : other;
+  }
+}
