@@ -1,6 +1,5 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.LimitName;
@@ -340,16 +339,6 @@ public record Scenario(
         .orElseThrow();
   }
 
-  /**
-   * Returns the value.
-   *
-   * @param unused random numbers for options that no longer exist. Without them, all seeds would
-   *     mean other runs, also those that docs/simulation.md lists
-   */
-  private static <T> T after(long unused, T value) {
-    return value;
-  }
-
   /** Draws small limits, so that runs reach them. */
   private static EngineOptions options(SeededRandom chance) {
     return new EngineOptions(
@@ -357,15 +346,14 @@ public record Scenario(
             chance.skewed(1, 64),
             chance.skewed(200, 20_000),
             chance.between(1, 4),
-            after(
-                chance.skewed(5, 1_000) + chance.skewed(2_000L, 1_000_000L), chance.between(4, 16)),
+            chance.between(4, 16),
             // Never reached: the simulated library checks only the number of entries before a
             // delivery.
             GroupOptions.UNAPPLIED_BYTES_LIMIT,
             chance.skewed(1L, 200L),
             GroupOptions.DEFAULT.lingerMillis(),
-            after(chance.skewed(1L, 100L), chance.percent(50))),
-        after(chance.skewed(12, 200), chance.skewed(0L, 100_000L)),
+            /* syncsOnGroupThread= */ chance.percent(50)),
+        chance.skewed(0L, 100_000L),
         RequestLimits.DEFAULT,
         new HookOptions(
             chance.between(1, 3),
@@ -373,7 +361,7 @@ public record Scenario(
             chance.skewed(3_000L, 500_000L),
             chance.percent(30) ? OnScriptError.REJECT : OnScriptError.DEFAULT,
             true),
-        new AdminOptions(1, after(chance.skewed(2, 20), ConfigLimits.DEFAULT)),
+        AdminOptions.DEFAULT,
         new GroupSettings(
             chance.percent(50) ? 1 : chance.skewed(1, 10),
             chance.percent(50) ? 10_000 : chance.skewed(1, 100),
