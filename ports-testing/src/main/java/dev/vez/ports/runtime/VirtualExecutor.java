@@ -7,7 +7,11 @@ final class VirtualExecutor implements SerialExecutor {
 
   private record Task(long number, Runnable body) {}
 
+  /** As in production: enough to propose an entry, apply it, and propose the next one. */
+  private static final int TASKS_HERE_MAX = 3;
+
   private final VirtualScheduler scheduler;
+  private final VirtualProcess process;
   private final String name;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private boolean paused;
@@ -15,8 +19,9 @@ final class VirtualExecutor implements SerialExecutor {
   private boolean running;
   private boolean closed;
 
-  VirtualExecutor(VirtualScheduler scheduler, String name) {
+  VirtualExecutor(VirtualScheduler scheduler, VirtualProcess process, String name) {
     this.scheduler = scheduler;
+    this.process = process;
     this.name = name;
   }
 
@@ -28,6 +33,39 @@ final class VirtualExecutor implements SerialExecutor {
   public void execute(Runnable task) {
     if (!closed) {
       tasks.add(new Task(scheduler.nextNumber(), task));
+    }
+  }
+
+  @Override
+  public void executeHere(Runnable task) {
+    if (scheduler.takesFastPath()) {
+      runHere(task, 1);
+    } else {
+      execute(task);
+    }
+  }
+
+  /**
+   * On the fast path, the task runs before the caller continues, or after tasks that are submitted
+   * later. Real threads can do both.
+   */
+  @Override
+  public void executeSoon(Runnable task) {
+    if (!scheduler.takesFastPath()) {
+      execute(task);
+    } else if (scheduler.takesFastPath()) {
+      runHere(task, TASKS_HERE_MAX);
+    } else {
+      process.runOnOtherThread(() -> runHere(task, TASKS_HERE_MAX));
+    }
+  }
+
+  /** Runs a task at once if the executor is idle, and then those that it submits. */
+  private void runHere(Runnable task, int max) {
+    boolean isIdle = tasks.isEmpty();
+    execute(task);
+    for (int i = 0; isIdle && i < max && isReady(); i++) {
+      runFirst();
     }
   }
 

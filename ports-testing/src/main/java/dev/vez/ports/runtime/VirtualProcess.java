@@ -22,7 +22,7 @@ public final class VirtualProcess implements Clock, Timers, SerialExecutorFactor
 
   VirtualProcess(VirtualScheduler scheduler) {
     this.scheduler = scheduler;
-    this.timerExecutor = new VirtualExecutor(scheduler, "timers");
+    this.timerExecutor = new VirtualExecutor(scheduler, this, "timers");
     scheduler.add(timerExecutor);
   }
 
@@ -84,7 +84,7 @@ public final class VirtualProcess implements Clock, Timers, SerialExecutorFactor
 
   @Override
   public SerialExecutor serial(String name) {
-    VirtualExecutor executor = new VirtualExecutor(scheduler, name);
+    VirtualExecutor executor = new VirtualExecutor(scheduler, this, name);
     if (crashed) {
       executor.crash();
     } else {
@@ -129,8 +129,9 @@ public final class VirtualProcess implements Clock, Timers, SerialExecutorFactor
     scheduler.removeTimersOf(this);
   }
 
-  void fire(VirtualTimer timer) {
-    timerExecutor.execute(timer);
+  /** Runs a task on a thread that is none of the serial executors. */
+  void runOnOtherThread(Runnable task) {
+    timerExecutor.execute(task);
   }
 
   private VirtualExecutor named(String name) {

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Tasks take no time. If no task is ready, time advances to the next timer. Each serial executor
  * runs its own tasks in order. The order between executors is that of the tasks, or random if a
- * source of randomness is given, as with real threads.
+ * source of randomness is given, as with real threads. That source also decides whether {@link
+ * SerialExecutor#executeHere} and {@link SerialExecutor#executeSoon} take the fast path, on which
+ * the caller runs the task.
  *
  * <p>Not thread-safe.
  */
@@ -139,6 +141,11 @@ public final class VirtualScheduler {
     timers.remove(timer);
   }
 
+  /** Decides whether a task that may run on the thread of its caller does so. */
+  boolean takesFastPath() {
+    return chance != null && chance.nextLong() % 2 == 0;
+  }
+
   long nextNumber() {
     return nextNumber++;
   }
@@ -154,7 +161,7 @@ public final class VirtualScheduler {
   private void fireDueTimers() {
     while (!timers.isEmpty() && timers.element().dueNanos() <= nowNanos) {
       VirtualTimer timer = timers.remove();
-      timer.process().fire(timer);
+      timer.process().runOnOtherThread(timer);
     }
   }
 

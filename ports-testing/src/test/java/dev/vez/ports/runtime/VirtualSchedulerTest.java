@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +35,41 @@ class VirtualSchedulerTest {
   void shouldInterleaveExecutorsByChanceAndAlikeForTheSameSeed() {
     assertThat(interleaving(1)).isEqualTo(interleaving(1)).isNotEqualTo(interleaving(2));
     assertThat(interleaving(1).replace("b", "")).isEqualTo("a".repeat(50));
+  }
+
+  @Test
+  void shouldRunTasksBeforeAndAfterLaterOnesAndInTheCallerByChance() {
+    Set<String> orders = new HashSet<>();
+    for (int seed = 0; seed < 100; seed++) {
+      VirtualScheduler random = new VirtualScheduler(new SplittableRandom(seed)::nextLong);
+      SerialExecutor executor = random.process().serial("tasks");
+      StringBuilder order = new StringBuilder();
+
+      executor.executeSoon(() -> order.append("soon "));
+      order.append("caller ");
+      executor.execute(() -> order.append("later "));
+      random.runReady();
+
+      orders.add(order.toString());
+    }
+
+    assertThat(orders)
+        .containsExactlyInAnyOrder(
+            "soon caller later ", "caller soon later ", "caller later soon ");
+  }
+
+  @Test
+  void shouldRunATaskInTheCallerOnlyIfTheExecutorIsIdle() {
+    VirtualProcess fast = new VirtualScheduler(() -> 0).process();
+    SerialExecutor executor = fast.serial("tasks");
+
+    executor.executeHere(() -> seen.add("idle"));
+    fast.pause("tasks");
+    executor.executeHere(() -> seen.add("paused"));
+    fast.resume("tasks");
+    executor.executeHere(() -> seen.add("behind another task"));
+
+    assertThat(seen).containsExactly("idle");
   }
 
   @Test

@@ -24,7 +24,8 @@ public final class Mutants {
             IdempotencyMutants.all(),
             ScheduleMutants.all(),
             AccessMutants.all(),
-            MaintenanceMutants.all())
+            MaintenanceMutants.all(),
+            FastPathMutants.all())
         .flatMap(List::stream)
         .toList();
   }
