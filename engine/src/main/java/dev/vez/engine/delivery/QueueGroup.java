@@ -145,9 +145,9 @@ public final class QueueGroup {
     replica.submit(request);
   }
 
-  /** Proposes internal commands. Each is re-proposed until it is applied. */
-  public void proposeAll(List<InternalCommand> commands) {
-    replica.proposeAll(commands);
+  /** Proposes an internal command, and re-proposes it until it is applied. */
+  public void propose(InternalCommand command) {
+    replica.propose(command);
   }
 
   /** Submits a command of the engine itself for the catalogue, and completes with its outcome. */

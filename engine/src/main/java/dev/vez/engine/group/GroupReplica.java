@@ -107,8 +107,7 @@ public final class GroupReplica<M extends StateMachine> {
         new ApplyBackpressure(options.unappliedEntriesMax(), options.unappliedBytesMax());
   }
 
-  /** Group number. */
-  public int number() {
+  private int number() {
     return definition.number();
   }
 
@@ -159,16 +158,6 @@ public final class GroupReplica<M extends StateMachine> {
   /** Proposes an internal command, and re-proposes it until it is applied. */
   public void propose(InternalCommand command) {
     inbox.offer(command);
-  }
-
-  /**
-   * Proposes internal commands in order. They go into one entry, unless it is full or a command is
-   * lost and re-proposed.
-   *
-   * @param commands one or more
-   */
-  public void proposeAll(List<InternalCommand> commands) {
-    inbox.offerAll(commands);
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.vez.engine.group;
 
 import dev.vez.ports.result.Rejection;
-import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -11,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that waits for the group thread. Any thread may add; only the group thread removes.
  * Lock-free. Clients take turns ({@link ClientTurns}). Nothing is limited here: the transport
- * limits the requests of clients, and each source of internal commands has only one of them, or one
- * batch, at a time.
+ * limits the requests of clients, and each source of internal commands has only a few of them at a
+ * time.
  */
 final class Inbox {
 
@@ -73,12 +72,6 @@ final class Inbox {
 
   void offer(InternalCommand command) {
     internalCommands.add(command);
-    wakeGroupThread(true);
-  }
-
-  /** Adds several commands at once, so that the group thread sees all of them or none. */
-  void offerAll(List<InternalCommand> commands) {
-    internalCommands.addAll(commands);
     wakeGroupThread(true);
   }
 

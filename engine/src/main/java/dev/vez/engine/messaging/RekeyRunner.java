@@ -349,7 +349,7 @@ public final class RekeyRunner {
               batch.isLast() && !isCut,
               failed,
               fairnessKeyBytesMax);
-      group.proposeAll(List.of(new Verdicts(command, commandBytes, turn)));
+      group.propose(new Verdicts(command, commandBytes, turn));
     }
 
     private MessageCursor firstUnread() {

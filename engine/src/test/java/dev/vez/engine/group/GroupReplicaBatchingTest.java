@@ -96,10 +96,9 @@ class GroupReplicaBatchingTest {
 
     group.machine.setNanosPerEntry(TimeUnit.MILLISECONDS.toNanos(1));
     int bytes = GroupOptions.DEFAULT.entryBytesMax() / 100;
-    group.replica.proposeAll(
-        IntStream.range(0, 1_000)
-            .<InternalCommand>mapToObj(i -> new TestOwnCommand("own" + i, bytes, 0))
-            .toList());
+    IntStream.range(0, 1_000)
+        .mapToObj(i -> new TestOwnCommand("own" + i, bytes, 0))
+        .forEach(group.replica::propose);
     group.scheduler.runReady();
 
     assertThat(sizes(group).subList(before, sizes(group).size())).startsWith(3).contains(50);
@@ -172,13 +171,13 @@ class GroupReplicaBatchingTest {
   void shouldGiveInternalCommandsAtMostHalfOfTheBytes() {
     TestGroup group = TestGroup.serving(new GroupOptions(9, 1_000, 9, 9, 1, 1, 0, false));
 
-    group.replica.proposeAll(
-        List.of(
+    List.of(
             new TestOwnCommand("a", 300, 0),
             new TestOwnCommand("b", 200, 0),
             new TestOwnCommand("c", 1, 0),
             new TestOwnCommand("large", 5_000, 0),
-            new TestOwnCommand("d", 1, 0)));
+            new TestOwnCommand("d", 1, 0))
+        .forEach(group.replica::propose);
     group.submitBatch("500", 500, 1);
     group.submitBatch("999", 999, 1);
     group.submitBatch("400", 400, 1);
@@ -198,13 +197,13 @@ class GroupReplicaBatchingTest {
   void shouldGiveInternalCommandsAtMostHalfOfTheMessages() {
     TestGroup group = TestGroup.serving(new GroupOptions(10, 99, 9, 9, 1, 1, 0, false));
 
-    group.replica.proposeAll(
-        List.of(
+    List.of(
             new TestOwnCommand("a", 1, 3),
             new TestOwnCommand("b", 1, 0),
             new TestOwnCommand("c", 1, 2),
             new TestOwnCommand("d", 1, 1_000),
-            new TestOwnCommand("e", 1, 1)));
+            new TestOwnCommand("e", 1, 1))
+        .forEach(group.replica::propose);
     group.submitBatch("5", 1, 5);
     group.submitBatch("4", 1, 4);
     group.submitBatch("1", 1, 1);
