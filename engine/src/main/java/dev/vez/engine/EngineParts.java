@@ -82,7 +82,7 @@ final class EngineParts {
             diskReserve,
             messaging,
             ports.hooks(),
-            ports.stores().checkpoints(),
+            ports.stores(),
             ports.clock(),
             ports.timers(),
             options.limits(),

@@ -1,6 +1,7 @@
 package dev.vez.adapters.rocksdb;
 
 import dev.vez.adapters.rocksdb.database.Database;
+import dev.vez.adapters.rocksdb.database.Failures;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
 import dev.vez.adapters.rocksdb.folder.GroupFolder;
@@ -20,7 +21,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 
 /** Opens the store of a node, which is a RocksDB database. Thread-safe. */
 public final class RocksDbStateStores implements StateStoreFactory {
@@ -145,6 +148,20 @@ public final class RocksDbStateStores implements StateStoreFactory {
   @Override
   public Path checkpoints() {
     return dataFolder.resolve("checkpoints");
+  }
+
+  /** Reads only SST files. The others were read when the checkpoint was created. */
+  @Override
+  public void verify(Path checkpointFile) {
+    if (checkpointFile.toString().endsWith(".sst")) {
+      try (var defaults = new Options();
+          var reader = new SstFileReader(defaults)) {
+        reader.open(checkpointFile.toString());
+        reader.verifyChecksum();
+      } catch (RocksDBException e) {
+        throw Failures.of("The file " + checkpointFile.getFileName() + " is unreadable", e);
+      }
+    }
   }
 
   @Override

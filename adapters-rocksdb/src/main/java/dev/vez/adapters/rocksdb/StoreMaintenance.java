@@ -64,7 +64,7 @@ public final class StoreMaintenance implements AutoCloseable {
    * Copies everything readable of a store into a new data folder.
    *
    * @param newDataFolder parent of the new group folders
-   * @param losses receives a line for each lost file and message
+   * @param losses receives a line for each lost file and message, and for lost log entries
    * @throws DamagedStoreException if too much is damaged
    */
   public void salvage(int group, Path newDataFolder, Consumer<String> losses) {
@@ -82,11 +82,28 @@ public final class StoreMaintenance implements AutoCloseable {
           var target = Database.create(path, options, memory)) {
         position = new StoreSalvage(source, target, !files.isEmpty(), losses).run();
       }
+      // The new store is one entry ahead of what was readable.
+      reportLostEntries(store(group), position.index() - 1, losses);
       IndexFile.createAll(path, position.index());
       folder.complete();
       StoreFolders.deleteAll(work);
     } catch (IOException e) {
       throw new StoreException("The store of group " + group + " could not be salvaged", e);
+    }
+  }
+
+  /** RocksDB silently stops at the first unreadable record of its write-ahead log. */
+  private static void reportLostEntries(Path store, long readable, Consumer<String> losses)
+      throws IOException {
+    try {
+      long synced = IndexFile.synced(store).index();
+      if (readable < synced) {
+        losses.accept(
+            "Lost the last %d log entries, with the messages and acks in them"
+                .formatted(synced - readable));
+      }
+    } catch (DamagedStoreException e) {
+      losses.accept("Lost file synced, so it is unknown whether the last log entries are missing");
     }
   }
 

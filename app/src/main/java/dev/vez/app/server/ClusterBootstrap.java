@@ -257,7 +257,8 @@ final class ClusterBootstrap {
     try (StateStoreFactory stores = folder.openStores(RocksDbOptions.withDefaults(Durability.WAL));
         StateStore store = stores.open(QueueGroup.NUMBER)) {
       if (store.applied().index() > 0) {
-        ConsensusLibraries.createLog(config, clusterId, folder.newConsensus(), store::checkpoint);
+        ConsensusLibraries.createLog(
+            config, clusterId, folder.createPrivate(folder.newConsensus()), store::checkpoint);
       }
     } catch (IOException | StoreException e) {
       throw new StartFailure(

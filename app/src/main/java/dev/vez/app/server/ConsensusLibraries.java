@@ -53,7 +53,7 @@ final class ConsensusLibraries {
    * Creates the Raft log of a node that was standalone until now. The log begins after the last
    * entry of its store.
    *
-   * @param folder folder for the log, which must not exist
+   * @param folder folder for the log, which must be empty
    * @param checkpoint copies the store to a folder that does not exist, and returns its position
    */
   static void createLog(

@@ -2,6 +2,7 @@ package dev.vez.app.server;
 
 import dev.vez.adapters.rocksdb.RocksDbStateStores;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
+import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.adapters.rocksdb.format.StoreHeader;
 import dev.vez.app.config.HostAndPort;
 import dev.vez.app.runtime.DiskSpace;
@@ -17,11 +18,14 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +41,20 @@ final class DataFolder implements AutoCloseable {
   private static final String LOCK_FILE = "lock";
   private static final String MEMBERS_FILE = "members";
   private static final String VERSION_FILE = "version";
+
+  private static final String INCOMPLETE = "incomplete";
+  private static final String NATIVE_LIBRARIES = "native";
+
+  /** What a new volume or a failed restore may contain, apart from hidden files. */
+  private static final Set<String> WITHOUT_DATA =
+      Set.of(
+          "lost+found",
+          LOCK_FILE,
+          VERSION_FILE,
+          VERSION_FILE + ".new",
+          INCOMPLETE,
+          NATIVE_LIBRARIES,
+          DiskSpace.START_RESERVE);
 
   /** Version of the names and places of files. */
   private static final int LAYOUT = 2;
@@ -57,9 +75,22 @@ final class DataFolder implements AutoCloseable {
    * read the messages in it.
    *
    * @throws StartFailure if it cannot be created, another server uses it, or it contains data of
-   *     another program or in the format of another version
+   *     another program, in the format of another version, or of a restore that did not finish
    */
   static DataFolder open(Path folder) {
+    return open(folder, /* isIncomplete= */ false);
+  }
+
+  /**
+   * Locks a folder without data, and creates {@link #incomplete} in it, or empties that.
+   *
+   * @throws StartFailure if it contains data, cannot be created, or is in use
+   */
+  static DataFolder openIncomplete(Path folder) {
+    return open(folder, /* isIncomplete= */ true);
+  }
+
+  private static DataFolder open(Path folder, boolean isIncomplete) {
     Path path = folder.toAbsolutePath().normalize();
     // File name of RocksDB. Vez keeps its stores in subfolders, Fila in the folder itself.
     if (Files.exists(path.resolve("CURRENT"))) {
@@ -70,8 +101,10 @@ final class DataFolder implements AutoCloseable {
               + " a new folder by --data-dir or VEZ_DATA_DIR (see docs/migrating-from-fila.md)");
     }
     try {
-      Files.createDirectories(path.getParent());
-      Files.createDirectories(path, FilePermissions.of("rwx------"));
+      FilePermissions.createPrivateFolder(path);
+      if (isIncomplete) {
+        requireNoData(path);
+      }
       FileChannel channel =
           FileChannel.open(
               path.resolve(LOCK_FILE),
@@ -85,6 +118,11 @@ final class DataFolder implements AutoCloseable {
       }
       DataFolder opened = new DataFolder(path, channel);
       try {
+        if (isIncomplete) {
+          opened.markIncomplete();
+        } else {
+          opened.requireComplete();
+        }
         opened.checkVersion();
         StartReserve.use(path);
         channel.truncate(0);
@@ -96,8 +134,50 @@ final class DataFolder implements AutoCloseable {
         throw e;
       }
       return opened;
+    } catch (AccessDeniedException e) {
+      throw new StartFailure(
+          "the data folder %s cannot be used: permission denied for %s; the folder and its files must"
+                  .formatted(path, e.getFile())
+              + " belong to the user that runs Vez",
+          e);
     } catch (IOException e) {
       throw new StartFailure("the data folder " + path + " cannot be used: " + e, e);
+    }
+  }
+
+  private static void requireNoData(Path path) throws IOException {
+    for (Path each : entriesOf(path)) {
+      String name = each.getFileName().toString();
+      if (!WITHOUT_DATA.contains(name) && !name.startsWith(".")) {
+        throw new StartFailure(
+            "the new data folder %s is not empty: it contains \"%s\". Nothing was changed"
+                .formatted(path, name));
+      }
+    }
+  }
+
+  private static List<Path> entriesOf(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.sorted().toList();
+    }
+  }
+
+  private void markIncomplete() throws IOException {
+    // Again, because a broker may have used the folder before this process got the lock.
+    requireNoData(path);
+    FilePermissions.createPrivateFolder(incomplete());
+    for (Path left : entriesOf(incomplete())) {
+      StoreFolders.deleteAll(left);
+    }
+  }
+
+  private void requireComplete() {
+    if (Files.exists(incomplete())) {
+      throw new StartFailure(
+          """
+          the data folder %s is incomplete: "vez backup restore" or "vez store salvage" failed or was interrupted
+          Run that command again. To start without any queues and messages instead, delete %s"""
+              .formatted(path, incomplete()));
     }
   }
 
@@ -164,13 +244,19 @@ final class DataFolder implements AutoCloseable {
     return path.resolve("groups");
   }
 
+  /** Folder in which {@link RestoredFolder} builds the stores. No broker starts while it exists. */
+  Path incomplete() {
+    return path.resolve(INCOMPLETE);
+  }
+
   /**
    * Opens the stores of this node, or creates them in a new folder.
    *
    * @throws DamagedStoreException if the store is missing
    */
   RocksDbStateStores openStores(RocksDbOptions options) {
-    RocksDbStateStores stores = new RocksDbStateStores(groups(), nativeLibraries(), options);
+    RocksDbStateStores stores =
+        new RocksDbStateStores(createPrivate(groups()), nativeLibraries(), options);
     try {
       if (!stores.exists(QueueGroup.NUMBER)) {
         if (Files.exists(marker())) {
@@ -186,6 +272,19 @@ final class DataFolder implements AutoCloseable {
     } catch (RuntimeException e) {
       stores.close();
       throw e;
+    }
+  }
+
+  /**
+   * Creates a subfolder for messages unless it exists, and returns it. The data folder itself may
+   * be readable by everyone if Vez has not created it.
+   */
+  Path createPrivate(Path subfolder) {
+    try {
+      FilePermissions.createPrivateFolder(subfolder);
+      return subfolder;
+    } catch (IOException e) {
+      throw new StartFailure("the data folder " + path + " cannot be used: " + e, e);
     }
   }
 
@@ -293,7 +392,7 @@ final class DataFolder implements AutoCloseable {
 
   /** Folder for extracted native libraries, which are reused by later starts. */
   Path nativeLibraries() {
-    return path.resolve("native");
+    return path.resolve(NATIVE_LIBRARIES);
   }
 
   /** Releases the lock. Call this after the stores were closed, which frees disk space. */

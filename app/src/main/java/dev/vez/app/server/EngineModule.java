@@ -70,7 +70,7 @@ final class EngineModule {
   static ConsensusGroupFactory consensus(
       DataFolder folder, Config config, Optional<ClusterMember> member) {
     return member
-        .map(it -> ConsensusLibraries.member(it, config, folder.consensus()))
+        .map(it -> ConsensusLibraries.member(it, config, folder.createPrivate(folder.consensus())))
         .orElse((group, applied, members) -> new StandaloneConsensusGroup(applied));
   }
 

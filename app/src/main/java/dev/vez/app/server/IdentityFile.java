@@ -24,6 +24,11 @@ final class IdentityFile {
     this.folder = folder;
   }
 
+  /** Whether the file exists, even if it is damaged. */
+  boolean exists() {
+    return Files.exists(folder.resolve(NAME));
+  }
+
   /**
    * Reads the file. Returns empty if it does not exist.
    *

@@ -13,12 +13,10 @@ import java.util.function.Consumer;
 public final class OfflineStores implements AutoCloseable {
 
   private final DataFolder folder;
-  private final Optional<NodeIdentity> identity;
   private final StoreMaintenance maintenance;
 
   private OfflineStores(DataFolder folder) {
     this.folder = folder;
-    this.identity = new IdentityFile(folder.path()).read();
     this.maintenance = new StoreMaintenance(folder.groups(), folder.nativeLibraries());
   }
 
@@ -53,36 +51,27 @@ public final class OfflineStores implements AutoCloseable {
     }
   }
 
+  /** Whether the data folder belongs to a node of a cluster. */
+  public boolean isOfCluster() {
+    return new IdentityFile(folder.path()).exists() || Files.exists(folder.consensus());
+  }
+
   /**
-   * Copies everything that is readable into a new data folder.
+   * Copies everything that is readable in the store into the data folder of a new standalone
+   * broker. Does not read the Raft log.
    *
-   * @param newFolder must not exist or be empty
-   * @param losses receives a line for each lost message or file
-   * @throws StartFailure if the store cannot be salvaged
+   * @param newFolder must not exist, be empty, or be left by an earlier attempt
+   * @param losses receives a line for each loss
+   * @throws StartFailure if the store cannot be salvaged; no broker starts with the new folder then
    */
-  public void salvage(Path newFolder, Consumer<String> losses) {
-    if (identity.isPresent()) {
-      throw new StartFailure(
-          "the data folder belongs to node "
-              + identity.get().nodeId()
-              + " of a cluster, whose other nodes have all data; replace the node (see"
-              + " docs/recovery.md)");
-    }
-    requireEmpty(newFolder);
-    try (DataFolder target = DataFolder.open(newFolder)) {
-      maintenance.salvage(QueueGroup.NUMBER, target.groups(), losses);
-      target.markComplete();
+  public RestoredFolder.Contents salvage(Path newFolder, Consumer<String> losses) {
+    try (RestoredFolder target = RestoredFolder.begin(newFolder)) {
+      maintenance.salvage(QueueGroup.NUMBER, target.stores(), losses);
+      return target.complete(Optional.empty());
     } catch (StoreException e) {
       throw new StartFailure("nothing could be salvaged: " + VezServer.textOf(e), e);
     } catch (IOException e) {
       throw new StartFailure("cannot write to " + newFolder + ": " + e, e);
-    }
-  }
-
-  static void requireEmpty(Path newFolder) {
-    String[] content = newFolder.toFile().list();
-    if (content != null && content.length > 0) {
-      throw new StartFailure("the new data folder " + newFolder.toAbsolutePath() + " is not empty");
     }
   }
 

@@ -5,7 +5,6 @@ import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.domain.queue.QueueStateMachine;
-import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
@@ -15,61 +14,114 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
-/** Creates the data folder of a standalone broker from a checkpoint of another broker. */
-public final class RestoredFolder {
-
-  private RestoredFolder() {}
+/**
+ * Creates the data folder of a standalone broker from a backup or a salvaged store. {@link
+ * RestoredState} describes how the state of the new broker differs from that of the old one.
+ *
+ * <p>The store is built in {@link DataFolder#incomplete()}, and no broker starts while that folder
+ * exists. A single rename turns it into the folder of the stores. So whenever the work fails or is
+ * interrupted, the data folder cannot be mistaken for that of an empty broker.
+ */
+public final class RestoredFolder implements AutoCloseable {
 
   /**
-   * Creates the data folder. {@link RestoredState} describes how its state differs from the
-   * checkpoint.
+   * What the new broker contains.
    *
-   * @param dataFolder must not exist or be empty
-   * @param digest checksum of the state in the checkpoint
-   * @throws StartFailure if the checkpoint is damaged, or the folder cannot be written
+   * @param queues number of queues, including dead-letter queues
+   * @param messages number of messages in any state
+   * @param time log time of the old broker's last entry in it
    */
-  public static void create(Path dataFolder, Path checkpoint, String digest) {
-    OfflineStores.requireEmpty(dataFolder);
-    try (DataFolder folder = DataFolder.open(dataFolder)) {
-      // No broker finds the stores before they are complete.
-      Path incomplete = folder.path().resolve("restoring");
-      try {
-        restore(incomplete, folder.nativeLibraries(), checkpoint, digest);
-        Files.move(incomplete, folder.groups(), StandardCopyOption.ATOMIC_MOVE);
-        folder.markComplete();
-      } finally {
-        StoreFolders.deleteAll(incomplete);
-      }
-    } catch (IOException | StoreException e) {
-      throw new StartFailure("the backup cannot be restored: " + VezServer.textOf(e), e);
-    }
+  public record Contents(long queues, long messages, Instant time) {}
+
+  private final DataFolder folder;
+
+  private RestoredFolder(DataFolder folder) {
+    this.folder = folder;
   }
 
-  private static void restore(Path target, Path libraries, Path checkpoint, String digest) {
-    try (RocksDbStateStores stores =
-        new RocksDbStateStores(target, libraries, RocksDbOptions.withDefaults(Durability.WAL))) {
-      stores.restore(QueueGroup.NUMBER, checkpoint);
-      try (StateStore store = stores.open(QueueGroup.NUMBER)) {
-        beginAnew(store, digest);
-      }
-    }
+  /**
+   * Locks a new data folder, and marks it as incomplete. Writes nothing outside of it.
+   *
+   * @param dataFolder must not exist, be empty, or be left by an earlier attempt
+   * @throws StartFailure if it contains anything else, is in use, or cannot be written
+   */
+  public static RestoredFolder begin(Path dataFolder) {
+    return new RestoredFolder(DataFolder.openIncomplete(dataFolder));
   }
 
-  private static void beginAnew(StateStore store, String digest) {
-    QueueStateMachine machine =
-        QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
-    if (!machine.digest().toString().equals(digest)) {
-      throw new StartFailure(
-          "the backup is damaged: the checksum of its state is "
-              + machine.digest()
-              + ", but it was "
-              + digest);
+  /** The folder in which {@link #restore} expects the checkpoint. The caller creates it. */
+  public Path checkpoint() {
+    return stores().resolve("download");
+  }
+
+  /** The parent of the group folders until the data folder is complete. */
+  Path stores() {
+    return folder.incomplete();
+  }
+
+  /**
+   * Creates the store from the checkpoint, and completes the data folder.
+   *
+   * @param digest checksum of the state in the checkpoint
+   * @throws StoreException if the checkpoint is damaged, or the store cannot be written
+   */
+  public Contents restore(String digest) throws IOException {
+    try (RocksDbStateStores stores = openStores()) {
+      stores.restore(QueueGroup.NUMBER, checkpoint());
     }
-    if (machine.settings().isEmpty()) {
-      return; // The broker had just been created.
+    StoreFolders.deleteAll(checkpoint());
+    return complete(Optional.of(digest));
+  }
+
+  /**
+   * Makes the store in {@link #stores} that of a new broker, and completes the data folder.
+   *
+   * @param digest expected checksum of the state, if it is known
+   * @throws StoreException if the store is damaged or empty, or cannot be written
+   */
+  Contents complete(Optional<String> digest) throws IOException {
+    Contents contents;
+    try (RocksDbStateStores stores = openStores();
+        StateStore store = stores.open(QueueGroup.NUMBER)) {
+      QueueStateMachine machine =
+          QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
+      if (digest.isPresent() && !digest.get().equals(machine.digest().toString())) {
+        throw new StoreException(
+            "the checksum of the state is " + machine.digest() + ", expected " + digest.get());
+      }
+      if (machine.settings().isEmpty()) {
+        throw new StoreException("the store contains no log entry");
+      }
+      contents = contentsOf(machine);
+      RestoredState.apply(
+          RestoredState.firstEntry(store, machine, machine.settings().get()), machine, store);
     }
-    LogEntry first = RestoredState.firstEntry(store, machine, machine.settings().get());
-    RestoredState.apply(first, machine, store);
+    Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
+    folder.markComplete();
+    return contents;
+  }
+
+  private static Contents contentsOf(QueueStateMachine machine) {
+    return new Contents(
+        machine.counts().size(),
+        machine.counts().stream()
+            .mapToLong(queue -> queue.pending() + queue.delayed() + queue.inFlight())
+            .sum(),
+        Instant.EPOCH.plus(machine.logTimeMicros(), ChronoUnit.MICROS));
+  }
+
+  private RocksDbStateStores openStores() {
+    return new RocksDbStateStores(
+        stores(), folder.nativeLibraries(), RocksDbOptions.withDefaults(Durability.WAL));
+  }
+
+  /** Releases the lock. A folder that was not completed remains marked as incomplete. */
+  @Override
+  public void close() {
+    folder.close();
   }
 }

@@ -11,6 +11,7 @@ import dev.vez.client.BrokerAddress;
 import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,6 +88,46 @@ final class SalvageIT {
     List<String> missing = missingIn(folder.resolve("new"));
     assertThat(missing).isNotEmpty();
     assertThat(output.lines().filter(line -> line.startsWith("Lost"))).hasSameSizeAs(missing);
+  }
+
+  @Test
+  void shouldReportEntriesThatAreLostWithTheEndOfTheLog() throws IOException {
+    Path killed = folder.resolve("killed");
+    try (VezServer server = VezServer.start(TestConfig.with(data));
+        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      client.setConfig("only", "in the log").toCompletableFuture().join();
+      DataFolders.copy(data, killed);
+    }
+    data = killed;
+    for (Path file : DataFolders.files(data)) {
+      if (file.toString().endsWith(".log")) {
+        Files.write(data.resolve(file), new byte[0]);
+      }
+    }
+
+    assertThat(salvage())
+        .containsPattern("Lost the last \\d+ log entries")
+        .contains("Salvaged the rest", "complete up to");
+  }
+
+  @Test
+  void shouldLeaveNoEmptyBrokerIfNothingCanBeSalvaged() throws IOException {
+    Path intact = folder.resolve("intact");
+    DataFolders.copy(data, intact);
+    DataFolders.files(data).stream()
+        .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
+        .map(data::resolve)
+        .forEach(DataFolders::delete);
+    Path salvaged = folder.resolve("new");
+    Files.createDirectories(salvaged.resolve("lost+found"));
+
+    assertThat(vez("salvage", "--to", salvaged.toString()).err())
+        .contains("nothing could be salvaged");
+
+    assertThatThrownBy(() -> missingIn(salvaged)).hasMessageContaining("is incomplete");
+    data = intact;
+    salvage();
+    assertThat(missingIn(salvaged)).isEmpty();
   }
 
   private void assertRefused(Path table) {

@@ -27,7 +27,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,7 +157,8 @@ final class BackupIT extends ClusterProcesses {
       CompletableFuture<Invocation> created = backUpSlowly(other, backups);
       while (!created.isDone()) {
         // If the command were killed now, this is what it would leave.
-        assertThat(Invocation.of("backup", "verify", backups.toString()).err()).isEmpty();
+        assertThat(Invocation.of("backup", "verify", backups.toString()).err())
+            .matches("|Error: there is no backup in .*\n");
       }
       assertThat(join(created).err()).isEmpty();
       endedNanos = System.nanoTime();
@@ -208,13 +208,6 @@ final class BackupIT extends ClusterProcesses {
         .isZero();
     assertThat(Invocation.of("backup", "verify", backups.toString()))
         .isEqualTo(new Invocation(0, "1 backup is intact\n", ""));
-    damageTheLargestFileIn(backups);
-    assertThat(Invocation.of("backup", "verify", backups.toString()).err())
-        .startsWith("Error: missing or damaged: ");
-    Invocation restored =
-        Invocation.of(
-            "backup", "restore", backups.toString(), "--data-dir", folder.resolve("b").toString());
-    assertThat(restored.err()).contains("is missing or damaged");
   }
 
   @Test
@@ -247,7 +240,10 @@ final class BackupIT extends ClusterProcesses {
     }
     List<Path> left = new ArrayList<>();
     for (String name :
-        List.of("1790000000000000001-000012.sst", "1790000000000000002-000013.sst.part")) {
+        List.of(
+            "1790000000000000001-000012.sst",
+            "1790000000000000002-000013.sst.part",
+            "1790000000000-MANIFEST-000005")) {
       left.add(Files.createFile(backups.resolve(name)));
       Files.setLastModifiedTime(left.getLast(), FileTime.from(Instant.EPOCH));
     }
@@ -341,7 +337,8 @@ final class BackupIT extends ClusterProcesses {
   }
 
   private static long logIndexIn(Path backups) throws IOException {
-    return Long.parseLong(Files.readAllLines(filesIn(backups, ".manifest").getFirst()).get(2));
+    String manifest = Files.readString(filesIn(backups, ".manifest").getFirst());
+    return Long.parseLong(manifest.replaceFirst("(?s).*\nlog-index (\\d+)\n.*", "$1"));
   }
 
   private static List<Path> filesIn(Path backups, String end) throws IOException {
@@ -353,17 +350,6 @@ final class BackupIT extends ClusterProcesses {
   private static long bytesIn(Path backups) {
     File[] files = backups.toFile().listFiles();
     return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
-  }
-
-  private static void damageTheLargestFileIn(Path backups) throws IOException {
-    Path largest;
-    try (Stream<Path> files = Files.list(backups)) {
-      largest =
-          files.max((a, b) -> Long.compare(a.toFile().length(), b.toFile().length())).orElseThrow();
-    }
-    byte[] content = Files.readAllBytes(largest);
-    content[content.length / 2] ^= 1;
-    Files.write(largest, content, StandardOpenOption.WRITE);
   }
 
   private static VezClient connect(VezServer server) {

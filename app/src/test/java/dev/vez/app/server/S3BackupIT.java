@@ -101,6 +101,8 @@ final class S3BackupIT {
         .isEqualTo(
             "Error: cannot use s3://other/vez: The specified bucket does not exist"
                 + " (NoSuchBucket)\n");
+    assertThat(Invocation.of("backup", "verify", "s3://backups/misspelt").err())
+        .startsWith("Error: there is no backup in s3://backups/misspelt");
     assertThat(listing("gs://backups/vez"))
         .isEqualTo(
             "Error: expected a folder or s3://BUCKET/PREFIX, but got \"gs://backups/vez\"\n");

@@ -10,7 +10,7 @@ import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
-import java.nio.file.Path;
+import dev.vez.ports.storage.StateStoreFactory;
 import java.util.function.IntSupplier;
 
 /**
@@ -30,7 +30,7 @@ public record AdminServices(
   /**
    * Creates the services of one node.
    *
-   * @param checkpoints folder for the checkpoint of a backup
+   * @param stores keep the checkpoint of a backup
    * @param replicas number of nodes that vote
    * @param executor the thread of the services; {@link QueueAdminService#close} closes it
    */
@@ -40,7 +40,7 @@ public record AdminServices(
       DiskReserve diskReserve,
       MessagingService messaging,
       HookCompiler compiler,
-      Path checkpoints,
+      StateStoreFactory stores,
       Clock clock,
       Timers timers,
       RequestLimits limits,
@@ -72,6 +72,6 @@ public record AdminServices(
             clock,
             executor),
         configService,
-        new CheckpointService(calls, group, checkpoints, clock, timers, executor));
+        new CheckpointService(calls, group, stores, clock, timers, executor));
   }
 }

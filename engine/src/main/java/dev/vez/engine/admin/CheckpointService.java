@@ -10,6 +10,9 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
+import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.StateStoreFactory;
+import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -35,6 +38,7 @@ public final class CheckpointService implements Checkpoints {
 
   private final AdminCalls calls;
   private final QueueGroup group;
+  private final StateStoreFactory stores;
   private final Path folder;
   private final Clock clock;
   private final Timers timers;
@@ -44,19 +48,17 @@ public final class CheckpointService implements Checkpoints {
   private @Nullable Checkpoint current;
   private long lastReadNanos;
 
-  /**
-   * @param folder where the checkpoint is kept
-   */
   CheckpointService(
       AdminCalls calls,
       QueueGroup group,
-      Path folder,
+      StateStoreFactory stores,
       Clock clock,
       Timers timers,
       SerialExecutor executor) {
     this.calls = calls;
     this.group = group;
-    this.folder = folder;
+    this.stores = stores;
+    this.folder = stores.checkpoints();
     this.clock = clock;
     this.timers = timers;
     this.executor = executor;
@@ -149,7 +151,12 @@ public final class CheckpointService implements Checkpoints {
       return;
     }
     lastReadNanos = clock.monotonicNanos();
-    try (SeekableByteChannel channel = Files.newByteChannel(folder.resolve(id).resolve(file))) {
+    Path path = folder.resolve(id).resolve(file);
+    if (offset == 0) {
+      // A copy of a damaged file would look intact until somebody tries to restore it.
+      stores.verify(path);
+    }
+    try (SeekableByteChannel channel = Files.newByteChannel(path)) {
       long left = Math.max(0, channel.size() - offset);
       ByteBuffer part = ByteBuffer.allocate((int) Math.min(PART_BYTES, left));
       channel.position(offset);
@@ -205,7 +212,14 @@ public final class CheckpointService implements Checkpoints {
   private static <T> void answering(CompletableFuture<Result<T>> answer, FileTask<T> task) {
     try {
       task.run(answer);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (DamagedStoreException e) {
+      answer.complete(
+          Result.rejected(
+              new Rejection.NodeFailed(
+                  "its store is damaged, so a backup could not be restored. "
+                      + e.getMessage()
+                      + ": see docs/recovery.md")));
+    } catch (IOException | UncheckedIOException | StoreException e) {
       answer.complete(Result.rejected(failed(e)));
     }
   }

@@ -119,6 +119,13 @@ final class ConfigParser {
               new InvalidArgument(
                   "value", "Expected seconds since 1970, or an empty value to remove it"));
     }
+    if (key.equals(ConfigView.BACKUP_BROKER)) {
+      return value.isEmpty() || ConfigView.BROKER_NAME.matcher(value).matches()
+          ? new Valid(new ParsedConfigEntry.Text())
+          : new Invalid(
+              new InvalidArgument(
+                  "value", "Expected up to 64 letters, digits, dots, hyphens and underscores"));
+    }
     ConfigParseResult ofKey = KeySettingParser.parse(key, value);
     if (ofKey != null) {
       return ofKey;

@@ -35,6 +35,12 @@ public final class ConfigView implements ScriptConfig {
    */
   public static final String LATEST_BACKUP = "backup.latest";
 
+  /** Key of the name by which backups identify this broker or cluster. Set by the first backup. */
+  public static final String BACKUP_BROKER = "backup.broker";
+
+  /** Valid values of this name. */
+  public static final Pattern BROKER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
   private final ConcurrentNavigableMap<String, String> entries = new ConcurrentSkipListMap<>();
 
   public ConfigView() {}

@@ -135,6 +135,14 @@ class ConfigParserTest {
   }
 
   @Test
+  void shouldExpectANameForTheBrokerOfBackups() {
+    assertThat(ConfigParser.parse("backup.broker", "prod-eu.1"))
+        .isInstanceOf(ConfigParseResult.Valid.class);
+    assertThat(ConfigParser.parse("backup.broker", "two\nlines"))
+        .isInstanceOf(ConfigParseResult.Invalid.class);
+  }
+
+  @Test
   void shouldExpectATimeForTheLatestBackup() {
     assertThat(ConfigParser.parse("backup.latest", "1798000000"))
         .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Text()));

@@ -35,6 +35,14 @@ public interface StateStoreFactory extends AutoCloseable {
   }
 
   /**
+   * Verifies the checksums in one file of a checkpoint, which may read all of it. The default is
+   * for stores in memory, which have no files.
+   *
+   * @throws StoreException if the file is damaged or cannot be read
+   */
+  default void verify(Path checkpointFile) {}
+
+  /**
    * Frees disk space that deleted records still occupy in the open stores. Reads, writes, {@link
    * StateStore#sync} and {@link StateStore#close} may run concurrently. Stores that have failed are
    * skipped. May block for several seconds. Only one caller at a time is allowed.

@@ -1,13 +1,17 @@
 package dev.vez.app.cli.backup;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.cli.backup.Backups.Backup;
-import dev.vez.app.cli.backup.Backups.StoredFile;
+import dev.vez.app.cli.backup.Backup.StoredFile;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.engine.BuildVersion;
+import dev.vez.engine.DataFormat;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.GetConfigRequest;
+import dev.vez.protos.fila.v1.ListQueuesRequest;
+import dev.vez.protos.fila.v1.QueueInfo;
 import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
@@ -15,14 +19,18 @@ import dev.vez.protos.vez.v1.CreateCheckpointRequest;
 import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,6 +41,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Copies everything that the broker has, as of one moment, to a folder on this machine or to",
       "an S3 bucket. Messages flow on meanwhile. What earlier backups contain is not copied again.",
+      "Verifies every file of the new backup in the target.",
       "Needs a superadmin key if the broker requires API keys."
     },
     footer = {
@@ -59,6 +68,11 @@ final class BackupCreateCommand extends BrokerCommand {
       description = "Maximum number of MiB to copy per second (default: ${DEFAULT-VALUE}).")
   private int rate = 50;
 
+  @Option(
+      names = "--quick",
+      description = "Do not verify the files that this backup shares with earlier ones.")
+  private boolean isQuick;
+
   @Override
   protected void check() {
     if (rate < 1) {
@@ -68,72 +82,140 @@ final class BackupCreateCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    Backups backups = new Backups(BackupTarget.of(target));
+    try {
+      create(session, new Backups(BackupTarget.of(target)));
+    } catch (IOException e) {
+      throw new CommandFailure("cannot create a backup in " + target + ": " + Backups.reason(e), e);
+    }
+  }
+
+  private void create(BrokerSession session, Backups backups) throws IOException {
+    String broker = brokerName(session);
     Checkpoint checkpoint =
         session.callForLong(
             VezAdminGrpc.getCreateCheckpointMethod(), CreateCheckpointRequest.getDefaultInstance());
-    try {
-      Map<CheckpointFile, StoredFile> earlier = backups.find(checkpoint.getFilesList());
-      long newBytes =
-          checkpoint.getFilesList().stream()
-              .filter(file -> !earlier.containsKey(file))
-              .mapToLong(CheckpointFile::getBytes)
-              .sum();
-      List<StoredFile> files = new ArrayList<>();
-      try (Progress progress = new Progress(newBytes, rate * Progress.MIB, terminal())) {
-        for (CheckpointFile file : checkpoint.getFilesList()) {
-          StoredFile stored = earlier.get(file);
-          files.add(
-              stored == null
-                  ? backups.store(
-                      file,
-                      () ->
-                          new CheckpointStream(
-                              file, at -> read(session, checkpoint, file, at, progress)))
-                  : stored);
-        }
+    List<QueueInfo> queues =
+        session
+            .call(FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+            .getQueuesList();
+    Map<CheckpointFile, StoredFile> files = sharedFiles(session, checkpoint, backups);
+    List<CheckpointFile> missing =
+        checkpoint.getFilesList().stream().filter(file -> !files.containsKey(file)).toList();
+    try (Progress progress = new Progress(bytesOf(missing), rate * Progress.MIB, terminal())) {
+      for (CheckpointFile file : missing) {
+        LongFunction<ByteString> parts =
+            offset -> {
+              ByteString part = read(session, checkpoint, file, offset);
+              progress.add(part.size());
+              return part;
+            };
+        files.put(file, backups.store(file, () -> new CheckpointStream(file, parts)));
       }
-      Backup backup =
-          new Backup(
-              NAME.format(Instant.ofEpochMilli(checkpoint.getCreatedAtMs())),
-              BuildVersion.text(),
-              checkpoint.getLogIndex(),
-              checkpoint.getDigest(),
-              files);
-      backups.complete(backup);
-      print(
-          checkpoint,
-          "Created backup %s with %d MiB, of which %d MiB were new"
-              .formatted(backup.id(), backup.bytes() / Progress.MIB, newBytes / Progress.MIB));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write the backup to " + target, e);
     }
+    Backup backup =
+        new Backup(
+            NAME.format(Instant.ofEpochMilli(checkpoint.getCreatedAtMs())),
+            broker,
+            BuildVersion.text(),
+            DataFormat.ID,
+            queues.size(),
+            queues.stream().mapToLong(QueueInfo::getDepth).sum(),
+            checkpoint.getLogIndex(),
+            checkpoint.getDigest(),
+            checkpoint.getFilesList().stream().map(files::get).toList());
+    backups.complete(backup);
+    print(
+        checkpoint,
+        "Created backup %s of broker %s (queues: %d, messages: %d) with %d MiB, of which %d MiB were new"
+            .formatted(
+                backup.id(),
+                broker,
+                backup.queues(),
+                backup.messages(),
+                backup.bytes() / Progress.MIB,
+                bytesOf(missing) / Progress.MIB));
+    backups
+        .warningOfAnother(broker)
+        .ifPresent(
+            warning ->
+                err()
+                    .println(
+                        warning
+                            + "If this broker has lost its data, restore that backup. Otherwise, give"
+                            + " each broker its own target."));
     // For the metric and its alert.
+    setConfig(
+        session,
+        ConfigView.LATEST_BACKUP,
+        Long.toString(TimeUnit.MILLISECONDS.toSeconds(checkpoint.getCreatedAtMs())));
+  }
+
+  /**
+   * Returns the name of the broker. It is part of the state, so a broker loses it with its data.
+   */
+  private static String brokerName(BrokerSession session) {
+    String name =
+        session
+            .call(
+                FilaAdminGrpc.getGetConfigMethod(),
+                GetConfigRequest.newBuilder().setKey(ConfigView.BACKUP_BROKER).build())
+            .getValue();
+    if (name.isEmpty()) {
+      name = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+      setConfig(session, ConfigView.BACKUP_BROKER, name);
+    }
+    return name;
+  }
+
+  /** Returns the files that need not be copied, because earlier backups contain them intact. */
+  private Map<CheckpointFile, StoredFile> sharedFiles(
+      BrokerSession session, Checkpoint checkpoint, Backups backups) {
+    Map<CheckpointFile, StoredFile> shared = new HashMap<>();
+    for (CheckpointFile file : checkpoint.getFilesList()) {
+      backups.shared(file).ifPresent(stored -> shared.put(file, stored));
+    }
+    if (isQuick) {
+      return shared;
+    }
+    try (Progress progress = new Progress(bytesOf(shared.keySet()), Long.MAX_VALUE, terminal())) {
+      for (Map.Entry<CheckpointFile, StoredFile> each : Map.copyOf(shared).entrySet()) {
+        CheckpointFile file = each.getKey();
+        Optional<String> problem = backups.problem(each.getValue());
+        if (problem.isPresent()) {
+          err()
+              .printf(
+                  "Warning: %s; copying it again. Check the other backups with \"vez backup verify\"%n",
+                  problem.get());
+          shared.remove(file);
+        }
+        progress.add(file.getBytes());
+        // Reads nothing, but the broker deletes a checkpoint that is unused for some minutes.
+        read(session, checkpoint, file, file.getBytes());
+      }
+    }
+    return shared;
+  }
+
+  private static long bytesOf(Collection<CheckpointFile> files) {
+    return files.stream().mapToLong(CheckpointFile::getBytes).sum();
+  }
+
+  private static void setConfig(BrokerSession session, String key, String value) {
     session.call(
         FilaAdminGrpc.getSetConfigMethod(),
-        SetConfigRequest.newBuilder()
-            .setKey(ConfigView.LATEST_BACKUP)
-            .setValue(Long.toString(TimeUnit.MILLISECONDS.toSeconds(checkpoint.getCreatedAtMs())))
-            .build());
+        SetConfigRequest.newBuilder().setKey(key).setValue(value).build());
   }
 
   private static ByteString read(
-      BrokerSession session,
-      Checkpoint checkpoint,
-      CheckpointFile file,
-      long offset,
-      Progress progress) {
-    ByteString part =
-        session
-            .call(
-                VezAdminGrpc.getReadCheckpointMethod(),
-                ReadCheckpointRequest.newBuilder()
-                    .setId(checkpoint.getId())
-                    .setFile(file.getName())
-                    .setOffset(offset)
-                    .build())
-            .getContent();
-    progress.add(part.size());
-    return part;
+      BrokerSession session, Checkpoint checkpoint, CheckpointFile file, long offset) {
+    return session
+        .call(
+            VezAdminGrpc.getReadCheckpointMethod(),
+            ReadCheckpointRequest.newBuilder()
+                .setId(checkpoint.getId())
+                .setFile(file.getName())
+                .setOffset(offset)
+                .build())
+        .getContent();
   }
 }

@@ -1,6 +1,8 @@
 package dev.vez.app.cli.backup;
 
+import dev.vez.app.cli.support.TerminalText;
 import java.io.IOException;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,8 +17,15 @@ final class BackupDeleteCommand extends BackupSubcommand {
   private String id = "";
 
   @Override
-  void run(Backups backups) throws IOException {
-    backups.delete(backups.find(id));
+  void run() throws IOException {
+    Set<String> unreadable = readBackups().delete(id);
     out().println("Deleted backup " + id);
+    if (!unreadable.isEmpty()) {
+      err()
+          .println(
+              "Warning: no disk space was freed, because backups with an unreadable manifest may need"
+                  + " any file. Repair or delete them: "
+                  + TerminalText.of(String.join(", ", unreadable)));
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.vez.app.cli.backup;
 
 import dev.vez.app.cli.support.Columns;
+import dev.vez.app.cli.support.TerminalText;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -12,11 +13,27 @@ import picocli.CommandLine.Command;
 final class BackupListCommand extends BackupSubcommand {
 
   @Override
-  void run(Backups backups) throws IOException {
-    Columns table = Columns.ofTexts("BACKUP", "MIB", "VERSION");
-    for (Backups.Backup each : backups.all()) {
-      table.row(each.id(), each.bytes() >> 20, each.version());
+  void run() throws IOException {
+    Backups backups = readBackups();
+    backups.requireAny();
+    Columns table = Columns.ofTexts("BACKUP", "BROKER", "QUEUES", "MESSAGES", "MIB", "VERSION");
+    for (Backup each : backups.readable()) {
+      table.row(
+          each.id(),
+          each.broker(),
+          each.queues(),
+          each.messages(),
+          each.bytes() / Progress.MIB,
+          each.version());
     }
     table.print(out());
+    backups
+        .unreadable()
+        .forEach(
+            (id, problem) ->
+                err()
+                    .printf(
+                        "Warning: backup %s cannot be restored: %s%n",
+                        TerminalText.of(id), problem));
   }
 }

@@ -1,11 +1,12 @@
 package dev.vez.app.cli.backup;
 
-import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.app.cli.support.CommandFailure;
+import dev.vez.app.cli.support.TerminalText;
 import dev.vez.app.server.RestoredFolder;
 import dev.vez.app.server.StartFailure;
+import dev.vez.engine.DataFormat;
+import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
     name = "restore",
     description = {
       "Creates the data folder of a new broker from a backup. Start it as a standalone broker, or as",
-      "the first node of a new cluster."
+      "the first node of a new cluster. If the command fails, no broker starts with the folder."
     },
     footer = {"", "Example: vez backup restore /backups/vez --data-dir data"})
 final class BackupRestoreCommand extends BackupSubcommand {
@@ -35,26 +36,57 @@ final class BackupRestoreCommand extends BackupSubcommand {
   private Path dataFolder = Path.of("");
 
   @Override
-  void run(Backups backups) throws IOException {
-    Backups.Backup backup = backups.find(id);
-    Path parent = Files.createDirectories(dataFolder.toAbsolutePath().getParent());
-    // On the same disk, so that the files are not copied twice.
-    Path checkpoint = Files.createTempDirectory(parent, "restore-");
-    try {
-      try (Progress progress = new Progress(backup.bytes(), Long.MAX_VALUE, terminal())) {
-        backups.extract(backup, checkpoint, progress);
+  void run() throws IOException {
+    // First, so that no failure leaves a folder with which an empty broker would start.
+    try (RestoredFolder folder = RestoredFolder.begin(dataFolder)) {
+      Backups backups = readBackups();
+      String chosen = id.isEmpty() ? backups.requireAny().last() : id;
+      try {
+        restore(backups, backups.find(chosen), folder);
+      } catch (IOException | StoreException e) {
+        throw new CommandFailure(
+            """
+            cannot restore backup %s: %s%s
+            No broker starts with %s until a restore succeeds.
+            "vez backup verify" finds damaged backups, and --backup chooses another one."""
+                .formatted(
+                    TerminalText.of(chosen),
+                    Backups.reason(e),
+                    e instanceof StoreException && e.getCause() instanceof Exception cause
+                        ? " (" + Backups.reason(cause) + ")"
+                        : "",
+                    dataFolder),
+            e);
       }
-      RestoredFolder.create(dataFolder, checkpoint, backup.digest());
     } catch (StartFailure failure) {
       throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
-    } finally {
-      StoreFolders.deleteAll(checkpoint);
     }
+  }
+
+  private void restore(Backups backups, Backup backup, RestoredFolder folder) throws IOException {
+    if (!backup.format().equals(DataFormat.ID)) {
+      err()
+          .printf(
+              "Warning: this backup has another data format; restoring it may require %s%n",
+              backup.version());
+    }
+    try (Progress progress = new Progress(backup.bytes(), Long.MAX_VALUE, terminal())) {
+      backups.extract(backup, folder.checkpoint(), progress);
+    }
+    RestoredFolder.Contents contents = folder.restore(backup.digest());
     out()
-        .println(
+        .printf(
             """
-            Restored backup %s to %s
-            Messages that were accepted later are missing. Messages that were acked later will be delivered again."""
-                .formatted(backup.id(), dataFolder));
+            Restored backup %s of broker %s to %s (queues: %d, messages: %d)
+            Messages that were accepted later are missing. Messages that were acked later will be delivered again.
+            """,
+            backup.id(), backup.broker(), dataFolder, contents.queues(), contents.messages());
+    if (id.isEmpty()) {
+      backups
+          .warningOfAnother(backup.broker())
+          .ifPresent(
+              warning ->
+                  err().println(warning + "To restore it instead, use --backup and a new folder."));
+    }
   }
 }

@@ -15,15 +15,20 @@ abstract class BackupSubcommand extends BaseCommand {
   private String target = "";
 
   /** Runs the command. */
-  abstract void run(Backups backups) throws IOException;
+  abstract void run() throws IOException;
+
+  /** Reads the manifests in the target. */
+  final Backups readBackups() throws IOException {
+    return new Backups(BackupTarget.of(target));
+  }
 
   @Override
   public final Integer call() {
     try {
-      run(new Backups(BackupTarget.of(target)));
+      run();
       return 0;
     } catch (IOException e) {
-      throw new CommandFailure("cannot use the backups in " + target + ": " + e, e);
+      throw new CommandFailure("cannot use " + target + ": " + Backups.reason(e), e);
     }
   }
 }

@@ -46,6 +46,6 @@ interface BackupTarget {
    */
   void write(String name, long bytes, Content content) throws IOException;
 
-  /** Deletes a file if it exists. */
+  /** Deletes a file durably if it exists. */
   void delete(String name) throws IOException;
 }

@@ -1,34 +1,84 @@
 package dev.vez.app.cli.backup;
 
-import dev.vez.app.cli.backup.Backups.StoredFile;
+import dev.vez.app.cli.backup.Backup.StoredFile;
 import dev.vez.app.cli.support.CommandFailure;
+import dev.vez.app.cli.support.TerminalText;
+import dev.vez.engine.DataFormat;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code vez backup verify}. */
 @Command(
     name = "verify",
-    description = "Reads all backups in a folder or bucket, and compares their checksums.",
+    description = {
+      "Reads all backups in a folder or bucket, and compares their checksums. Fails if one is",
+      "damaged, or if there is none."
+    },
     footer = {"", "Example: vez backup verify /backups/vez"})
 final class BackupVerifyCommand extends BackupSubcommand {
 
   @Override
-  void run(Backups backups) throws IOException {
-    List<Backups.Backup> all = backups.all();
-    Set<StoredFile> files =
-        all.stream().flatMap(each -> each.files().stream()).collect(Collectors.toSet());
-    List<String> damaged;
-    try (Progress progress =
-        new Progress(
-            files.stream().mapToLong(StoredFile::bytes).sum(), Long.MAX_VALUE, terminal())) {
-      damaged = backups.damaged(files, progress);
+  void run() throws IOException {
+    Backups backups = readBackups();
+    int count = backups.requireAny().size();
+    Map<StoredFile, String> damagedFiles = damagedFiles(backups);
+    SortedMap<String, String> damaged = new TreeMap<>(backups.unreadable());
+    String latestIntact = "none";
+    for (Backup backup : backups.readable()) {
+      List<String> problems =
+          backup.files().stream().map(damagedFiles::get).filter(Objects::nonNull).toList();
+      if (problems.isEmpty()) {
+        latestIntact = backup.id();
+      } else {
+        damaged.put(
+            backup.id(),
+            problems.getFirst()
+                + (problems.size() == 1 ? "" : " (one of " + problems.size() + " such files)"));
+      }
+      if (!backup.format().equals(DataFormat.ID)) {
+        err()
+            .printf(
+                "Warning: backup %s has another data format; restoring it may require %s%n",
+                backup.id(), backup.version());
+      }
     }
     if (!damaged.isEmpty()) {
-      throw new CommandFailure("missing or damaged: " + String.join(", ", damaged));
+      StringBuilder list = new StringBuilder();
+      damaged.forEach(
+          (id, problem) -> list.append("  %s: %s\n".formatted(TerminalText.of(id), problem)));
+      throw new CommandFailure(
+          """
+          %d of %d backups in %s cannot be restored
+          %sThe latest intact backup: %s
+          To get a new one, run "vez backup create" without --quick. It also replaces the damaged files that
+          the broker still has. Then verify again, and delete the backups that are still damaged."""
+              .formatted(damaged.size(), count, backups, list, latestIntact));
     }
-    out().println(all.size() + (all.size() == 1 ? " backup is" : " backups are") + " intact");
+    out().println(count + (count == 1 ? " backup is" : " backups are") + " intact");
+  }
+
+  /** Reads each file once, however many backups share it. Returns the problems. */
+  private Map<StoredFile, String> damagedFiles(Backups backups) {
+    Set<StoredFile> files =
+        backups.readable().stream()
+            .flatMap(each -> each.files().stream())
+            .collect(Collectors.toSet());
+    long bytes = files.stream().mapToLong(StoredFile::bytes).sum();
+    Map<StoredFile, String> damaged = new HashMap<>();
+    try (Progress progress = new Progress(bytes, Long.MAX_VALUE, terminal())) {
+      for (StoredFile file : files) {
+        backups.problem(file).ifPresent(problem -> damaged.put(file, problem));
+        progress.add(file.bytes());
+      }
+    }
+    return damaged;
   }
 }

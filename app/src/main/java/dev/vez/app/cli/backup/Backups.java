@@ -1,282 +1,291 @@
 package dev.vez.app.cli.backup;
 
 import static java.io.OutputStream.nullOutputStream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.vez.app.cli.backup.Backup.StoredFile;
+import dev.vez.app.cli.backup.BackupTarget.Content;
 import dev.vez.app.cli.backup.BackupTarget.Item;
 import dev.vez.app.cli.support.CommandFailure;
+import dev.vez.app.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The backups in a folder or bucket. Each backup is a manifest, which lists its files. Backups
- * share the files that have not changed in between. The manifest is written last, so without it
- * there is no backup.
+ * The backups in a folder or bucket, as of the moment when this object was created. Each backup is
+ * a manifest, which lists its files. Backups share the files that have not changed in between. The
+ * manifest is written last, so without it there is no backup.
  */
 final class Backups {
 
-  private static final String FORMAT = "vez backup 1";
   private static final String MANIFEST = ".manifest";
-
-  /** Large files of this class, also incomplete ones. Interrupted backups leave them. */
-  private static final Pattern TABLE =
-      Pattern.compile("\\d{19}-\\d+\\.sst(" + Pattern.quote(FolderTarget.PART) + ")?");
+  private static final String NOT_READ_BACK = "what was just written cannot be read back: ";
 
   /** No backup takes as long. */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
 
   private final BackupTarget target;
+  private final Map<String, Item> items = new HashMap<>();
+  private final NavigableMap<String, Backup> readable = new TreeMap<>();
+  private final SortedMap<String, String> unreadable = new TreeMap<>();
 
-  Backups(BackupTarget target) {
+  /** The files of all readable backups, by their stored names. */
+  private final Map<String, StoredFile> files = new HashMap<>();
+
+  /** Reads all manifests. */
+  Backups(BackupTarget target) throws IOException {
     this.target = target;
-  }
-
-  /**
-   * A file of a backup.
-   *
-   * @param name name in the checkpoint
-   * @param stored name in the folder or bucket
-   * @param sha256 checksum in hexadecimal
-   */
-  record StoredFile(String name, String stored, long bytes, String sha256) {}
-
-  /**
-   * A complete backup.
-   *
-   * @param id time of its creation, such as 2026-12-23T08-15-00.042Z
-   * @param version version of the broker
-   * @param logIndex log index of the last entry in it
-   * @param digest checksum of the state
-   */
-  record Backup(String id, String version, long logIndex, String digest, List<StoredFile> files) {
-
-    long bytes() {
-      return files.stream().mapToLong(StoredFile::bytes).sum();
+    target.list().forEach(item -> items.put(item.name(), item));
+    for (String name : items.keySet()) {
+      if (name.endsWith(MANIFEST)) {
+        String id = name.substring(0, name.length() - MANIFEST.length());
+        try {
+          readable.put(id, read(id));
+        } catch (IOException e) {
+          unreadable.put(id, reason(e));
+        }
+      }
+    }
+    for (Backup backup : readable.values()) {
+      backup.files().forEach(file -> files.put(file.stored(), file));
     }
   }
 
-  /** Returns all backups, the oldest first. */
-  List<Backup> all() throws IOException {
-    return all(target.list());
+  private Backup read(String id) throws IOException {
+    try (InputStream in = target.read(id + MANIFEST)) {
+      return Backup.read(id, in);
+    }
   }
 
-  private List<Backup> all(List<Item> items) throws IOException {
-    List<String> manifests =
-        items.stream().map(Item::name).filter(name -> name.endsWith(MANIFEST)).sorted().toList();
-    List<Backup> backups = new ArrayList<>();
-    for (String manifest : manifests) {
-      backups.add(read(manifest));
+  /** The backups whose manifests are valid, the oldest first. */
+  Collection<Backup> readable() {
+    return readable.values();
+  }
+
+  /** The names of the other backups, each with its problem. */
+  SortedMap<String, String> unreadable() {
+    return unreadable;
+  }
+
+  /**
+   * Returns the names of all backups, the oldest first.
+   *
+   * @throws CommandFailure if there is none, which usually means that the address is wrong
+   */
+  NavigableSet<String> requireAny() {
+    NavigableSet<String> ids = new TreeSet<>(readable.keySet());
+    ids.addAll(unreadable.keySet());
+    if (ids.isEmpty()) {
+      throw new CommandFailure(
+          "there is no backup in " + target + "; check the address, and that its disk is mounted");
     }
-    return backups;
+    return ids;
   }
 
   /**
    * Returns a backup.
    *
-   * @param id empty for the latest
    * @throws CommandFailure if it does not exist
+   * @throws IOException if its manifest is unreadable
    */
   Backup find(String id) throws IOException {
-    return all().stream()
-        .filter(each -> id.isEmpty() || each.id().equals(id))
-        .reduce((_, later) -> later)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    id.isEmpty()
-                        ? "there is no backup in " + target
-                        : "there is no backup " + id + " in " + target));
+    requireExists(id);
+    Backup backup = readable.get(id);
+    if (backup == null) {
+      throw new IOException(unreadable.get(id));
+    }
+    return backup;
   }
 
-  /** Returns the files of all backups, by their stored names. */
-  private Map<String, StoredFile> files(List<Item> items) throws IOException {
-    Map<String, StoredFile> files = new HashMap<>();
-    for (Backup each : all(items)) {
-      each.files().forEach(file -> files.put(file.stored(), file));
+  private void requireExists(String id) {
+    if (!requireAny().contains(id)) {
+      throw new CommandFailure("there is no backup " + id + " in " + target);
     }
-    return files;
   }
 
   /**
-   * Returns those files of a checkpoint that earlier backups have stored, also interrupted ones.
+   * Returns a warning, with a line break at its end, if there are backups of another broker than
+   * this one. A broker that has lost its data folder starts as another one.
    */
-  Map<CheckpointFile, StoredFile> find(Collection<CheckpointFile> wanted) throws IOException {
-    List<Item> items = target.list();
-    Map<String, StoredFile> known = files(items);
-    Map<String, Long> sizes = items.stream().collect(Collectors.toMap(Item::name, Item::bytes));
-    Map<CheckpointFile, StoredFile> found = new HashMap<>();
-    for (CheckpointFile file : wanted) {
-      String stored = nameOf(file);
-      if (sizes.getOrDefault(stored, -1L) == file.getBytes()) {
-        StoredFile earlier = known.get(stored);
-        found.put(
-            file, earlier == null ? describe(file, copy(stored, nullOutputStream())) : earlier);
-      }
-    }
-    return found;
+  Optional<String> warningOfAnother(String broker) {
+    return readable.reversed().values().stream()
+        .filter(each -> !each.broker().equals(broker))
+        .findFirst()
+        .map(
+            other ->
+                """
+                Warning: this is broker %s, but %s also contains backups of another broker, %s.
+                The latest one is %s (queues: %d, messages: %d).
+                """
+                    .formatted(
+                        broker,
+                        target,
+                        other.broker(),
+                        other.id(),
+                        other.queues(),
+                        other.messages()));
   }
 
-  /** Stores a file, which is durable when this method returns. */
-  StoredFile store(CheckpointFile file, BackupTarget.Content content) throws IOException {
-    MessageDigest digest = sha256();
-    target.write(
-        nameOf(file),
-        file.getBytes(),
+  /** Returns the file if an earlier backup lists it and it still exists. It may be damaged. */
+  Optional<StoredFile> shared(CheckpointFile file) {
+    return Optional.ofNullable(files.get(nameOf(file))).filter(_ -> isPresent(file));
+  }
+
+  private boolean isPresent(CheckpointFile file) {
+    Item item = items.get(nameOf(file));
+    return item != null && item.bytes() == file.getBytes();
+  }
+
+  /**
+   * Stores a file durably, and reads it back. Keeps an intact copy that an interrupted backup has
+   * left.
+   */
+  StoredFile store(CheckpointFile file, Content content) throws IOException {
+    String name = nameOf(file);
+    MessageDigest digest = Sha256.begin();
+    Content digested =
         () -> {
           digest.reset();
           return new DigestInputStream(content.open(), digest);
-        });
-    return describe(file, HexFormat.of().formatHex(digest.digest()));
-  }
-
-  private static StoredFile describe(CheckpointFile file, String sha256) {
-    return new StoredFile(file.getName(), nameOf(file), file.getBytes(), sha256);
+        };
+    if (isPresent(file) && !files.containsKey(name)) {
+      try (InputStream in = digested.open()) {
+        in.transferTo(nullOutputStream());
+      }
+      StoredFile left = new StoredFile(name, file.getBytes(), Sha256.end(digest));
+      if (problem(left).isEmpty()) {
+        return left;
+      }
+    }
+    target.write(name, file.getBytes(), digested);
+    StoredFile stored = new StoredFile(name, file.getBytes(), Sha256.end(digest));
+    Optional<String> problem = problem(stored);
+    if (problem.isPresent()) {
+      throw new IOException(NOT_READ_BACK + problem.get());
+    }
+    return stored;
   }
 
   private static String nameOf(CheckpointFile file) {
-    return file.getRevision() + "-" + file.getName();
+    String name = file.getRevision() + "-" + file.getName();
+    if (!Backup.STORED_NAME.matcher(name).matches()) {
+      throw new CommandFailure(
+          "the broker has sent the unknown file name \"%s\"; use the command line of its version"
+              .formatted(TerminalText.of(name)));
+    }
+    return name;
   }
 
-  /**
-   * Writes the manifest. The backup exists from now on.
-   *
-   * @throws CommandFailure if a file is missing, because an earlier backup with it has been deleted
-   *     meanwhile
-   */
+  /** Writes the manifest, and reads it back. The backup exists from now on. */
   void complete(Backup backup) throws IOException {
     Set<String> present = target.list().stream().map(Item::name).collect(Collectors.toSet());
-    for (StoredFile file : backup.files()) {
-      if (!present.contains(file.stored())) {
-        throw new CommandFailure(
-            "an earlier backup was deleted while this one was created; run the command again");
-      }
+    if (!backup.files().stream().map(StoredFile::stored).allMatch(present::contains)) {
+      throw new IOException("an earlier backup was deleted meanwhile; run the command again");
     }
-    StringBuilder text = new StringBuilder(FORMAT).append('\n');
-    text.append(backup.version()).append('\n');
-    text.append(backup.logIndex()).append('\n');
-    text.append(backup.digest()).append('\n');
-    for (StoredFile file : backup.files()) {
-      text.append(file.sha256()).append(' ').append(file.bytes()).append(' ');
-      text.append(file.stored()).append(' ').append(file.name()).append('\n');
-    }
-    byte[] manifest = text.toString().getBytes(UTF_8);
+    byte[] manifest = backup.manifest();
     target.write(backup.id() + MANIFEST, manifest.length, () -> new ByteArrayInputStream(manifest));
-  }
-
-  private Backup read(String manifest) throws IOException {
-    List<String> lines;
-    try (InputStream in = target.read(manifest)) {
-      lines = new String(in.readAllBytes(), UTF_8).lines().toList();
+    try {
+      read(backup.id());
+    } catch (IOException e) {
+      target.delete(backup.id() + MANIFEST);
+      throw new IOException(NOT_READ_BACK + reason(e), e);
     }
-    if (lines.size() < 4 || !lines.getFirst().equals(FORMAT)) {
-      throw new CommandFailure(
-          manifest + " in " + target + " is no manifest of a backup, or is damaged");
-    }
-    List<StoredFile> files = new ArrayList<>();
-    for (String line : lines.subList(4, lines.size())) {
-      String[] parts = line.split(" ", 4);
-      files.add(new StoredFile(parts[3], parts[2], Long.parseLong(parts[1]), parts[0]));
-    }
-    return new Backup(
-        manifest.substring(0, manifest.length() - MANIFEST.length()),
-        lines.get(1),
-        Long.parseLong(lines.get(2)),
-        lines.get(3),
-        files);
-  }
-
-  /** Deletes a backup, and files that no other backup needs. */
-  void delete(Backup backup) throws IOException {
-    target.delete(backup.id() + MANIFEST);
-    List<Item> items = target.list();
-    Set<String> needed = files(items).keySet();
-    Set<String> deleted =
-        backup.files().stream().map(StoredFile::stored).collect(Collectors.toSet());
-    Instant abandoned = Instant.now().minus(ABANDONED_AFTER);
-    for (Item each : items) {
-      boolean isAbandoned =
-          TABLE.matcher(each.name()).matches() && each.written().isBefore(abandoned);
-      if (!needed.contains(each.name()) && (deleted.contains(each.name()) || isAbandoned)) {
-        target.delete(each.name());
-      }
-    }
-  }
-
-  /** Reads files. Returns the names of those that are missing or damaged. */
-  List<String> damaged(Collection<StoredFile> files, Progress progress) throws IOException {
-    List<String> damaged = new ArrayList<>();
-    for (StoredFile file : files) {
-      if (!isCopied(file, nullOutputStream(), progress)) {
-        damaged.add(file.stored());
-      }
-    }
-    return damaged.stream().sorted().toList();
   }
 
   /**
-   * Copies the files of a backup to a folder.
+   * Deletes a backup, and files that no other backup needs. Deletes no files while another manifest
+   * is unreadable, because it may need any of them.
    *
-   * @throws CommandFailure if one is missing or damaged
+   * @return the names of such other backups
+   * @throws CommandFailure if the backup does not exist
    */
-  void extract(Backup backup, Path folder, Progress progress) throws IOException {
-    Files.createDirectories(folder);
-    for (StoredFile file : backup.files()) {
-      try (OutputStream out = Files.newOutputStream(folder.resolve(file.name()))) {
-        if (!isCopied(file, out, progress)) {
-          throw new CommandFailure(
-              "the file " + file.stored() + " in " + target + " is missing or damaged");
+  Set<String> delete(String id) throws IOException {
+    requireExists(id);
+    target.delete(id + MANIFEST);
+    Backups rest = new Backups(target);
+    if (rest.unreadable.isEmpty()) {
+      Instant abandoned = Instant.now().minus(ABANDONED_AFTER);
+      for (Item each : rest.items.values()) {
+        String name = each.name();
+        boolean isAbandoned =
+            Backup.STORED_NAME.matcher(name.replace(FolderTarget.PART, "")).matches()
+                && each.written().isBefore(abandoned);
+        if (!rest.files.containsKey(name) && (files.containsKey(name) || isAbandoned)) {
+          target.delete(name);
         }
       }
     }
+    return rest.unreadable.keySet();
   }
 
-  /** Copies a file. Returns whether it exists and its checksum is correct. */
-  private boolean isCopied(StoredFile file, OutputStream out, Progress progress)
-      throws IOException {
+  /** Reads a file. Returns what is wrong with it; empty if it is intact. */
+  Optional<String> problem(StoredFile file) {
     try {
-      boolean isIntact = copy(file.stored(), out).equals(file.sha256());
+      copy(file, nullOutputStream());
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(reason(e));
+    }
+  }
+
+  /** Copies the files of a backup to a folder that does not exist yet, and verifies them. */
+  void extract(Backup backup, Path folder, Progress progress) throws IOException {
+    Files.createDirectory(folder);
+    for (StoredFile file : backup.files()) {
+      try (OutputStream out = Files.newOutputStream(folder.resolve(file.name()))) {
+        copy(file, out);
+      }
       progress.add(file.bytes());
-      return isIntact;
-    } catch (NoSuchFileException missing) {
-      return false;
     }
   }
 
-  /** Copies a file, and returns its checksum. */
-  private String copy(String stored, OutputStream out) throws IOException {
-    MessageDigest digest = sha256();
-    try (InputStream in = target.read(stored)) {
-      in.transferTo(new DigestOutputStream(out, digest));
+  private void copy(StoredFile file, OutputStream out) throws IOException {
+    MessageDigest digest = Sha256.begin();
+    long bytes;
+    try (InputStream in = target.read(file.stored())) {
+      bytes = in.transferTo(new DigestOutputStream(out, digest));
     }
-    return HexFormat.of().formatHex(digest.digest());
+    if (bytes != file.bytes() || !Sha256.end(digest).equals(file.sha256())) {
+      throw new IOException(file.stored() + " is damaged");
+    }
   }
 
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
+  /** Describes a failure in one line. Java's exceptions for files often contain only the path. */
+  static String reason(Exception failure) {
+    return TerminalText.of(
+        switch (failure) {
+          case NoSuchFileException e -> e.getFile() + " is missing";
+          case AccessDeniedException e -> "permission denied for " + e.getFile();
+          case NotDirectoryException e -> e.getFile() + " is not a folder";
+          default -> String.valueOf(failure.getMessage());
+        });
+  }
+
+  @Override
+  public String toString() {
+    return target.toString();
   }
 }

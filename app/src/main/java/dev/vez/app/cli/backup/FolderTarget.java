@@ -1,17 +1,23 @@
 package dev.vez.app.cli.backup;
 
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
+import dev.vez.app.runtime.FilePermissions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** Backups in a folder of this machine. */
+/** Backups in a folder of this machine. Only the user who has written a file can read it. */
 record FolderTarget(Path folder) implements BackupTarget {
 
   /** Suffix of files that are being written. */
@@ -19,7 +25,7 @@ record FolderTarget(Path folder) implements BackupTarget {
 
   @Override
   public List<Item> list() throws IOException {
-    if (!Files.isDirectory(folder)) {
+    if (Files.notExists(folder)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(folder)) {
@@ -34,15 +40,27 @@ record FolderTarget(Path folder) implements BackupTarget {
 
   @Override
   public InputStream read(String name) throws IOException {
-    return Files.newInputStream(folder.resolve(name));
+    Path file = folder.resolve(name);
+    // Reading a pipe or a device may never end.
+    if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+      throw new IOException(file + " is not a regular file");
+    }
+    return Files.newInputStream(file);
   }
 
   @Override
   public void write(String name, long bytes, Content content) throws IOException {
-    Files.createDirectories(folder);
+    FilePermissions.createPrivateFolder(folder);
     Path part = folder.resolve(name + PART);
-    try (InputStream in = content.open()) {
-      Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
+    // An existing file may be a link, or readable by others.
+    Files.deleteIfExists(part);
+    try (InputStream in = content.open();
+        WritableByteChannel out =
+            Files.newByteChannel(
+                part,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                FilePermissions.of("rw-------"))) {
+      in.transferTo(Channels.newOutputStream(out));
     }
     StoreFolders.sync(part);
     Files.move(part, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -52,6 +70,8 @@ record FolderTarget(Path folder) implements BackupTarget {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(folder.resolve(name));
+    // A manifest must not return after a power failure if its files are gone.
+    StoreFolders.sync(folder);
   }
 
   @Override

@@ -12,12 +12,16 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
 /**
@@ -70,14 +74,19 @@ final class S3Target implements BackupTarget {
               + missing.getMessage(),
           missing);
     }
-    S3Client client =
+    S3ClientBuilder client =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
             .forcePathStyle(true)
             .region(region)
             .credentialsProvider(credentials)
-            .build();
-    return new S3Target(address, parts.group(1), parts.group(2), client);
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    // By default, the SDK sends a checksum after the content. Many compatible stores reject it, or
+    // store it as part of the object. Backups have their own checksums, and are read back.
+    if (SdkSystemSetting.AWS_REQUEST_CHECKSUM_CALCULATION.getStringValue().isEmpty()) {
+      client.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
+    }
+    return new S3Target(address, parts.group(1), parts.group(2), client.build());
   }
 
   @Override
@@ -136,7 +145,7 @@ final class S3Target implements BackupTarget {
           throw failure;
         }
       }
-      throw new CommandFailure("cannot use " + address + ": " + reason(e), e);
+      throw new IOException(name.isEmpty() ? reason(e) : prefix + name + ": " + reason(e), e);
     }
   }
 

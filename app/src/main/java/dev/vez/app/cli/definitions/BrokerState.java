@@ -5,6 +5,7 @@ import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.protos.fila.v1.AclPermission;
@@ -22,6 +23,7 @@ import dev.vez.protos.vez.v1.GetQueueResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -111,7 +113,11 @@ record BrokerState(
     defined.entrySet().removeIf(queue -> isCreatedWithAnother(queue.getKey(), queue.getValue()));
     SortedMap<String, List<AclPermission>> permissions = new TreeMap<>();
     apiKeys.forEach(key -> permissions.put(key.name(), key.permissions()));
-    return new Definitions(defined, config, permissions);
+    Map<String, String> portable = new TreeMap<>(config);
+    // An import would make another broker look like this one, and as if it had been backed up.
+    portable.remove(ConfigView.BACKUP_BROKER);
+    portable.remove(ConfigView.LATEST_BACKUP);
+    return new Definitions(defined, portable, permissions);
   }
 
   private boolean isCreatedWithAnother(String name, Queue queue) {

@@ -1,7 +1,11 @@
 package dev.vez.app.cli.store;
 
+import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
+import dev.vez.app.server.OfflineStores;
+import dev.vez.app.server.RestoredFolder;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -10,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "salvage",
     description = {
-      "Copies everything that is readable in the data folder of a stopped, standalone node",
-      "to a new data folder, and lists what is lost. Does not change the old folder."
+      "Copies everything that is readable in the store of a stopped node to the data folder of a new",
+      "standalone broker, and lists what is lost. Does not change the old store."
     },
     footer = {"", "Example: vez store salvage --data-dir data --to data.new"})
 final class StoreSalvageCommand extends StoreSubcommand {
@@ -23,20 +27,51 @@ final class StoreSalvageCommand extends StoreSubcommand {
       description = "New data folder. Must not exist, or be empty.")
   private Path newFolder = Path.of("");
 
+  @Option(
+      names = "--cluster-is-lost",
+      description =
+          "Salvage a node of a cluster, although it may lack accepted messages. Only for a cluster"
+              + " whose majority has lost its data.")
+  private boolean isClusterLost;
+
   @Override
   public Integer call() {
-    AtomicBoolean isComplete = new AtomicBoolean(true);
-    offline(
-        stores ->
-            stores.salvage(
-                newFolder,
-                loss -> {
-                  isComplete.set(false);
-                  out().println(TerminalText.of(loss));
-                }));
-    out()
-        .println(
-            (isComplete.get() ? "Salvaged everything to " : "Salvaged the rest to ") + newFolder);
+    offline(this::salvage);
     return 0;
+  }
+
+  private void salvage(OfflineStores stores) {
+    if (stores.isOfCluster() && !isClusterLost) {
+      throw new CommandFailure(
+          """
+          the data folder belongs to a node of a cluster, and may lack accepted messages
+            * If a majority of the nodes still has its data, replace this node. Nothing is lost.
+            * Otherwise, add --cluster-is-lost to make a standalone broker from this node's store.
+          The steps are in docs/recovery.md.""");
+    }
+    AtomicBoolean hasLosses = new AtomicBoolean();
+    RestoredFolder.Contents contents =
+        stores.salvage(
+            newFolder,
+            loss -> {
+              hasLosses.set(true);
+              out().println(TerminalText.of(loss));
+            });
+    String what =
+        hasLosses.get() ? "the rest" : stores.isOfCluster() ? "this node's store" : "everything";
+    out()
+        .printf(
+            "Salvaged %s to %s (queues: %d, messages: %d)%n",
+            what, newFolder, contents.queues(), contents.messages());
+    if (hasLosses.get() || stores.isOfCluster()) {
+      out()
+          .printf(
+              """
+              %s complete up to %s.
+              Messages that were accepted later are missing. Messages that were acked later will be delivered again.
+              """,
+              hasLosses.get() ? "Apart from these losses, it is" : "It is",
+              contents.time().truncatedTo(ChronoUnit.MILLIS));
+    }
   }
 }
