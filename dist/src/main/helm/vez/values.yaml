@@ -60,6 +60,19 @@ persistence:
   storageClass: ""
   size: 20Gi
 
+# Restores a backup into a new release. While "from" is set, no broker runs. The steps: docs/backup.md
+restore:
+  # s3://BUCKET/PREFIX, or a folder below /backups if claim is set.
+  from: ""
+  # Name as in "vez backup list". The latest backup by default.
+  backup: ""
+  # Name of a Secret with environment variables, such as AWS_REGION and AWS_ACCESS_KEY_ID.
+  envSecret: ""
+  # A service account whose role may read the bucket.
+  serviceAccount: ""
+  # A PersistentVolumeClaim that is mounted at /backups. User 65532 must own the backups in it.
+  claim: ""
+
 service:
   type: ClusterIP
   port: 5555

@@ -5,7 +5,7 @@ metadata:
   labels:
     {{- include "vez.labels" . | nindent 4 }}
 spec:
-  replicas: {{ int .Values.replicas }}
+  replicas: {{ if .Values.restore.from }}0{{ else }}{{ int .Values.replicas }}{{ end }}
   serviceName: {{ include "vez.name" . }}-nodes
   # New nodes ask the others until they may join, so all can start at once. Updates go one by one.
   podManagementPolicy: Parallel

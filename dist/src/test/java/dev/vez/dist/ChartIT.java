@@ -111,6 +111,22 @@ class ChartIT {
   }
 
   @Test
+  void shouldRestoreToTheVolumeOfTheFirstNodeWhileNoBrokerRuns() {
+    TemplateCommand restoring =
+        template()
+            .set("secret", "keys")
+            .set("restore.from", "s3://bucket/vez")
+            .set("restore.envSecret", "aws");
+    assertThat(restoring.call())
+        .contains("replicas: 0", "helm.sh/resource-policy: keep", "name: data-test-vez-0")
+        .containsSubsequence(
+            "kind: Job", "- restore", "s3://bucket/vez", "name: aws", "claimName: data-test-vez-0");
+    assertThatThrownBy(() -> restoring.set("cluster.formed", true).call())
+        .hasMessageContaining("Set cluster.formed to false");
+    assertThat(template().set("secret", "keys").call()).doesNotContain("kind: Job");
+  }
+
+  @Test
   void shouldRequireSecret() {
     assertThatThrownBy(() -> template().call()).hasMessageContaining("Create a Secret");
   }
