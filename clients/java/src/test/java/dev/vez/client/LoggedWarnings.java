@@ -1,34 +1,31 @@
 package dev.vez.client;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.slf4j.LoggerFactory;
 
-/** Records the warnings of all clients until it is closed. */
-final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+/** Records the log, which logback-test.xml sends to standard output, until it is closed. */
+final class LoggedWarnings implements AutoCloseable {
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(VezClient.class);
-  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final PrintStream original = System.out;
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
   LoggedWarnings() {
-    start();
-    logger.addAppender(this);
+    System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
   }
 
   List<String> containing(String text) {
-    return lines.stream().filter(line -> line.contains(text)).toList();
-  }
-
-  @Override
-  protected void append(ILoggingEvent event) {
-    lines.add(event.getFormattedMessage());
+    return output
+        .toString(StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.contains(text))
+        .toList();
   }
 
   @Override
   public void close() {
-    logger.detachAppender(this);
+    System.setOut(original);
+    original.print(output.toString(StandardCharsets.UTF_8));
   }
 }
