@@ -9,10 +9,8 @@ import (
 )
 
 const (
-	// Maximum time between extensions. When a connection breaks, the broker ends its leases after 10 seconds, but it may
-	// notice this long after the client has extended them over a new connection.
+	// Maximum time between extensions, so that nearly all of a long lease is left for a pause.
 	extendTime = 5 * time.Second
-	graceTime  = 10 * time.Second
 
 	errorBytes = 1_000
 
@@ -142,7 +140,7 @@ func (t *task) extended() {
 // wasSettledBefore returns whether a refused ack or nack only means that an earlier attempt has succeeded: it is a
 // repetition, and the lease cannot have expired yet.
 func (t *task) wasSettledBefore() bool {
-	return t.isRepeated && time.Since(t.confirmedAt) < min(t.leaseTime(), graceTime)
+	return t.isRepeated && time.Since(t.confirmedAt) < t.leaseTime()
 }
 
 // workedMs returns how long the handler worked, or nil if the broker need not know.

@@ -11,7 +11,7 @@ final class Backoff {
 
   private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The broker keeps the messages of a lost consumer for 10 seconds. */
+  /** The broker keeps the messages of a lost consumer for at least 10 seconds. */
   private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private long nextNanos = FIRST_NANOS;

@@ -25,13 +25,7 @@ public final class Delivery {
   static final int ERROR_CODE_POINTS_MAX = 1_000;
   private static final Duration LEASE_MAX = Duration.ofHours(12);
 
-  /** How long the broker keeps the leases of a connection that has broken. */
-  private static final long GRACE_MILLIS = 10_000;
-
-  /**
-   * Maximum time between extensions. When a connection breaks, the broker ends its leases after 10
-   * seconds, but it may notice this long after the client has extended them over a new connection.
-   */
+  /** Maximum time between extensions, so that nearly all of a long lease is left for a pause. */
   private static final long EXTEND_MILLIS_MAX = 5_000;
 
   private final Subscriber subscriber;
@@ -106,9 +100,7 @@ public final class Delivery {
    * repetition, and the lease cannot have expired yet.
    */
   boolean wasSettledBefore(long nowNanos) {
-    return isRepeated
-        && TimeUnit.NANOSECONDS.toMillis(nowNanos - confirmedNanos)
-            < Math.min(leaseMillis, GRACE_MILLIS);
+    return isRepeated && TimeUnit.NANOSECONDS.toMillis(nowNanos - confirmedNanos) < leaseMillis;
   }
 
   /** Whether the message was delivered again after this time. */

@@ -717,8 +717,8 @@ final class Subscriber implements Consumer {
     if (stream != next) {
       return; // The call has already failed.
     }
-    // Handlers may still be working on messages of the previous stream, whose leases the broker
-    // will soon end. Without the report, it would assume that they work on the first message of
+    // Handlers may still be working on messages of the previous stream, whose leases may soon
+    // end. Without the report, the broker would assume that they work on the first message of
     // this one.
     long now = System.nanoTime();
     begun.values().forEach(each -> extend(each, now));
