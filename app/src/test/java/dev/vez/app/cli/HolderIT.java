@@ -85,6 +85,7 @@ final class HolderIT {
             .contains("concurrency.jobs/acme", "function on_enqueue");
         assertThat(Invocation.in(viewer, "queue", "purge", "jobs", "--yes").err())
             .contains("admin permission");
+        end.countDown(); // Or closing the consumer would wait for its shutdown timeout.
       } finally {
         end.countDown();
       }

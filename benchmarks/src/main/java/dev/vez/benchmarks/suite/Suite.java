@@ -51,6 +51,9 @@ import picocli.CommandLine.Option;
     })
 public final class Suite extends BaseCommand {
 
+  /** Exit status after Ctrl-C. */
+  private static final int INTERRUPTED = 130;
+
   private static final int DEPTH_MIN = 100_000;
   private static final int ROUNDS_MAX = 1_000;
   private static final int MINUTES_MAX = 1_000;
@@ -272,6 +275,9 @@ public final class Suite extends BaseCommand {
     } catch (IOException | UncheckedIOException e) {
       System.err.println("Error: " + folder + " could not be deleted: " + e.getMessage());
     }
+    // The clients' shutdown hooks would wait for answers from brokers that are gone.
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    Runtime.getRuntime().halt(INTERRUPTED);
   }
 
   private static void forget(Thread hook) {
