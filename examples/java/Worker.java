@@ -16,13 +16,7 @@ final class Worker {
             arguments[0],
             SubscribeOptions.DEFAULT, // acks when the handler returns, nacks when it throws
             delivery -> work(delivery.message()));
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  consumer.close(); // Waits for the running job, and returns all others.
-                  client.close();
-                }));
+    // When the program is stopped, the client waits for the running job and returns all others.
     consumer.ended().toCompletableFuture().join();
   }
 
