@@ -78,7 +78,7 @@ final class ConsoleIncidentIT {
         browser.await("tenant: acme\\s");
 
         browser.click("Pause");
-        browser.await("Pause acme in orders\\?\n+[\\d,]+ messages will wait");
+        browser.await("Pause acme in orders\\?\n+[\\d,]+ pending messages will wait");
         browser.await("vez queue pause orders --key acme");
         browser.click("Pause");
         browser.await("acme in orders is paused");
