@@ -95,6 +95,9 @@ final class InterruptedBackupIT {
   void shouldLeaveNoEmptyBrokerIfSalvageIsKilled() throws Exception {
     Path old = folder.resolve("old");
     brokerWithJobs(old, JOBS).close();
+    // Extracts RocksDB's library into the old folder, so that all later runs have the same steps.
+    outputOf(
+        Commands.run(folder, traced(folder.resolve("trace")), "store", "check", "--data-dir", old));
     killAtEachStep(
         (vez, data) -> fill(vez, data, "store", "salvage", "--data-dir", old, "--to", data));
   }
