@@ -1,0 +1,197 @@
+package dev.vez.app.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.vez.app.harness.BrokerProcess;
+import dev.vez.client.Consumer;
+import dev.vez.client.DeliveryHandler;
+import dev.vez.client.NewQueue;
+import dev.vez.client.Producer;
+import dev.vez.client.ReceivedMessage;
+import dev.vez.client.SendOptions;
+import dev.vez.client.SentMessage;
+import dev.vez.client.SubscribeOptions;
+import dev.vez.client.VezClient;
+import dev.vez.client.VezException;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.fila.v1.GetStatsResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tuple;
+import net.jqwik.api.lifecycle.AfterProperty;
+import net.jqwik.api.lifecycle.BeforeProperty;
+import net.jqwik.api.statistics.Statistics;
+
+/** One worker of the Java client handles random messages with random faults, on a real broker. */
+@SuppressWarnings("NullAway.Init") // jqwik calls start first.
+class JavaClientPropertiesIT {
+
+  private static final String QUEUE = "random";
+
+  private final BlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
+  private final BlockingQueue<DeliveryHandler> handlers = new LinkedBlockingQueue<>();
+  private Path folder;
+  private BrokerProcess broker;
+  private VezClient client;
+  private Producer producer;
+  private Consumer worker;
+
+  @BeforeProperty
+  void start() throws IOException {
+    folder = Files.createTempDirectory("vez");
+    broker = BrokerProcess.startServing(folder);
+    client = VezClient.of(broker.address());
+    client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
+    client.setConfig("queue." + QUEUE + ".max_attempts", "1").toCompletableFuture().join();
+    producer = client.producer();
+    worker =
+        client.subscribe(
+            QUEUE,
+            SubscribeOptions.DEFAULT,
+            delivery -> {
+              received.add(delivery.message());
+              handlers.take().handle(delivery);
+            });
+  }
+
+  @AfterProperty
+  void stop() throws IOException {
+    client.close();
+    broker.close();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /** Shrinking would only repeat the wait for a worker that has stopped. */
+  @Property(tries = 300, shrinking = ShrinkingMode.OFF)
+  void shouldDeliverUnchangedOrRejectAndKeepWorking(
+      @ForAll byte[] payload,
+      @ForAll("headers") Map<String, String> headers,
+      @ForAll("options") Supplier<SendOptions> options,
+      @ForAll("handlers") DeliveryHandler handler)
+      throws InterruptedException {
+    Statistics.coverage(
+        coverage -> {
+          coverage.check("delivered").percentage(percent -> percent > 15);
+          coverage.check("rejected").percentage(percent -> percent > 5);
+        });
+    SentMessage sent;
+    try {
+      sent =
+          producer
+              .send(QUEUE, headers, ByteString.copyFrom(payload), options.get())
+              .toCompletableFuture()
+              .join();
+    } catch (IllegalArgumentException | CompletionException failure) {
+      if (failure instanceof CompletionException) {
+        assertThat(failure.getCause())
+            .isInstanceOfSatisfying(
+                VezException.class, e -> assertThat(e.reason()).isEqualTo("INVALID_ARGUMENT"));
+      }
+      Statistics.collect("rejected");
+      return;
+    }
+    Statistics.collect(sent.isDuplicate() ? "duplicate" : "delivered");
+    if (sent.isDuplicate()) {
+      return;
+    }
+    handlers.add(handler);
+
+    ReceivedMessage message = received.poll(60, TimeUnit.SECONDS);
+    assertThat(message).isNotNull();
+    assertThat(message.id()).isEqualTo(sent.id());
+    assertThat(message.headers()).isEqualTo(headers);
+    assertThat(message.payload().toByteArray()).isEqualTo(payload);
+    Conditions.await(this::isSettled);
+    assertThat(worker.ended().toCompletableFuture()).isNotDone();
+  }
+
+  private boolean isSettled() {
+    GetStatsResponse stats = client.queueStats(QUEUE).toCompletableFuture().join();
+    return stats.getDepth() + stats.getInFlight() == 0;
+  }
+
+  @Provide
+  Arbitrary<Map<String, String>> headers() {
+    return Arbitraries.maps(texts(), texts()).ofMaxSize(2);
+  }
+
+  /** Delays are short, and lives are long, or else they are out of range. */
+  @Provide
+  Arbitrary<Supplier<SendOptions>> options() {
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+    Arbitrary<Duration> delays =
+        mostly(
+            Arbitraries.longs().lessOrEqual(2_000_000).map(Duration::ofNanos),
+            Arbitraries.of(forever, forever.negated()));
+    Arbitrary<Duration> lives =
+        mostly(
+            Arbitraries.longs().between(0, 3_650).map(Duration::ofDays),
+            Arbitraries.of(forever, Duration.ofNanos(-1)));
+    return Combinators.combine(texts(), texts(), delays, lives)
+        .as(
+            (key, name, delay, ttl) ->
+                () -> new SendOptions(key, delay, null, ttl, name, Duration.ZERO));
+  }
+
+  @Provide
+  Arbitrary<DeliveryHandler> handlers() {
+    Arbitrary<String> errors = mostly(texts(), texts().map(text -> text.repeat(10)));
+    return Combinators.combine(Arbitraries.integers().between(0, 5), errors, Arbitraries.longs())
+        .as(
+            (kind, text, number) ->
+                delivery -> {
+                  switch (kind) {
+                    case 0 -> throw new IllegalStateException(text);
+                    case 1 -> throw new OutOfMemoryError(text);
+                    case 2 -> delivery.nack(text).toCompletableFuture().join();
+                    case 3 -> delivery.done(Map.of(text, number)).toCompletableFuture().join();
+                    case 4 ->
+                        delivery.extend(Duration.ofMillis(number)).toCompletableFuture().join();
+                    default -> Thread.currentThread().interrupt();
+                  }
+                });
+  }
+
+  /** Mostly valid; sometimes with half an emoji, or larger than a request may be. */
+  private static Arbitrary<String> texts() {
+    String emoji = Character.toString(0x1F600);
+    Arbitrary<String> valid =
+        Arbitraries.of("a", "tenant", " ", "\0", "\n", "%s", "?", "\u20ac", emoji)
+            .list()
+            .ofMaxSize(6)
+            .map(pieces -> String.join("", pieces));
+    return mostly(
+        valid,
+        Arbitraries.oneOf(
+            valid.map(text -> text + emoji.charAt(0)),
+            valid.map(text -> emoji.charAt(1) + text),
+            Arbitraries.just("\u20ac".repeat(1_500_000))));
+  }
+
+  private static <T> Arbitrary<T> mostly(Arbitrary<T> usual, Arbitrary<T> rare) {
+    return Arbitraries.frequencyOf(Tuple.of(12, usual), Tuple.of(1, rare)).withoutEdgeCases();
+  }
+}
