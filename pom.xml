@@ -125,6 +125,9 @@
     <!-- google.rpc error details, in the version that grpc asks for. -->
     <proto-google-common-protos.version>2.64.1</proto-google-common-protos.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The protocol classes and the client are built with the version that grpc asks for. Generated code does not run
+         with an older protobuf-java, and programs that use the client bring their own. -->
+    <protobuf-client.version>3.25.9</protobuf-client.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <rocksdb.version>11.8.1</rocksdb.version>

@@ -121,6 +121,29 @@
             </configuration>
           </execution>
           <execution>
+            <id>protobuf-of-programs</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <!-- JavaClientIT runs the client with these versions. -->
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>3.25.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>4.33.0</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/protobuf</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>programs</id>
             <phase>process-resources</phase>
             <goals>

@@ -18,6 +18,7 @@
     <vez.allowed>io.grpc:*</vez.allowed>
     <!-- The client uses it. -->
     <vez.release>17</vez.release>
+    <protobuf.version>${protobuf-client.version}</protobuf.version>
     <!-- -Dvez.docs=write makes docs/api.md anew instead of comparing with it. -->
     <vez.docs>compare</vez.docs>
   </properties>

@@ -19,6 +19,7 @@
     <vez.allowed>dev.vez:vez-protos, io.grpc:*, io.opentelemetry:*</vez.allowed>
     <!-- Many programs run on an older Java than the broker. -->
     <vez.release>17</vez.release>
+    <protobuf.version>${protobuf-client.version}</protobuf.version>
   </properties>
 
   <dependencies>
