@@ -10,7 +10,7 @@ import java.util.Deque;
 
 /**
  * The deliveries to the transport of one consumer: each one once, and in order. Only used on the
- * delivery thread, except for {@link #close}, which any thread may call.
+ * delivery thread, but any thread may close it and read its leases.
  */
 final class ConsumerOutput {
 
@@ -26,7 +26,8 @@ final class ConsumerOutput {
   /** Deliveries for which the transport had no room. Their number is limited by the credit. */
   private final Deque<Deliver> postponed = new ArrayDeque<>();
 
-  private LeaseId lastDelivered = LeaseId.NONE;
+  private volatile LeaseId firstLease = LeaseId.NONE;
+  private volatile LeaseId lastLease = LeaseId.NONE;
   private boolean isFlushDue;
   private volatile DeliverySink sink;
 
@@ -39,11 +40,25 @@ final class ConsumerOutput {
    * called once per delivery.
    */
   boolean advanceTo(LeaseId lease) {
-    if (lease.compareTo(lastDelivered) <= 0) {
+    if (lease.compareTo(lastLease) <= 0) {
       return false;
     }
-    lastDelivered = lease;
+    if (firstLease.equals(LeaseId.NONE)) {
+      firstLease = lease;
+    }
+    lastLease = lease;
     return true;
+  }
+
+  /** The lease of the last delivery, or none. */
+  LeaseId lastLease() {
+    return lastLease;
+  }
+
+  /** Whether a lease is older than those of all deliveries. */
+  boolean precedesAll(LeaseId lease) {
+    LeaseId first = firstLease;
+    return first.equals(LeaseId.NONE) || lease.compareTo(first) < 0;
   }
 
   /** Deliveries that wait until the transport has room, in order. */

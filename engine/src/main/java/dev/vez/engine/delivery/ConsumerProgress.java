@@ -4,14 +4,11 @@ import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.ports.delivery.Settlement;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,17 +44,8 @@ final class ConsumerProgress {
   /** Messages after the last settled one, in the order of their leases. */
   private final LinkedHashMap<LeaseId, InFlight> next = new LinkedHashMap<>();
 
-  /**
-   * Messages of earlier connections that the consumer continues to process: it has extended their
-   * leases over this connection. In the order of their leases.
-   */
-  private final Map<LeaseId, MessageId> resumed = new TreeMap<>();
-
-  /** The first lease of the consumer over this connection, or none. */
-  private LeaseId firstLease = LeaseId.NONE;
-
-  /** The last message that the consumer has reported as started. */
-  private final Supplier<LeaseId> lastStarted;
+  /** What the consumer has reported. */
+  private final ConsumerSubscription subscription;
 
   /** The last lease of the consumer, even if it has ended. */
   private LeaseId lastLease = LeaseId.NONE;
@@ -77,17 +65,14 @@ final class ConsumerProgress {
    */
   private LeaseId lastPrefetched = LeaseId.NONE;
 
-  ConsumerProgress(Supplier<LeaseId> lastStarted) {
-    this.lastStarted = lastStarted;
+  ConsumerProgress(ConsumerSubscription subscription) {
+    this.subscription = subscription;
   }
 
   void leaseBegun(Deliver deliver, long nowMicros) {
     next.put(
         deliver.lease(),
         new InFlight(deliver.message().id(), nowMicros, deliver.deadlineMicros() - nowMicros));
-    if (lastLease.equals(LeaseId.NONE)) {
-      firstLease = deliver.lease();
-    }
     lastLease = deliver.lease();
   }
 
@@ -131,19 +116,6 @@ final class ConsumerProgress {
         : End.SETTLED;
   }
 
-  /** Called when the consumer settles messages over its connection. */
-  void settled(List<Settlement> settlements) {
-    for (Settlement each : settlements) {
-      LeaseId lease = each.message().lease();
-      if (!(each instanceof Settlement.Extend)) {
-        resumed.remove(lease);
-      } else if ((firstLease.equals(LeaseId.NONE) || lease.compareTo(firstLease) < 0)
-          && resumed.size() < COMMAND_MESSAGES_MAX) {
-        resumed.put(lease, each.message().id());
-      }
-    }
-  }
-
   /**
    * Returns how long a message must still be leased so that the consumer has its whole visibility
    * timeout for it, in microseconds: counted from the start of the message, or from the last sign
@@ -171,7 +143,7 @@ final class ConsumerProgress {
       return false;
     }
     message.hasExpired = true;
-    LeaseId started = lastStarted.get();
+    LeaseId started = subscription.lastStarted();
     if (overtaken.containsKey(lease) || lease.compareTo(started) <= 0) {
       return true;
     }
@@ -189,10 +161,9 @@ final class ConsumerProgress {
 
   /** Returns the messages that the consumer has started, as many as fit into one command. */
   List<LeasedMessage> startedMessages() {
-    LeaseId started = lastStarted.get();
+    LeaseId started = subscription.lastStarted();
     boolean isReported = reportsStarts(started);
-    List<LeasedMessage> messages = new ArrayList<>();
-    resumed.forEach((lease, message) -> messages.add(new LeasedMessage(message, lease)));
+    List<LeasedMessage> messages = new ArrayList<>(subscription.resumed());
     overtaken.forEach((lease, message) -> messages.add(new LeasedMessage(message.id, lease)));
     for (Map.Entry<LeaseId, InFlight> each : next.entrySet()) {
       boolean isCertain = each.getKey().compareTo(started) <= 0;

@@ -114,7 +114,7 @@ final class ConsumerSession implements InternalCommand {
     this.consumers = consumers;
     id = subscription.id();
     credit = subscription.credit();
-    progress = new ConsumerProgress(subscription::lastStarted);
+    progress = new ConsumerProgress(subscription);
     limit = new InFlightLimit(subscription.request().maxInFlight(), maxPerConsumer);
     credit.limitTo(limit.total());
   }

@@ -2,17 +2,22 @@ package dev.vez.engine.delivery;
 
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -20,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The side of a consumer that the transport and the delivery thread use. What happens to each
- * message only advances counters, which the group thread reads when it needs them. Everything else
- * reaches the {@link ConsumerSession} as a task for the group thread. Thread-safe.
+ * message is only noted here, and the group thread reads it when it needs it. So a client cannot
+ * pile up tasks for that thread: they only request more credit, one at a time, or end the {@link
+ * ConsumerSession}. Thread-safe.
  */
 final class ConsumerSubscription implements Subscription {
 
@@ -35,13 +41,13 @@ final class ConsumerSubscription implements Subscription {
   private final DeliveryCredit credit;
   private final CompletableFuture<Result<Subscription>> accepted = new CompletableFuture<>();
 
-  /** The last lease that was passed to the transport. Only written by the delivery thread. */
-  private volatile LeaseId lastDelivered = LeaseId.NONE;
-
   /** The last lease that the transport has sent. Written before its credit is returned. */
   private final AtomicReference<LeaseId> lastSent = new AtomicReference<>(LeaseId.NONE);
 
   private final AtomicReference<LeaseId> lastStarted = new AtomicReference<>(LeaseId.NONE);
+
+  /** See {@link #resumed()}. Limited to what fits into one command. */
+  private final Map<LeaseId, LeasedMessage> resumed = new ConcurrentSkipListMap<>();
 
   ConsumerSubscription(
       ConsumerId id,
@@ -88,6 +94,14 @@ final class ConsumerSubscription implements Subscription {
     return lastStarted.get();
   }
 
+  /**
+   * Messages of earlier connections that the consumer continues to process: it has extended their
+   * leases over this connection. In the order of their leases.
+   */
+  Collection<LeasedMessage> resumed() {
+    return resumed.values();
+  }
+
   // Called by the transport
 
   @Override
@@ -111,17 +125,23 @@ final class ConsumerSubscription implements Subscription {
   @Override
   public void started(LeaseId last) {
     // The client may report anything, for example a lease of another broker.
-    if (last.compareTo(lastDelivered) <= 0) {
+    if (last.compareTo(output.lastLease()) <= 0) {
       lastStarted.accumulateAndGet(last, ConsumerSubscription::later);
     }
   }
 
   @Override
   public CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch) {
-    // First, because the size of the request decides which thread acts as the group thread.
-    CompletionStage<Result<List<Result<Done>>>> results = settler.apply(batch);
-    consumers.post(id, session -> session.progress().settled(batch.settlements()));
-    return results;
+    for (Settlement each : batch.settlements()) {
+      LeaseId lease = each.message().lease();
+      if (!(each instanceof Settlement.Extend)) {
+        resumed.remove(lease);
+      } else if (output.precedesAll(lease)
+          && resumed.size() < ConsumerProgress.COMMAND_MESSAGES_MAX) {
+        resumed.put(lease, each.message());
+      }
+    }
+    return settler.apply(batch);
   }
 
   @Override
@@ -140,7 +160,6 @@ final class ConsumerSubscription implements Subscription {
 
   /** Passes a delivery to the transport. */
   void deliver(Delivery delivery) {
-    lastDelivered = delivery.lease();
     credit.delivered(delivery.bytes());
     try {
       output.deliver(delivery);

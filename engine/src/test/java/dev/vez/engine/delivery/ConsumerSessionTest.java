@@ -9,10 +9,14 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.group.InternalCommand;
 import dev.vez.engine.group.LeaderTask;
+import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
@@ -231,6 +235,20 @@ class ConsumerSessionTest {
 
     assertThat(tasks).isEmpty();
     assertThat(nextCommand()).isEqualTo(new GrantCredit(QUEUE, ID, 8, lease(4)));
+  }
+
+  /** The transport does not limit settlements that are rejected at once. */
+  @Test
+  void shouldNotQueueSettlementsForTheGroupThread() {
+    Subscription subscription = attached();
+    List<LeaderTask> tasks = holdTasks();
+    LeasedMessage message = new LeasedMessage(new MessageId(1, 1), lease(1));
+
+    var _ =
+        subscription.settle(
+            new SettleBatch("orders", List.of(new Settlement.Extend(message, -1)), true));
+
+    assertThat(tasks).isEmpty();
   }
 
   /** The transport may be in the middle of a response when the node ends the subscription. */
