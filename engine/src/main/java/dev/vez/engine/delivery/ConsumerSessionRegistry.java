@@ -142,21 +142,15 @@ final class ConsumerSessionRegistry {
   /** Runs a task on the group thread, or its alternative if the term has ended. */
   private void duringTerm(Runnable task, Consumer<Rejection> otherwise) {
     groupThread.accept(
-        new LeaderTask() {
-          @Override
-          public void run() {
-            if (end == null) {
-              task.run();
-            } else {
-              otherwise.accept(end);
-            }
-          }
-
-          @Override
-          public void refused(Rejection reason) {
-            otherwise.accept(reason);
-          }
-        });
+        LeaderTask.of(
+            () -> {
+              if (end == null) {
+                task.run();
+              } else {
+                otherwise.accept(end);
+              }
+            },
+            otherwise));
   }
 
   // Called by the group thread

@@ -334,22 +334,18 @@ public final class QueueGroup {
     LeaderTerm(long term, LogClock logClock, QueueStateMachine machine, StateStore store) {
       this.logClock = logClock;
       this.machine = machine;
+      messages = new StoredMessageReader(store, payloadCache, QueueGroup.this::runDelivery);
+      deliveries = new DeliveryEffectRunner(messages, this::requireEnded, ports.clock(), logClock);
       consumers =
           new ConsumerSessionRegistry(
               term,
               replica::proposeAsLeader,
               replica::submitTask,
               QueueGroup.this::runDelivery,
-              this::resume);
+              deliveries::resume);
       inFlightMessages = new InFlightMessages(consumers, logClock.nowMicros());
       failureEffects =
           new FailureEffectRunner(replica::propose, failureJudge.get(), inFlightMessages);
-      messages = new StoredMessageReader(store, payloadCache, QueueGroup.this::runDelivery);
-      deliveries = new DeliveryEffectRunner(messages, this::requireEnded, ports.clock(), logClock);
-    }
-
-    private void resume(ConsumerSubscription consumer) {
-      deliveries.resume(consumer);
     }
 
     Optional<Bytes> readPayload(LeaseRecord lease) {

@@ -157,7 +157,7 @@ public final class GroupReplica<M extends StateMachine> {
 
   /** Proposes an internal command, and re-proposes it until it is applied. */
   public void propose(InternalCommand command) {
-    inbox.offer(command);
+    submitTask(LeaderTask.of(() -> proposeAsLeader(command), command::abandoned));
   }
 
   /**
@@ -181,9 +181,13 @@ public final class GroupReplica<M extends StateMachine> {
    * @param question must be short; an exception stops the replica
    */
   public <R> CompletableFuture<Result<R>> query(Function<? super M, ? extends R> question) {
-    StateQuery<R> query =
-        new StateQuery<>(() -> question.apply(Objects.requireNonNull(machine, "machine")));
-    inbox.offerQuery(query);
+    CompletableFuture<Result<R>> query = new CompletableFuture<>();
+    inbox.offerQuery(
+        LeaderTask.of(
+            () ->
+                query.complete(
+                    Result.accepted(question.apply(Objects.requireNonNull(machine, "machine")))),
+            reason -> query.complete(Result.rejected(reason))));
     return query;
   }
 

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that waits for the group thread. Any thread may add; only the group thread removes.
  * Lock-free. Clients take turns ({@link ClientTurns}). Nothing is limited here: the transport
- * limits the requests of clients, and each source of internal commands has only a few of them at a
- * time.
+ * limits the requests of clients, and each source of tasks has only a few of them at a time.
  */
 final class Inbox {
 
@@ -21,8 +20,6 @@ final class Inbox {
   /** All others. Only accessed on the group thread. */
   private final ClientTurns requests = new ClientTurns();
 
-  private final ConcurrentLinkedQueue<InternalCommand> internalCommands =
-      new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<LeaderTask> tasks = new ConcurrentLinkedQueue<>();
 
   /** True after the group thread was signalled, until it reads the inbox. */
@@ -56,7 +53,8 @@ final class Inbox {
     wakeGroupThread(request.messages() <= 1);
   }
 
-  void offerQuery(StateQuery<?> query) {
+  /** Unlike other tasks, queries are refused like requests. */
+  void offerQuery(LeaderTask query) {
     Rejection reason = refusal;
     if (reason == null) {
       offer(query);
@@ -67,11 +65,6 @@ final class Inbox {
 
   void offer(LeaderTask task) {
     tasks.add(task);
-    wakeGroupThread(true);
-  }
-
-  void offer(InternalCommand command) {
-    internalCommands.add(command);
     wakeGroupThread(true);
   }
 
@@ -114,10 +107,6 @@ final class Inbox {
     return true;
   }
 
-  @Nullable InternalCommand pollInternalCommand() {
-    return internalCommands.poll();
-  }
-
   void runTasks() {
     for (LeaderTask each = tasks.poll(); each != null; each = tasks.poll()) {
       try {
@@ -130,7 +119,7 @@ final class Inbox {
   }
 
   boolean isEmpty() {
-    return !hasRequests() && internalCommands.isEmpty() && tasks.isEmpty();
+    return !hasRequests() && tasks.isEmpty();
   }
 
   /** Accepts requests from now on. */
@@ -158,9 +147,6 @@ final class Inbox {
     }
     for (LeaderTask each = tasks.poll(); each != null; each = tasks.poll()) {
       each.refused(reason);
-    }
-    for (InternalCommand each = pollInternalCommand(); each != null; each = pollInternalCommand()) {
-      each.abandoned(reason);
     }
   }
 

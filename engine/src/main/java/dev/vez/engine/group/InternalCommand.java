@@ -5,9 +5,9 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.ports.result.Rejection;
 
 /**
- * A command of the engine itself. It does not count towards the limits of the inbox. While this
- * node is the leader, the command is re-proposed until an entry with it is applied, so it must be
- * idempotent. Exactly one of {@link #durable} and {@link #abandoned} is called.
+ * A command of the engine itself. While this node is the leader, the command is re-proposed until
+ * an entry with it is applied, so it must be idempotent. Exactly one of {@link #durable} and {@link
+ * #abandoned} is called.
  */
 public interface InternalCommand {
 

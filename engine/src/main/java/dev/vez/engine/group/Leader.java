@@ -148,12 +148,11 @@ final class Leader {
     if (resigned) {
       return;
     }
-    isPumpDue = true;
-    inbox.runTasks();
-    isPumpDue = false;
     if (serving) { // Before that, only BecomeLeader is proposed.
-      takeOwnCommands();
+      isPumpDue = true;
+      inbox.runTasks();
     }
+    isPumpDue = false;
     while (inFlight < options.entriesInFlightMax() && workInFlight < workMax() && !isDelayed()) {
       ProposedEntry entry = nextEntry();
       if (entry == null) {
@@ -248,14 +247,6 @@ final class Leader {
     if (!isPumpDue) {
       isPumpDue = true;
       loop.execute(this::pump);
-    }
-  }
-
-  private void takeOwnCommands() {
-    for (InternalCommand each = inbox.pollInternalCommand();
-        each != null;
-        each = inbox.pollInternalCommand()) {
-      internalCommands.add(each);
     }
   }
 
