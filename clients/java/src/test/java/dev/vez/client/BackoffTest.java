@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class BackoffTest {
 
-  /** The broker keeps the messages of a lost consumer for 10 seconds. */
+  /** The broker keeps the messages of a lost consumer for at least 10 seconds. */
   @Test
   void shouldTryAtLeastOnceASecond() {
     Backoff backoff = new Backoff();
