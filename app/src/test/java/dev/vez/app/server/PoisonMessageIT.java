@@ -51,8 +51,17 @@ class PoisonMessageIT extends SharedBroker {
     int crashes = 0;
     while (depth("subscribed") > 0 && crashes <= 2 * ATTEMPTS_MAX) {
       Process worker = PoisonedWorker.start(broker.address().toString(), "subscribed", log);
-      assertThat(worker.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      crashes += worker.exitValue() == PoisonedWorker.CRASHED ? 1 : 0;
+      try {
+        while (!worker.waitFor(200, TimeUnit.MILLISECONDS) && depth("subscribed") > 0) {
+          // The same worker waits for the leases of the one that has crashed.
+        }
+        if (!worker.isAlive()) {
+          assertThat(worker.exitValue()).isEqualTo(PoisonedWorker.CRASHED);
+          crashes++;
+        }
+      } finally {
+        worker.destroyForcibly().waitFor();
+      }
     }
 
     assertThat(crashes).isBetween(ATTEMPTS_MAX, ATTEMPTS_MAX + 1);

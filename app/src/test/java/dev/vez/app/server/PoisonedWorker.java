@@ -9,10 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
-/** A worker process that crashes at once when it receives a certain message. */
+/**
+ * A worker process that crashes at once when it receives a certain message. Otherwise, it runs
+ * until its standard input is closed.
+ */
 final class PoisonedWorker {
 
   static final String POISON = "poison";
@@ -42,7 +43,6 @@ final class PoisonedWorker {
 
   /** Expects the broker's address, a queue, and a file to which it appends what it processes. */
   public static void main(String[] arguments) throws Exception {
-    LinkedBlockingQueue<String> processed = new LinkedBlockingQueue<>();
     Path log = Path.of(arguments[2]);
     try (VezClient client = VezClient.of(BrokerAddress.parse(arguments[0]));
         Consumer _ =
@@ -55,11 +55,8 @@ final class PoisonedWorker {
                     Runtime.getRuntime().halt(CRASHED);
                   }
                   Files.writeString(log, body + "\n", StandardOpenOption.APPEND);
-                  processed.add(body);
                 })) {
-      while (processed.poll(2, TimeUnit.SECONDS) != null) {
-        // Continues until the queue is empty.
-      }
+      var _ = System.in.readAllBytes();
     }
   }
 }
