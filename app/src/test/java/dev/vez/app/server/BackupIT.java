@@ -56,8 +56,14 @@ final class BackupIT extends ClusterProcesses {
 
   @TempDir private Path folder;
 
+  @Test
+  @Tag("long")
+  void shouldRestoreEverythingWithRatis() throws IOException, InterruptedException {
+    shouldRestoreEverythingAsItWas("ratis");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"standalone", "jraft", "ratis"})
+  @ValueSource(strings = {"standalone", "jraft"})
   void shouldRestoreEverythingAsItWas(String mode) throws IOException, InterruptedException {
     Path backups = folder.resolve("backups");
     CountDownLatch mayEnd = new CountDownLatch(1);
@@ -132,6 +138,7 @@ final class BackupIT extends ClusterProcesses {
 
   @Test
   @Tag("cluster")
+  @Tag("long")
   void shouldRestoreWhatWasAcceptedBeforeTheBackupOfALostCluster()
       throws IOException, InterruptedException {
     Path backups = folder.resolve("backups");
