@@ -59,6 +59,7 @@ final class ClusterDemoIT {
 
   /** Consumes a message with another client, so that no consumer of the demo receives it. */
   @Test
+  @Tag("soak")
   void shouldFailWhereSomethingIsLost() throws IOException {
     List<Path> before = DemoFolders.list();
     try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {
