@@ -109,7 +109,7 @@ final class MachineUnderTest {
 
   /** Finds the {@code max} keys that have waited longest, and what they wait for. */
   DeliveryStatus longestWaiting(int max) {
-    return machine.longestWaiting(queue, max).orElseThrow();
+    return machine.queries().longestWaiting(queue, max).orElseThrow();
   }
 
   private EnqueueMessages enqueueOf(List<MessageKeys> keys) {

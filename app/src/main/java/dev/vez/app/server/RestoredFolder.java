@@ -93,12 +93,14 @@ public final class RestoredFolder implements AutoCloseable {
         throw new StoreException(
             "the checksum of the state is " + machine.digest() + ", expected " + digest.get());
       }
-      if (machine.settings().isEmpty()) {
+      if (machine.queries().settings().isEmpty()) {
         throw new StoreException("the store contains no log entry");
       }
       contents = contentsOf(machine);
       RestoredState.apply(
-          RestoredState.firstEntry(store, machine, machine.settings().get()), machine, store);
+          RestoredState.firstEntry(store, machine, machine.queries().settings().get()),
+          machine,
+          store);
     }
     Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
     folder.markComplete();
@@ -107,8 +109,8 @@ public final class RestoredFolder implements AutoCloseable {
 
   private static Contents contentsOf(QueueStateMachine machine) {
     return new Contents(
-        machine.counts().size(),
-        machine.counts().stream()
+        machine.queries().counts().size(),
+        machine.queries().counts().stream()
             .mapToLong(queue -> queue.pending() + queue.delayed() + queue.inFlight())
             .sum(),
         Instant.EPOCH.plus(machine.logTimeMicros(), ChronoUnit.MICROS));

@@ -48,6 +48,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
@@ -176,9 +177,9 @@ public final class CommandCodec {
         write(messages, out);
         out.number(5, durationMillis).flag(6, isDisconnected);
       }
-      case AckReturnedMessage(var queue, var message, var key, var position, var dueMicros) -> {
+      case AckReturnedMessage(var queue, var message, var key, var position, var place) -> {
         start(11, queue, message, out).text(6, key);
-        out.position(7, position.index(), position.ordinal()).number(9, dueMicros);
+        out.position(7, position.index(), position.ordinal()).number(9, place.micros());
       }
       case AttachConsumer(var queue, var consumer, var creditUpTo) ->
           start(12, queue, consumer, out).number(6, creditUpTo);
@@ -299,7 +300,7 @@ public final class CommandCodec {
               message(in),
               in.text(6),
               in.position(7, MessagePosition::new),
-              in.number(9));
+              Place.of(in.number(9)));
       case 12 -> new AttachConsumer(queue(in), consumer(in), in.number(6));
       case 13 -> new DetachConsumer(queue(in), consumer(in), in.position(6, LeaseId::new));
       case 14 ->

@@ -15,6 +15,7 @@ import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -225,7 +226,7 @@ public final class RecordCodec {
       }
       case NameRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.fairnessKey());
-        out.number(4, r.dueMicros()).position(5, r.position().index(), r.position().ordinal());
+        out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
       }
       case FailureHistoryRecord r -> write(r.history(), out);
       case ConsumerRecord r -> {
@@ -344,7 +345,7 @@ public final class RecordCodec {
               name,
               new MessageId(in.fixed(1), in.fixed(2)),
               in.text(3),
-              in.number(4),
+              Place.of(in.number(4)),
               in.position(5, MessagePosition::new));
       case RecordKey.OfFailure(var queue, var enqueued) ->
           new FailureHistoryRecord(

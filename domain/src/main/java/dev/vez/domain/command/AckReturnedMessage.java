@@ -3,6 +3,7 @@ package dev.vez.domain.command;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.Place;
 
 /**
  * Acknowledges a message after its lease has expired, while the message is pending again or delayed
@@ -13,9 +14,8 @@ import dev.vez.domain.id.QueueId;
  * @param message the message
  * @param fairnessKey its fairness key
  * @param position its position
- * @param dueMicros log time of its retry; 0 if it is pending, {@link Long#MAX_VALUE} if it waits
- *     for a new key
+ * @param place where it waits
  */
 public record AckReturnedMessage(
-    QueueId queue, MessageId message, String fairnessKey, MessagePosition position, long dueMicros)
+    QueueId queue, MessageId message, String fairnessKey, MessagePosition position, Place place)
     implements QueueCommand {}

@@ -13,6 +13,7 @@ import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyCountRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.statemachine.EntryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +21,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplication of messages that a producer sends again: the idempotency keys of a group. They are
- * kept in the store, not in memory. Memory only contains their number, the time of the next check
- * of each queue, and the changes of the current entry, which are not in the store yet.
+ * Deduplication of messages that a producer sends again: their idempotency keys. They are kept in
+ * the store, not in memory. Memory only contains their number, the time of the next check of each
+ * queue, and the changes of the current entry, which are not in the store yet.
  */
 final class IdempotencyKeys {
 
@@ -36,6 +37,16 @@ final class IdempotencyKeys {
 
   private record KeyOf(QueueId queue, String key) {}
 
+  /** The keys of one queue. */
+  static final class Count {
+    long keys;
+
+    /** Hash of the last written record; zero if there is none. */
+    Digest written = Digest.ZERO;
+
+    private boolean isDirty;
+  }
+
   private final GroupState group;
 
   /** When the first key of each queue must be checked. */
@@ -45,6 +56,9 @@ final class IdempotencyKeys {
   /** For look-up by key. Never iterated, because the order is undefined. */
   private final Map<KeyOf, Touched> touched = new HashMap<>();
 
+  /** For look-up by queue. Never iterated, because the order is undefined. */
+  private final Map<QueueId, Count> counts = new HashMap<>();
+
   private final List<MessageQueue> dirty = new ArrayList<>();
   private long keys;
 
@@ -53,8 +67,7 @@ final class IdempotencyKeys {
   }
 
   /**
-   * Decides about a message with an idempotency key. If it is accepted, the caller must {@link
-   * #add} its key.
+   * Decides about a message with an idempotency key, without changing anything.
    *
    * @param refusal why the message is rejected unless it is a duplicate, or null
    */
@@ -62,7 +75,7 @@ final class IdempotencyKeys {
       MessageQueue queue, NewMessage message, EnqueueMessages.@Nullable MessageOutcome refusal) {
     KeyOf key = new KeyOf(queue.id, message.idempotencyKey());
     IdempotencyKeyRecord earlier = find(key);
-    if (earlier != null && (earlier.isInWindow(group.logTimeMicros) || isInQueue(earlier))) {
+    if (earlier != null && (earlier.isInWindow(group.logTimeMicros()) || isInQueue(earlier))) {
       return new EnqueueMessages.MessageOutcome.Repeated(earlier.message());
     }
     if (refusal != null) {
@@ -72,7 +85,7 @@ final class IdempotencyKeys {
     // A key that is no longer valid and is used again needs no additional capacity.
     int ended = earlier == null || earlier.checks() > 0 ? 0 : 1;
     if (!group.fairLimits.allows(
-        queue, queue.keys - ended, keys - ended, settings.idempotencyKeysMax())) {
+        queue, of(queue).keys - ended, keys - ended, settings.idempotencyKeysMax())) {
       return new EnqueueMessages.MessageOutcome.TooManyKeys(
           settings.idempotencyKeysMax(), millisToNextCheck(settings));
     }
@@ -89,7 +102,7 @@ final class IdempotencyKeys {
             key.key(),
             message.id(),
             enqueued,
-            group.logTimeMicros + group.settings().idempotencyWindowMillis() * 1_000,
+            group.logTimeMicros() + group.settings().idempotencyWindowMillis() * 1_000,
             /* checks= */ 0);
     if (earlier == null) {
       group.changes.put(queue.sum, used);
@@ -115,16 +128,15 @@ final class IdempotencyKeys {
 
   /**
    * Checks keys whose window has ended, up to the entry's limit. Those whose message is still in
-   * the queue remain, and are checked again after twice the time. Call this before the commands of
-   * the entry, while the store still contains every key.
+   * the queue remain, and are checked again after twice the time.
    *
    * @return whether the limit was reached
    */
-  boolean check() {
+  boolean check(EntryContext.Start start) {
     int left = group.settings().expiriesPerEntryMax();
-    for (MessageQueue queue = deadlines.firstDue(group.logTimeMicros);
+    for (MessageQueue queue = deadlines.firstDue(group.logTimeMicros());
         queue != null;
-        queue = deadlines.firstDue(group.logTimeMicros)) {
+        queue = deadlines.firstDue(group.logTimeMicros())) {
       if (left == 0) {
         return true;
       }
@@ -135,7 +147,7 @@ final class IdempotencyKeys {
 
   private int check(MessageQueue queue, int max) {
     List<IdempotencyKeyCheckRecord> page =
-        group.reader.readKeyChecks(queue.id, deadlines.of(queue), group.logTimeMicros, max + 1);
+        group.reader.readKeyChecks(queue.id, deadlines.of(queue), group.logTimeMicros(), max + 1);
     if (page.isEmpty() || page.getFirst().used().checkMicros() != deadlines.of(queue)) {
       throw new IllegalStateException(
           "Queue "
@@ -146,7 +158,7 @@ final class IdempotencyKeys {
     int checked = 0;
     long next = Long.MAX_VALUE;
     while (checked < Math.min(max, page.size())
-        && page.get(checked).used().checkMicros() <= group.logTimeMicros) {
+        && page.get(checked).used().checkMicros() <= group.logTimeMicros()) {
       next = Math.min(next, check(queue, page.get(checked)));
       checked++;
     }
@@ -179,16 +191,20 @@ final class IdempotencyKeys {
     long windowMicros = group.settings().idempotencyWindowMillis() * 1_000;
     IdempotencyKeyRecord kept =
         used.checked(
-            group.logTimeMicros + (windowMicros << Math.min(used.checks() + 1, DOUBLINGS_MAX)));
+            group.logTimeMicros() + (windowMicros << Math.min(used.checks() + 1, DOUBLINGS_MAX)));
     group.changes.replace(queue.sum, group.changes.hashOf(used), kept);
     group.changes.put(queue.sum, new IdempotencyKeyCheckRecord(kept, false));
     touched.put(key, new Touched(kept));
     return kept.checkMicros();
   }
 
-  private void count(MessageQueue queue, int change) {
+  Count of(MessageQueue queue) {
+    return counts.computeIfAbsent(queue.id, _ -> new Count());
+  }
+
+  private void count(MessageQueue queue, long change) {
     keys += change;
-    queue.keys += change;
+    of(queue).keys += change;
   }
 
   /** Returns the log time of the next check, or {@link Long#MAX_VALUE} if there are no keys. */
@@ -197,16 +213,22 @@ final class IdempotencyKeys {
     return next == Long.MAX_VALUE ? next : Math.ceilDiv(next, WAKE_MICROS) * WAKE_MICROS;
   }
 
-  void restore(MessageQueue queue, IdempotencyKeyCountRecord record) {
-    keys += record.keys();
-    queue.keys = record.keys();
-    queue.keyCountWritten = group.changes.hashOf(record);
+  void restore() {
+    group.reader.scan(
+        RecordKey.Type.KEY_COUNT, record -> restore((IdempotencyKeyCountRecord) record));
+  }
+
+  private void restore(IdempotencyKeyCountRecord record) {
+    MessageQueue queue = group.existingQueue(record.queue());
+    count(queue, record.keys());
+    of(queue).written = group.changes.hashOf(record);
     deadlines.replace(queue, record.nextCheckMicros());
   }
 
   /** Removes a deleted queue and its keys. */
   void forget(MessageQueue queue) {
-    keys -= queue.keys;
+    keys -= of(queue).keys;
+    counts.remove(queue.id);
     deadlines.forget(queue);
     dirty.remove(queue);
   }
@@ -214,17 +236,17 @@ final class IdempotencyKeys {
   /** Writes the changes of the entry. */
   void flush() {
     for (MessageQueue queue : dirty) {
-      queue.keysDirty = false;
+      Count count = of(queue);
+      count.isDirty = false;
       if (deadlines.of(queue) == Long.MAX_VALUE) {
-        group.changes.removeReplaced(
-            queue.sum, queue.keyCountWritten, new RecordKey.OfKeyCount(queue.id));
-        queue.keyCountWritten = Digest.ZERO;
+        group.changes.removeReplaced(queue.sum, count.written, new RecordKey.OfKeyCount(queue.id));
+        count.written = Digest.ZERO;
       } else {
-        queue.keyCountWritten =
+        count.written =
             group.changes.replace(
                 queue.sum,
-                queue.keyCountWritten,
-                new IdempotencyKeyCountRecord(queue.id, queue.keys, deadlines.of(queue)));
+                count.written,
+                new IdempotencyKeyCountRecord(queue.id, count.keys, deadlines.of(queue)));
       }
     }
     dirty.clear();
@@ -243,13 +265,13 @@ final class IdempotencyKeys {
     long micros =
         next == Long.MAX_VALUE
             ? settings.idempotencyWindowMillis() * 1_000
-            : next - group.logTimeMicros;
+            : next - group.logTimeMicros();
     return Math.max(1, Math.ceilDiv(micros, 1_000));
   }
 
   private void touch(MessageQueue queue) {
-    if (!queue.keysDirty) {
-      queue.keysDirty = true;
+    if (!of(queue).isDirty) {
+      of(queue).isDirty = true;
       dirty.add(queue);
     }
   }

@@ -3,6 +3,7 @@ package dev.vez.domain.record;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.Place;
 
 /**
  * The name of a message, and where the message waits. If the message has a lease, this is the place
@@ -12,8 +13,7 @@ import dev.vez.domain.id.QueueId;
  * @param name the name, not empty
  * @param message the newest message that was published with this name
  * @param fairnessKey the flow to which the message belongs
- * @param dueMicros end of its delay, 0 if it is pending, {@link Long#MAX_VALUE} if it waits for its
- *     keys
+ * @param place where it waits
  * @param position its position there
  */
 public record NameRecord(
@@ -21,7 +21,7 @@ public record NameRecord(
     String name,
     MessageId message,
     String fairnessKey,
-    long dueMicros,
+    Place place,
     MessagePosition position)
     implements StateRecord {
 

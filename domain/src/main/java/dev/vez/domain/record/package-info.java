@@ -1,6 +1,6 @@
 /**
- * The records that make up the state of a group, and the mutations by which an entry changes them.
- * A store contains exactly these records.
+ * The records that make up the state of the broker, and the mutations by which an entry changes
+ * them. A store contains exactly these records.
  *
  * <p>More than 25 classes, because there is one file per record.
  */

@@ -18,10 +18,12 @@ public final class EntryContext {
   private int nextOrdinal;
   private List<Effect> effects = new ArrayList<>();
 
-  public void begin(long entryIndex) {
+  /** Begins an entry. */
+  public Start begin(long entryIndex) {
     index = entryIndex;
     nextOrdinal = 0;
     effects = new ArrayList<>();
+    return Start.INSTANCE;
   }
 
   public long index() {
@@ -58,5 +60,15 @@ public final class EntryContext {
 
   public List<Effect> effects() {
     return effects;
+  }
+
+  /**
+   * Proves that an entry has not reached its commands. The store does not contain the changes of
+   * the current entry, so steps that scan it require this proof, which no command has.
+   */
+  public static final class Start {
+    private static final Start INSTANCE = new Start();
+
+    private Start() {}
   }
 }

@@ -7,7 +7,7 @@ package dev.vez.domain.statemachine;
  * dev.vez.domain.command.RaiseMachineVersion} raises the version.
  *
  * <p>To change the rules, increment {@link #NEWEST}, add a constant for the change, and keep the
- * old rules for groups below that version.
+ * old rules while the group is below that version.
  */
 public final class MachineVersion {
 

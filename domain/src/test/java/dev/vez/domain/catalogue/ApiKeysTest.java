@@ -52,9 +52,9 @@ class ApiKeysTest {
         .isEqualTo(new SetApiKeyGrants.GrantsSet());
     apply(new RequireAuthentication(true, ""));
     machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
-    assertThat(machine.catalogue().apiKeys())
+    assertThat(machine.queries().catalogue().apiKeys())
         .containsExactly(BILLING.withGrants(List.of(PRODUCE, CONSUME)));
-    assertThat(machine.catalogue().isAuthenticationRequired()).isTrue();
+    assertThat(machine.queries().catalogue().isAuthenticationRequired()).isTrue();
   }
 
   @Test
@@ -67,9 +67,13 @@ class ApiKeysTest {
         .isEqualTo(new RevokeApiKey.Revoked());
     apply(new RequireAuthentication(false, BOOTSTRAP));
     assertThat(StateDigest.recount(store)).isEqualTo(machine.digest()).isNotEqualTo(before);
-    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).catalogue().apiKeys()).isEmpty();
+    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).queries().catalogue().apiKeys())
+        .isEmpty();
     assertThat(
-            QueueStateMachine.recover(store, Long.MAX_VALUE).catalogue().isAuthenticationRequired())
+            QueueStateMachine.recover(store, Long.MAX_VALUE)
+                .queries()
+                .catalogue()
+                .isAuthenticationRequired())
         .isFalse();
   }
 
@@ -98,7 +102,7 @@ class ApiKeysTest {
                 new SetApiKeyGrants(
                     "billing", List.of(PRODUCE, CONSUME), List.of("orders.*"), "", 100)))
         .isEqualTo(new SetApiKeyGrants.OutOfScope(CONSUME));
-    assertThat(machine.catalogue().apiKeys()).containsExactly(BILLING);
+    assertThat(machine.queries().catalogue().apiKeys()).containsExactly(BILLING);
   }
 
   @Test
@@ -112,7 +116,8 @@ class ApiKeysTest {
                 new SetApiKeyGrants(
                     "billing", List.of(CONSUME, PRODUCE), List.of("orders.*"), "", 100)))
         .isEqualTo(new SetApiKeyGrants.OutOfScope(CONSUME));
-    assertThat(machine.catalogue().apiKeys()).containsExactly(BILLING.withGrants(List.of(CONSUME)));
+    assertThat(machine.queries().catalogue().apiKeys())
+        .containsExactly(BILLING.withGrants(List.of(CONSUME)));
   }
 
   /** A key without grants is in the scope of every admin. */
@@ -150,8 +155,8 @@ class ApiKeysTest {
         .isEqualTo(rejected);
     assertThat(apply(new RevokeApiKey("created", true, "root"))).isEqualTo(rejected);
     assertThat(apply(new RequireAuthentication(false, "root"))).isEqualTo(rejected);
-    assertThat(machine.catalogue().apiKeys()).containsExactly(created);
-    assertThat(machine.catalogue().isAuthenticationRequired()).isTrue();
+    assertThat(machine.queries().catalogue().apiKeys()).containsExactly(created);
+    assertThat(machine.queries().catalogue().isAuthenticationRequired()).isTrue();
   }
 
   /** Its call had passed all checks, but the command reached the log late. */
@@ -176,10 +181,10 @@ class ApiKeysTest {
     assertThat(apply(new CreateApiKey(key("late", false, "admin"), 10))).isEqualTo(rejected);
     assertThat(apply(new SetApiKeyGrants("billing", List.of(), List.of("*"), "admin", 100)))
         .isEqualTo(new SetApiKeyGrants.OutOfScope(PRODUCE));
-    assertThat(machine.catalogue().apiKeys())
+    assertThat(machine.queries().catalogue().apiKeys())
         .extracting(ApiKeyRecord::id)
         .containsExactly("admin", "billing");
-    assertThat(machine.catalogue().isAuthenticationRequired()).isTrue();
+    assertThat(machine.queries().catalogue().isAuthenticationRequired()).isTrue();
   }
 
   /** A node that does not know yet that keys are required still accepts calls without one. */
@@ -194,8 +199,8 @@ class ApiKeysTest {
         .isEqualTo(rejected);
     assertThat(apply(new RevokeApiKey("billing", true, ""))).isEqualTo(rejected);
     assertThat(apply(new RequireAuthentication(false, ""))).isEqualTo(rejected);
-    assertThat(machine.catalogue().apiKeys()).containsExactly(BILLING);
-    assertThat(machine.catalogue().isAuthenticationRequired()).isTrue();
+    assertThat(machine.queries().catalogue().apiKeys()).containsExactly(BILLING);
+    assertThat(machine.queries().catalogue().isAuthenticationRequired()).isTrue();
   }
 
   @Test
@@ -209,7 +214,7 @@ class ApiKeysTest {
     apply(new CreateApiKey(key("service", false, "scoped"), 10));
     apply(new RevokeApiKey("scoped", false, ""));
 
-    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).catalogue().apiKeys())
+    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).queries().catalogue().apiKeys())
         .extracting(ApiKeyRecord::id, ApiKeyRecord::clientId)
         .containsExactly(
             tuple("child", "scoped"), tuple("grandchild", "scoped"), tuple("service", "service"));
@@ -262,7 +267,7 @@ class ApiKeysTest {
     apply(new SetApiKeyGrants("billing", many.subList(0, 20), List.of("*"), "", 10));
     machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
 
-    assertThat(machine.catalogue().apiKeys())
+    assertThat(machine.queries().catalogue().apiKeys())
         .containsExactly(BILLING.withGrants(many.subList(0, 20)));
     assertThat(createUntilRejected("", 10)).isEqualTo(2);
     // What only takes less is always possible, even if the limit was lowered.

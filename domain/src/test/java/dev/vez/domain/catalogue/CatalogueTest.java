@@ -98,7 +98,7 @@ class CatalogueTest {
             2,
             new Proposal(2, 1, index + 1, List.of(new BecomeLeader(GroupSettings.DEFAULT, 1)))));
 
-    assertThat(machine.catalogueIndex()).isEqualTo(index + 1);
+    assertThat(machine.queries().catalogueIndex()).isEqualTo(index + 1);
   }
 
   @Test
@@ -380,15 +380,15 @@ class CatalogueTest {
   }
 
   private List<String> names() {
-    return machine.catalogue().queues().stream().map(CatalogueRecord::name).toList();
+    return machine.queries().catalogue().queues().stream().map(CatalogueRecord::name).toList();
   }
 
   private QueueId idOf(String name) {
-    return machine.catalogue().queue(name).orElseThrow().id();
+    return machine.queries().catalogue().queue(name).orElseThrow().id();
   }
 
   private QueueConfig configOf(String name) {
-    return machine.catalogue().queue(name).orElseThrow().config();
+    return machine.queries().catalogue().queue(name).orElseThrow().config();
   }
 
   private QueueRecord queue(QueueId id) {
@@ -399,7 +399,7 @@ class CatalogueTest {
   }
 
   private List<ConfigRecord> config() {
-    return List.copyOf(machine.catalogue().config());
+    return List.copyOf(machine.queries().catalogue().config());
   }
 
   private CommandOutcome outcome(Command command) {

@@ -39,14 +39,14 @@ class ClusterMembersTest {
   void shouldKeepMembersInOrderAndThroughARestart() {
     assertThat(apply(new AddMember(SECOND))).isEqualTo(new AddMember.Added());
     machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
-    assertThat(machine.catalogue().members()).containsExactly(FIRST, SECOND);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST, SECOND);
   }
 
   @Test
   void shouldChangeNothingWhenAMemberIsAddedAgain() {
     var digest = machine.digest();
     assertThat(apply(new AddMember(FIRST))).isEqualTo(new AddMember.Added());
-    assertThat(machine.catalogue().members()).containsExactly(FIRST);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
     assertThat(digest)
         .isNotEqualTo(QueueStateMachine.recover(new MapStore(), Long.MAX_VALUE).digest());
   }
@@ -56,14 +56,14 @@ class ClusterMembersTest {
     MemberRecord moved =
         new MemberRecord(1, "folder-1", "n1:5556", "elsewhere:5555", MemberRecord.Role.VOTER);
     assertThat(apply(new AddMember(moved))).isEqualTo(new AddMember.Added());
-    assertThat(machine.catalogue().members()).containsExactly(moved);
+    assertThat(machine.queries().catalogue().members()).containsExactly(moved);
   }
 
   @Test
   void shouldRefuseANodeThatComesWithAnotherDataFolder() {
     MemberRecord wiped = member(1, "folder-9", "n1:5556", MemberRecord.Role.VOTER);
     assertThat(apply(new AddMember(wiped))).isEqualTo(new AddMember.Conflict(FIRST));
-    assertThat(machine.catalogue().members()).containsExactly(FIRST);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
   }
 
   @Test
@@ -82,13 +82,13 @@ class ClusterMembersTest {
   void shouldLetANodeThatWasAddedBeforeBringItsDataFolder() {
     apply(new AddMember(member(2, "", "n2:5556", MemberRecord.Role.VOTER)));
     assertThat(apply(new AddMember(SECOND))).isEqualTo(new AddMember.Added());
-    assertThat(machine.catalogue().members()).containsExactly(FIRST, SECOND);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST, SECOND);
   }
 
   @Test
   void shouldKeepTheDataFolderOfAMemberThatAnAdministratorAddsAgain() {
     apply(new AddMember(member(1, "", "n1:5556", MemberRecord.Role.VOTER)));
-    assertThat(machine.catalogue().members()).containsExactly(FIRST);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
   }
 
   @Test
@@ -98,7 +98,7 @@ class ClusterMembersTest {
     assertThat(machine.digest()).isNotEqualTo(before);
     assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.Removed());
     assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.MemberNotFound());
-    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).catalogue().members())
+    assertThat(QueueStateMachine.recover(store, Long.MAX_VALUE).queries().catalogue().members())
         .containsExactly(FIRST);
     assertThat(StateDigest.recount(store)).isEqualTo(machine.digest());
   }
@@ -111,13 +111,13 @@ class ClusterMembersTest {
     assertThat(apply(new RemoveMember(2, true))).isEqualTo(new RemoveMember.MemberNotFound());
     assertThat(apply(new RemoveMember(1, false))).isEqualTo(new RemoveMember.LastVoter());
     machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
-    assertThat(machine.catalogue().members())
+    assertThat(machine.queries().catalogue().members())
         .extracting(MemberRecord::nodeId, MemberRecord::isAway)
         .containsExactly(tuple(1L, false), tuple(2L, true));
 
     MemberRecord rebuilt = member(2, "folder-9", "n2:5556", MemberRecord.Role.VOTER);
     assertThat(apply(new AddMember(rebuilt))).isEqualTo(new AddMember.Added());
-    assertThat(machine.catalogue().members()).containsExactly(FIRST, rebuilt);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST, rebuilt);
     assertThat(StateDigest.recount(store)).isEqualTo(machine.digest());
   }
 
@@ -128,14 +128,14 @@ class ClusterMembersTest {
 
     assertThat(apply(new RemoveMember(2, false))).isEqualTo(new RemoveMember.Removed());
 
-    assertThat(machine.catalogue().members()).containsExactly(FIRST);
+    assertThat(machine.queries().catalogue().members()).containsExactly(FIRST);
   }
 
   @Test
   void shouldKeepTheLastVoterAlsoWhereLearnersFollow() {
     apply(new AddMember(member(2, "folder-2", "n2:5556", MemberRecord.Role.LEARNER)));
     assertThat(apply(new RemoveMember(1, false))).isEqualTo(new RemoveMember.LastVoter());
-    assertThat(machine.catalogue().members()).hasSize(2);
+    assertThat(machine.queries().catalogue().members()).hasSize(2);
   }
 
   private CommandOutcome apply(Command command) {

@@ -38,13 +38,13 @@ public final class DirectChange {
   }
 
   /** Restores a state machine that knows these commands. It caches 128 messages per flow. */
-  public static QueueStateMachine recover(StateReader reader, long windowBudgetBytes) {
-    return recover(reader, new MessageCache.Limits(windowBudgetBytes, 128, 64, 0));
+  public static QueueStateMachine recover(StateReader reader, long cacheBytes) {
+    return recover(reader, new MessageCache.Limits(cacheBytes, 128, 64, 0));
   }
 
   /** As above, with limits for the message caches. */
   public static QueueStateMachine recover(StateReader reader, MessageCache.Limits limits) {
-    return new Machine(new QueueStateRecovery(reader, limits, MachineVersion.NEWEST).recover());
+    return new Machine(new QueueStateMachineParts(reader, limits, MachineVersion.NEWEST));
   }
 
   private static final class Machine extends QueueStateMachine {

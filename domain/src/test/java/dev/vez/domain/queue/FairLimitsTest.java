@@ -52,8 +52,8 @@ class FairLimitsTest {
     small.apply(enqueue(small, QUEUE, 200));
 
     assertThat(small.takeDelivered()).as("an equal share of 100").hasSize(25);
-    assertThat(small.machine.isFull(QUEUE)).isTrue();
-    assertThat(small.machine.isDrained(QUEUE)).isFalse();
+    assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
+    assertThat(small.machine.queries().isDrained(QUEUE)).isFalse();
 
     small.applyChange(new CatalogueChange.DeleteQueue(greedy.getFirst()));
 

@@ -70,7 +70,7 @@ public final class GroupFixture {
   public long term = 1;
   public long index;
 
-  private final long windowBudgetBytes;
+  private final long cacheBytes;
   private final boolean isReopening;
   private long messages;
   private long consumers;
@@ -82,10 +82,10 @@ public final class GroupFixture {
   /**
    * @param isReopening whether the state machine is discarded and recovered after every entry
    */
-  GroupFixture(GroupSettings settings, long windowBudgetBytes, boolean isReopening) {
-    this.windowBudgetBytes = windowBudgetBytes;
+  GroupFixture(GroupSettings settings, long cacheBytes, boolean isReopening) {
+    this.cacheBytes = cacheBytes;
     this.isReopening = isReopening;
-    machine = DirectChange.recover(store, windowBudgetBytes);
+    machine = DirectChange.recover(store, cacheBytes);
     apply(new BecomeLeader(settings, 1));
   }
 
@@ -127,7 +127,7 @@ public final class GroupFixture {
   }
 
   public void reopen() {
-    machine = DirectChange.recover(store, windowBudgetBytes);
+    machine = DirectChange.recover(store, cacheBytes);
     assertThat(machine.digest()).isEqualTo(StateDigest.recount(store));
   }
 
@@ -290,11 +290,11 @@ public final class GroupFixture {
   }
 
   public QueueCounts counts() {
-    return machine.counts(QUEUE).orElseThrow();
+    return machine.queries().counts(QUEUE).orElseThrow();
   }
 
   public QueueCounts counts(QueueId queue) {
-    return machine.counts(queue).orElseThrow();
+    return machine.queries().counts(queue).orElseThrow();
   }
 
   /** Returns the pending messages of a queue, ordered by flow and position. */

@@ -39,7 +39,7 @@ class LongestWaitsTest {
     enqueue("b", 5);
     enqueue("c", 20);
 
-    LongestWaits waits = group.machine.longestWaits();
+    LongestWaits waits = group.machine.queries().longestWaits();
 
     assertThat(waits.perQueue()).containsExactly(wait("b", 10));
     assertThat(waits.overall()).containsExactly(wait("b", 10), wait("c", 20), wait("a", 30));
@@ -51,17 +51,18 @@ class LongestWaitsTest {
     enqueue("a", 40);
     enqueue("b", 20);
     enqueue("c", 30);
-    assertThat(group.machine.longestWaits().overall()).hasSize(3);
+    assertThat(group.machine.queries().longestWaits().overall()).hasSize(3);
 
     group.attach(2);
     List<Deliver> delivered = group.takeDelivered();
 
-    assertThat(group.machine.longestWaits().overall())
+    assertThat(group.machine.queries().longestWaits().overall())
         .as("a has another message")
         .containsExactly(wait("c", 30), wait("a", 40));
     delivered.forEach(each -> group.apply(ack(each)));
     group.attach(10);
-    assertThat(group.machine.longestWaits()).isEqualTo(new LongestWaits(List.of(), List.of()));
+    assertThat(group.machine.queries().longestWaits())
+        .isEqualTo(new LongestWaits(List.of(), List.of()));
   }
 
   @Test
@@ -72,7 +73,8 @@ class LongestWaitsTest {
     group.attach(1);
     group.attach(1);
 
-    assertThat(group.machine.longestWaits().overall()).containsExactly(wait("slow", 1_000));
+    assertThat(group.machine.queries().longestWaits().overall())
+        .containsExactly(wait("slow", 1_000));
   }
 
   @Test
@@ -81,7 +83,7 @@ class LongestWaitsTest {
     withDeadLetters.apply(message(withDeadLetters, DEAD_LETTERS, "old", 1));
     withDeadLetters.apply(message(withDeadLetters, QUEUE, "a", 50));
 
-    LongestWaits waits = withDeadLetters.machine.longestWaits();
+    LongestWaits waits = withDeadLetters.machine.queries().longestWaits();
 
     assertThat(waits.perQueue())
         .containsExactly(wait("a", 50), new FlowWait(DEAD_LETTERS, "old", 1));
@@ -91,11 +93,12 @@ class LongestWaitsTest {
   @Test
   void shouldForgetDeletedQueues() {
     enqueue("a", 10);
-    assertThat(group.machine.longestWaits().perQueue()).hasSize(1);
+    assertThat(group.machine.queries().longestWaits().perQueue()).hasSize(1);
 
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
 
-    assertThat(group.machine.longestWaits()).isEqualTo(new LongestWaits(List.of(), List.of()));
+    assertThat(group.machine.queries().longestWaits())
+        .isEqualTo(new LongestWaits(List.of(), List.of()));
   }
 
   /** A sample looks at a part of the flows, so the next ones must look at the others. */
@@ -110,13 +113,13 @@ class LongestWaitsTest {
     List<FlowWait> expected =
         IntStream.range(0, 20).map(i -> i * 400 + 7).mapToObj(i -> wait("key-" + i, i)).toList();
 
-    assertThat(group.machine.longestWaits().overall()).isNotEqualTo(expected);
+    assertThat(group.machine.queries().longestWaits().overall()).isNotEqualTo(expected);
     for (int i = 0; i < 4; i++) {
-      group.machine.longestWaits();
+      group.machine.queries().longestWaits();
     }
 
-    assertThat(group.machine.longestWaits().overall()).isEqualTo(expected);
-    assertThat(group.machine.longestWaits().perQueue()).containsExactly(wait("key-7", 7));
+    assertThat(group.machine.queries().longestWaits().overall()).isEqualTo(expected);
+    assertThat(group.machine.queries().longestWaits().perQueue()).containsExactly(wait("key-7", 7));
   }
 
   /** After a restart, no message is cached. */
@@ -129,13 +132,13 @@ class LongestWaitsTest {
     QueueStateMachine recovered = restart();
 
     for (int i = 1; i <= 4; i++) {
-      assertThat(recovered.longestWaits().perQueue()).hasSize(1);
+      assertThat(recovered.queries().longestWaits().perQueue()).hasSize(1);
       assertThat(reads.get()).isBetween(1, 64 * i);
     }
 
-    assertThat(recovered.longestWaits().perQueue()).containsExactly(wait("key-199", 801));
+    assertThat(recovered.queries().longestWaits().perQueue()).containsExactly(wait("key-199", 801));
     assertThat(reads.get()).as("each key once").isEqualTo(200);
-    recovered.longestWaits();
+    recovered.queries().longestWaits();
     assertThat(reads.get()).as("nothing has changed").isEqualTo(200);
   }
 
@@ -148,7 +151,7 @@ class LongestWaitsTest {
     group.apply(group.throttled(QUEUE, "limited", 1, 1, "api"));
     group.attach(1);
 
-    DeliveryStatus status = group.machine.longestWaiting(QUEUE, 2).orElseThrow();
+    DeliveryStatus status = group.machine.queries().longestWaiting(QUEUE, 2).orElseThrow();
 
     assertThat(status.pending()).isEqualTo(3);
     assertThat(status.inFlight()).isEqualTo(1);
@@ -156,7 +159,7 @@ class LongestWaitsTest {
         .extracting(KeyStatus::fairnessKey, KeyStatus::sinceMillis, KeyStatus::weight)
         .as("a was delivered first")
         .containsExactly(tuple("b", 10L, 1), tuple("c", 20L, 1));
-    assertThat(group.machine.deliveryStatus(QUEUE, "limited", 1).orElseThrow().keys())
+    assertThat(group.machine.queries().deliveryStatus(QUEUE, "limited", 1).orElseThrow().keys())
         .extracting(KeyStatus::sinceMillis)
         .containsExactly(1_000L);
   }
@@ -168,7 +171,7 @@ class LongestWaitsTest {
     }
     QueueStateMachine recovered = restart();
 
-    assertThat(recovered.longestWaiting(QUEUE, 3).orElseThrow().keys())
+    assertThat(recovered.queries().longestWaiting(QUEUE, 3).orElseThrow().keys())
         .extracting(KeyStatus::fairnessKey)
         .containsExactly("key-0", "key-1", "key-2");
     assertThat(reads.get()).isBetween(3, 6);
@@ -188,9 +191,9 @@ class LongestWaitsTest {
     }
     QueueStateMachine recovered = restart();
 
-    recovered.longestWaits();
+    recovered.queries().longestWaits();
 
-    assertThat(recovered.longestWaits().perQueue())
+    assertThat(recovered.queries().longestWaits().perQueue())
         .extracting(FlowWait::queue)
         .containsExactlyElementsOf(ids);
     assertThat(reads.get()).isLessThanOrEqualTo(2 * 64);

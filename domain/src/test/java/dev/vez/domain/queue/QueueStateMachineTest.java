@@ -451,7 +451,7 @@ class QueueStateMachineTest {
   void shouldKeepItsSettingsWhateverALaterLeaderIsConfiguredWith() {
     group.term = 2;
     group.apply(new BecomeLeader(new GroupSettings(7, 1, 1, 1, 1, 1, 0), 1));
-    assertThat(group.machine.settings()).contains(GroupSettings.DEFAULT);
+    assertThat(group.machine.queries().settings()).contains(GroupSettings.DEFAULT);
   }
 
   @Test
@@ -493,13 +493,13 @@ class QueueStateMachineTest {
     small.apply(small.enqueueMany("a", 1, 5));
     List<Deliver> first = small.takeDelivered();
     assertThat(first).hasSize(2);
-    assertThat(small.machine.isFull(QUEUE)).isTrue();
+    assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
     small.apply(ack(first.getFirst()));
     assertThat(small.takeDelivered()).hasSize(1);
     small.apply(ack(first.getLast()));
     small.takeDelivered().forEach(deliver -> small.apply(ack(deliver)));
     small.takeDelivered().forEach(deliver -> small.apply(ack(deliver)));
-    assertThat(small.machine.isFull(QUEUE)).isFalse();
+    assertThat(small.machine.queries().isFull(QUEUE)).isFalse();
   }
 
   @Test
@@ -516,7 +516,7 @@ class QueueStateMachineTest {
       small.apply(small.enqueue("a"));
     }
     assertThat(small.takeDelivered()).as("an equal share of 8").hasSize(3);
-    assertThat(small.machine.isFull(QUEUE)).isTrue();
+    assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
     ofOther.forEach(deliver -> small.apply(ack(deliver)));
     assertThat(small.takeDelivered()).extracting(Deliver::queue).containsExactly(QUEUE);
   }
@@ -581,23 +581,23 @@ class QueueStateMachineTest {
     group.advance(60 * SECOND);
     group.apply(new Tick());
     group.reopen();
-    assertThat(group.machine.counts()).isEmpty();
+    assertThat(group.machine.queries().counts()).isEmpty();
   }
 
   @Test
   void shouldReportFlowsInRingOrder() {
     group.apply(group.enqueueMany("a", 2, 3), group.enqueueMany("b", 1, 1));
     group.attach(1);
-    assertThat(group.machine.flows(QUEUE, 10))
+    assertThat(group.machine.queries().flows(QUEUE, 10))
         .containsExactly(new FlowCounts("a", 2, 1, 2), new FlowCounts("b", 1, 0, 1));
-    assertThat(group.machine.flows(QUEUE, 1)).hasSize(1);
+    assertThat(group.machine.queries().flows(QUEUE, 1)).hasSize(1);
   }
 
   @Test
   void shouldShowItsBucketsAsOfLogTime() {
     group.setBucket("b", 2_000_000, 5_000_000);
     group.setBucket("a", 0, 1_500_000);
-    assertThat(group.machine.buckets(10))
+    assertThat(group.machine.queries().buckets(10))
         .containsExactly(
             new TokenBucketLevel("a", 1_500_000, 0, 1_500_000),
             new TokenBucketLevel("b", 5_000_000, 2_000_000, 5_000_000));
@@ -607,9 +607,9 @@ class QueueStateMachineTest {
     group.advance(SECOND / 2);
     group.apply(new Tick());
     group.reopen();
-    assertThat(group.machine.buckets(10))
+    assertThat(group.machine.queries().buckets(10))
         .contains(new TokenBucketLevel("b", 4_000_000, 2_000_000, 9_000_000));
-    assertThat(group.machine.buckets(1))
+    assertThat(group.machine.queries().buckets(1))
         .extracting(TokenBucketLevel::throttleKey)
         .containsOnly("a");
 
@@ -618,7 +618,7 @@ class QueueStateMachineTest {
     assertThat(group.store.all(TokenBucketRecord.class))
         .extracting(TokenBucketRecord::throttleKey)
         .containsExactly("a");
-    assertThat(group.machine.buckets(10)).hasSize(1);
+    assertThat(group.machine.queries().buckets(10)).hasSize(1);
   }
 
   private static List<LeasedMessage> leased(List<Deliver> delivered) {

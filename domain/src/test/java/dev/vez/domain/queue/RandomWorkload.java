@@ -32,6 +32,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
@@ -128,9 +129,10 @@ final class RandomWorkload {
   /** Returns verdicts for the messages that a queue wants to rekey, as a leader does. */
   List<Command> rekey(QueueStateMachine machine) {
     List<Command> commands = new ArrayList<>();
-    for (QueueId queue : machine.queuesToRekey()) {
+    for (QueueId queue : machine.queries().queuesToRekey()) {
       if (random.nextInt(3) > 0) {
-        RekeyBatch batch = machine.nextToRekey(queue, 1 + random.nextInt(5)).orElseThrow();
+        RekeyBatch batch =
+            machine.queries().nextToRekey(queue, 1 + random.nextInt(5)).orElseThrow();
         commands.add(
             new RekeyMessages(
                 queue,
@@ -168,7 +170,7 @@ final class RandomWorkload {
         case Mutation.Put(MessageRecord it, _) ->
             stored.add(
                 new AckReturnedMessage(
-                    it.queue(), it.message().id(), it.fairnessKey(), it.position(), 0));
+                    it.queue(), it.message().id(), it.fairnessKey(), it.position(), Place.PENDING));
         case Mutation.Put(DelayedMessageRecord it, _) ->
             stored.add(
                 new AckReturnedMessage(
@@ -176,7 +178,7 @@ final class RandomWorkload {
                     it.message().id(),
                     it.fairnessKey(),
                     it.position(),
-                    it.dueMicros()));
+                    Place.of(it.dueMicros())));
         default -> {}
       }
     }

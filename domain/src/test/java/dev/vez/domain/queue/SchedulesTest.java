@@ -77,7 +77,7 @@ class SchedulesTest {
   void shouldSayWhenTheFirstDelayEnds() {
     group.apply(enqueue("a", delayed(9_000)), enqueue("a", delayed(4_000)));
 
-    DeliveryStatus status = group.machine.deliveryStatus(QUEUE, "a", 1).orElseThrow();
+    DeliveryStatus status = group.machine.queries().deliveryStatus(QUEUE, "a", 1).orElseThrow();
 
     assertThat(status.keys())
         .singleElement()

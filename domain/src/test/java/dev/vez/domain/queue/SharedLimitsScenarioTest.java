@@ -432,7 +432,7 @@ class SharedLimitsScenarioTest {
     }
 
     int inFlight() {
-      return machine.counts(QUEUE).orElseThrow().inFlight();
+      return machine.queries().counts(QUEUE).orElseThrow().inFlight();
     }
 
     /**

@@ -550,7 +550,7 @@ class SharedLimitsTest {
   }
 
   private long tokens(String throttleKey) {
-    return group.machine.buckets(99).stream()
+    return group.machine.queries().buckets(99).stream()
             .filter(bucket -> bucket.throttleKey().equals(throttleKey))
             .findFirst()
             .orElseThrow()
@@ -559,7 +559,7 @@ class SharedLimitsTest {
   }
 
   private long slots(String throttleKey) {
-    return group.machine.deliveryStatus(QUEUE, null, 99).orElseThrow().waiting().stream()
+    return group.machine.queries().deliveryStatus(QUEUE, null, 99).orElseThrow().waiting().stream()
         .filter(waiting -> waiting.limit().throttleKey().equals(throttleKey))
         .findFirst()
         .orElseThrow()
@@ -568,7 +568,8 @@ class SharedLimitsTest {
   }
 
   private WaitReason reason(String fairnessKey) {
-    DeliveryStatus status = group.machine.deliveryStatus(QUEUE, fairnessKey, 1).orElseThrow();
+    DeliveryStatus status =
+        group.machine.queries().deliveryStatus(QUEUE, fairnessKey, 1).orElseThrow();
     return status.keys().getFirst().reason();
   }
 

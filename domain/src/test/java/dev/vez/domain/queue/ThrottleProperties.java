@@ -10,11 +10,10 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
-import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.queue.flow.Limit;
 import dev.vez.domain.queue.flow.MessageCache;
+import dev.vez.domain.queue.flow.StoredLimits;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -315,10 +314,7 @@ class ThrottleProperties {
     }
 
     private boolean isFull(TokenBucketRecord limit) {
-      Limit copy = new Limit(limit, Digest.ZERO);
-      copy.advance(machine.logTimeMicros());
-      copy.occupied = occupied(limit);
-      return !copy.hasCapacity();
+      return !StoredLimits.hasCapacity(limit, machine.logTimeMicros(), occupied(limit));
     }
 
     long occupied(TokenBucketRecord limit) {

@@ -130,7 +130,7 @@ class ThrottleTest {
     group.attach(100);
     group.apply(group.throttled(QUEUE, "f", 1, 5, "a", "b", "a", "none"));
     assertThat(group.takeDelivered()).hasSize(2);
-    assertThat(group.machine.buckets(9))
+    assertThat(group.machine.queries().buckets(9))
         .extracting(TokenBucketLevel::tokensMicros)
         .containsExactly(TOKEN, 0L);
   }
@@ -275,7 +275,7 @@ class ThrottleTest {
     }
     small.removeBucket("b");
     assertThat(small.takeDelivered()).hasSize(2);
-    assertThat(small.machine.buckets(9)).isEmpty();
+    assertThat(small.machine.queries().buckets(9)).isEmpty();
     assertThat(small.store.all(TokenBucketRecord.class)).hasSize(1);
     small.reopen();
     small.apply(new Tick());
@@ -299,7 +299,7 @@ class ThrottleTest {
     group.setBucket("b", 0, 2 * TOKEN);
     group.apply(group.grant(consumer, 50, LeaseId.NONE));
     group.apply(new GrantCredit(OTHER, second, 50, LeaseId.NONE));
-    assertThat(group.machine.buckets(9))
+    assertThat(group.machine.queries().buckets(9))
         .extracting(TokenBucketLevel::tokensMicros)
         .containsOnly(0L);
   }
@@ -344,9 +344,9 @@ class ThrottleTest {
     ConsumerId consumer = group.attach(1);
     group.apply(group.throttled(QUEUE, "slow", 4, 2, "b"), group.enqueueMany("fast", 1, 5));
     group.apply(group.grant(consumer, 1, LeaseId.NONE));
-    assertThat(group.machine.flows(QUEUE, 9))
+    assertThat(group.machine.queries().flows(QUEUE, 9))
         .containsExactly(new FlowCounts("fast", 4, 0, 1), new FlowCounts("slow", 2, 4, 4));
-    assertThat(group.machine.flows(QUEUE, 1)).hasSize(1);
+    assertThat(group.machine.queries().flows(QUEUE, 1)).hasSize(1);
     assertThat(group.counts().activeFlows()).isEqualTo(1);
   }
 

@@ -5,7 +5,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Schedule;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.engine.admission.RequestValidator;
@@ -112,12 +112,12 @@ final class MessagePeeker {
       CompletableFuture<Void> _ =
           group
               .<Optional<Found>>ask(
-                  machine ->
+                  queries ->
                       (peek.name().isEmpty()
-                              ? machine.messages(
+                              ? queries.messages(
                                   queue, token.state(), peek.fairnessKey(), token.cursor(), limit)
-                              : machine.message(queue, peek.name()))
-                          .map(page -> new Found(page, holders(machine, page))))
+                              : queries.message(queue, peek.name()))
+                          .map(page -> new Found(page, holders(queries, page))))
               .thenAccept(
                   result -> {
                     switch (result) {
@@ -131,11 +131,11 @@ final class MessagePeeker {
                   });
     }
 
-    private Map<MessageId, Holder> holders(QueueStateMachine machine, MessagePage page) {
+    private Map<MessageId, Holder> holders(QueueQueries queries, MessagePage page) {
       Map<MessageId, Holder> holders = new HashMap<>();
       for (MessageView each : page.messages()) {
         MessageId id = each.message().id();
-        machine
+        queries
             .lease(queue, id)
             .flatMap(lease -> group.holder(lease.id()))
             .ifPresent(holder -> holders.put(id, holder));

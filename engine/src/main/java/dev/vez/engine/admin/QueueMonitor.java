@@ -1,7 +1,7 @@
 package dev.vez.engine.admin;
 
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.QueueCounts;
@@ -42,17 +42,17 @@ public final class QueueMonitor {
 
   /** Reads all queues. Rejected if this node is not the leader. */
   public CompletionStage<Result<QueueReadings>> read() {
-    return group.ask(machine -> readings(machine, group.logTimeMicros()));
+    return group.ask(queries -> readings(queries, group.logTimeMicros()));
   }
 
-  private QueueReadings readings(QueueStateMachine machine, long nowMicros) {
+  private QueueReadings readings(QueueQueries queries, long nowMicros) {
     long nowMillis = clock.wallMillis();
-    LongestWaits waits = machine.longestWaits();
+    LongestWaits waits = queries.longestWaits();
     Map<QueueId, Long> oldest = new HashMap<>();
     waits.perQueue().forEach(wait -> oldest.put(wait.queue(), ageMillis(wait, nowMillis)));
     List<QueueReading> queues = new ArrayList<>();
     int withKeys = 0;
-    for (QueueCounts counts : machine.counts()) {
+    for (QueueCounts counts : queries.counts()) {
       String name = catalogue.nameOf(counts.queue());
       if (name != null) {
         boolean hasKeys = counts.pending() > 0 && withKeys++ < QUEUES_WITH_KEYS_MAX;
@@ -65,13 +65,13 @@ public final class QueueMonitor {
                 counts.consumers(),
                 counts.activeFlows(),
                 oldest(counts, oldest.get(counts.queue())),
-                hasKeys ? nextKeys(machine, counts.queue()) : List.of()));
+                hasKeys ? nextKeys(queries, counts.queue()) : List.of()));
       }
     }
     return new QueueReadings(
         queues,
         longest(waits.overall(), nowMillis),
-        QueueStatsReader.throttles(machine, nowMicros));
+        QueueStatsReader.throttles(queries, nowMicros));
   }
 
   private static OptionalLong oldest(QueueCounts counts, @Nullable Long ageMillis) {
@@ -81,8 +81,8 @@ public final class QueueMonitor {
     return ageMillis == null ? OptionalLong.empty() : OptionalLong.of(ageMillis);
   }
 
-  private static List<KeyStats> nextKeys(QueueStateMachine machine, QueueId queue) {
-    return machine.flows(queue, KEYS_PER_QUEUE_MAX).stream()
+  private static List<KeyStats> nextKeys(QueueQueries queries, QueueId queue) {
+    return queries.flows(queue, KEYS_PER_QUEUE_MAX).stream()
         .map(QueueStatsReader::keyStats)
         .toList();
   }

@@ -2,7 +2,7 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.QueueCounts;
@@ -86,7 +86,7 @@ final class QueueStatsReader {
   void list(CompletableFuture<Result<List<QueueSummary>>> answer) {
     CompletableFuture<Void> _ =
         group
-            .<List<QueueCounts>>ask(QueueStateMachine::counts)
+            .<List<QueueCounts>>ask(QueueQueries::counts)
             .thenAcceptAsync(result -> answer.complete(result.map(this::summaries)), executor);
   }
 
@@ -98,7 +98,7 @@ final class QueueStatsReader {
     }
     CompletableFuture<Void> _ =
         group
-            .<Optional<QueueStats>>ask(machine -> stats(machine, entry, group.logTimeMicros()))
+            .<Optional<QueueStats>>ask(queries -> stats(queries, entry, group.logTimeMicros()))
             .thenAccept(result -> answer.complete(found(result, queue)));
   }
 
@@ -112,7 +112,7 @@ final class QueueStatsReader {
     CompletableFuture<Void> _ =
         explain(
                 entry,
-                machine -> machine.deliveryStatus(entry.id(), fairnessKey, QueueStats.KEYS_MAX))
+                queries -> queries.deliveryStatus(entry.id(), fairnessKey, QueueStats.KEYS_MAX))
             .thenAccept(answer::complete);
   }
 
@@ -132,20 +132,20 @@ final class QueueStatsReader {
                 id ->
                     new Recent(
                         nowNanos,
-                        explain(entry, machine -> machine.longestWaiting(id, LONGEST_WAITS_MAX))))
+                        explain(entry, queries -> queries.longestWaiting(id, LONGEST_WAITS_MAX))))
             .answer()
             .thenAccept(answer::complete);
   }
 
   private CompletableFuture<Result<Explanation>> explain(
-      QueueDescriptor queue, Function<QueueStateMachine, Optional<DeliveryStatus>> status) {
+      QueueDescriptor queue, Function<QueueQueries, Optional<DeliveryStatus>> status) {
     long nowMillis = clock.wallMillis();
     return group
         .<Optional<Supplier<Explanation>>>ask(
-            machine -> {
+            queries -> {
               Supplier<WorkerUse> workers = group.workerUse(queue.id());
               return status
-                  .apply(machine)
+                  .apply(queries)
                   .map(found -> () -> new Explanation(found, nowMillis, workers.get()));
             })
         .thenApplyAsync(result -> found(result, queue.name()).map(Supplier::get), executor);
@@ -161,10 +161,9 @@ final class QueueStatsReader {
         .toList();
   }
 
-  private Optional<QueueStats> stats(
-      QueueStateMachine machine, QueueDescriptor entry, long nowMicros) {
-    int quantum = machine.settings().map(GroupSettings::quantum).orElse(0);
-    return machine
+  private Optional<QueueStats> stats(QueueQueries queries, QueueDescriptor entry, long nowMicros) {
+    int quantum = queries.settings().map(GroupSettings::quantum).orElse(0);
+    return queries
         .counts(entry.id())
         .map(
             figures ->
@@ -173,19 +172,19 @@ final class QueueStatsReader {
                     figures.activeFlows(),
                     quantum,
                     replicas.getAsInt(),
-                    machine.flows(entry.id(), QueueStats.KEYS_MAX).stream()
+                    queries.flows(entry.id(), QueueStats.KEYS_MAX).stream()
                         .map(QueueStatsReader::keyStats)
                         .toList(),
-                    throttles(machine, nowMicros)));
+                    throttles(queries, nowMicros)));
   }
 
   static KeyStats keyStats(FlowCounts flow) {
     return new KeyStats(flow.fairnessKey(), flow.pending(), flow.deficit(), flow.weight());
   }
 
-  static List<ThrottleStats> throttles(QueueStateMachine machine, long nowMicros) {
-    return machine.buckets(QueueStats.THROTTLES_MAX).stream()
-        .map(bucket -> throttle(bucket, nowMicros - machine.logTimeMicros()))
+  static List<ThrottleStats> throttles(QueueQueries queries, long nowMicros) {
+    return queries.buckets(QueueStats.THROTTLES_MAX).stream()
+        .map(bucket -> throttle(bucket, nowMicros - queries.logTimeMicros()))
         .toList();
   }
 

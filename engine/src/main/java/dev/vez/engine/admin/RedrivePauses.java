@@ -2,7 +2,7 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.result.Result;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class RedrivePauses {
   public void renew() {
     CompletableFuture<Void> _ =
         group
-            .ask(QueueStateMachine::redrivesUnderWay)
+            .ask(QueueQueries::redrivesUnderWay)
             .thenAccept(
                 answer -> {
                   if (answer instanceof Result.Accepted<List<QueueId>>(var queues)) {

@@ -122,8 +122,8 @@ final class RedriveService {
     CompletableFuture<Void> _ =
         group
             .<Long>ask(
-                machine -> {
-                  long all = machine.redrivable(queue, redrive.fairnessKey());
+                queries -> {
+                  long all = queries.redrivable(queue, redrive.fairnessKey());
                   return redrive.count() == 0 ? all : Math.min(all, redrive.count());
                 })
             .thenAccept(

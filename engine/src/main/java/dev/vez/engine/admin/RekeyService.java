@@ -4,7 +4,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.Sweep;
@@ -82,8 +82,8 @@ final class RekeyService {
       CompletableFuture<Void> _ =
           group
               .<RekeyProgress>ask(
-                  machine ->
-                      machine
+                  queries ->
+                      queries
                           .rekey(queue.id())
                           .map(rekey -> progress(queue.id(), rekey))
                           .orElse(new RekeyProgress("", 0, 0, true, List.of())))
@@ -108,14 +108,14 @@ final class RekeyService {
   private record Sample(List<MessageView> messages, long depth) {}
 
   /** Returns the first ready messages of each fairness key, so that no key hides the others. */
-  private static Sample sample(QueueStateMachine machine, QueueId queue) {
-    List<FlowCounts> flows = machine.flows(queue, ScriptPreview.MESSAGES_MAX);
+  private static Sample sample(QueueQueries queries, QueueId queue) {
+    List<FlowCounts> flows = queries.flows(queue, ScriptPreview.MESSAGES_MAX);
     int ofEach = ScriptPreview.MESSAGES_MAX / Math.max(1, flows.size());
     return new Sample(
         flows.stream()
             .flatMap(
                 flow ->
-                    machine
+                    queries
                         .messages(
                             queue,
                             MessageState.READY,
@@ -125,7 +125,7 @@ final class RekeyService {
                         .stream())
             .flatMap(page -> page.messages().stream())
             .toList(),
-        machine
+        queries
             .counts(queue)
             .map(counts -> counts.pending() + counts.delayed() + counts.inFlight())
             .orElse(0L));
@@ -141,7 +141,7 @@ final class RekeyService {
     if (queue != null) {
       CompletableFuture<Void> _ =
           group
-              .<Sample>ask(machine -> sample(machine, queue.id()))
+              .<Sample>ask(queries -> sample(queries, queue.id()))
               .thenAccept(
                   result -> {
                     switch (result) {

@@ -63,10 +63,12 @@ public final class Catalogue {
    * @param appliedIndex the last entry that the state machine has applied
    */
   public void replace(QueueStateMachine machine, long appliedIndex) {
-    config.replace(machine.catalogue().config());
-    queues.replace(machine.catalogue().queues());
-    members.replace(machine.catalogue().members());
-    apiKeys.replace(machine.catalogue().apiKeys(), machine.catalogue().isAuthenticationRequired());
+    config.replace(machine.queries().catalogue().config());
+    queues.replace(machine.queries().catalogue().queues());
+    members.replace(machine.queries().catalogue().members());
+    apiKeys.replace(
+        machine.queries().catalogue().apiKeys(),
+        machine.queries().catalogue().isAuthenticationRequired());
     apiKeys.advance(machine.logTimeMicros());
     shown.reach(appliedIndex);
   }

@@ -16,6 +16,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
@@ -191,9 +192,8 @@ public final class QueueGroup {
   }
 
   /** Runs a query on the state machine between two entries. The query must be short. */
-  public <R> CompletableFuture<Result<R>> ask(
-      Function<? super QueueStateMachine, ? extends R> question) {
-    return replica.query(question);
+  public <R> CompletableFuture<Result<R>> ask(Function<QueueQueries, ? extends R> question) {
+    return replica.query(state -> question.apply(state.queries()));
   }
 
   /**
@@ -367,7 +367,7 @@ public final class QueueGroup {
             if (messages.isClosed()) {
               return;
             }
-            if (machine.isLeased(queue, message, lease)) {
+            if (machine.queries().isLeased(queue, message, lease)) {
               throw new IllegalStateException(
                   "Expected payload and failures in the store for message "
                       + message
@@ -386,7 +386,7 @@ public final class QueueGroup {
       store = newStore;
       clockJumps.advance(recovered.logTimeMicros());
       catalogue.replace(recovered, newStore.applied().index());
-      recovered.settings().ifPresent(this::compare);
+      recovered.queries().settings().ifPresent(this::compare);
     }
 
     /**
@@ -439,7 +439,7 @@ public final class QueueGroup {
       }
       catalogue.apiKeys().advance(current.logTimeMicros());
       List<Mutation> mutations = applied.mutations();
-      return current.catalogueIndex() == entry.index()
+      return current.queries().catalogueIndex() == entry.index()
           ? () -> catalogue.publish(entry.index(), mutations)
           : null;
     }
@@ -452,10 +452,10 @@ public final class QueueGroup {
           && switch (command) {
             case AckMessages ack ->
                 ack.reports().isEmpty()
-                    && asked.isDrained(ack.queue())
+                    && asked.queries().isDrained(ack.queue())
                     // Otherwise the consumer may get credit only once the ack is applied.
-                    && asked.hasCredit(ack.queue());
-            case GrantCredit grant -> asked.isDrained(grant.queue());
+                    && asked.queries().hasCredit(ack.queue());
+            case GrantCredit grant -> asked.queries().isDrained(grant.queue());
             default -> false;
           };
     }
@@ -475,7 +475,7 @@ public final class QueueGroup {
       if (current == null) {
         return null;
       }
-      warnings.check(applied.effects(), asked::isFull);
+      warnings.check(applied.effects(), asked.queries()::isFull);
       current.inFlightMessages.apply(applied, asked.logTimeMicros());
       current.returnedMessages.note(entry, applied);
       Runnable failures = current.failureEffects.of(applied.effects(), asked.logTimeMicros());

@@ -5,7 +5,7 @@ import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.queue.scheduling.UnkeyedMessages;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
@@ -46,14 +46,11 @@ final class ReturnedMessages {
       if (mutation instanceof Mutation.Put(StateRecord record, _)) {
         if (record instanceof MessageRecord(var queue, var key, var position, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(entry, new AckReturnedMessage(queue, message.id(), key, position, 0));
+          put(entry, new AckReturnedMessage(queue, message.id(), key, position, Place.PENDING));
         } else if (record
                 instanceof UnkeyedMessageRecord(var queue, var position, var key, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(
-              entry,
-              new AckReturnedMessage(
-                  queue, message.id(), key, position, UnkeyedMessages.NEVER_MICROS));
+          put(entry, new AckReturnedMessage(queue, message.id(), key, position, Place.UNKEYED));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
             && !delayed.isDeadLetter()) {
@@ -64,7 +61,7 @@ final class ReturnedMessages {
                   delayed.message().id(),
                   delayed.fairnessKey(),
                   delayed.position(),
-                  delayed.dueMicros()));
+                  Place.of(delayed.dueMicros())));
         }
       }
     }

@@ -92,7 +92,7 @@ final class FailureHookStage {
     void start() {
       CompletableFuture<Void> _ =
           group
-              .<Optional<LeaseRecord>>ask(machine -> machine.lease(queue.id(), message))
+              .<Optional<LeaseRecord>>ask(queries -> queries.lease(queue.id(), message))
               .thenAccept(this::onLease);
     }
 

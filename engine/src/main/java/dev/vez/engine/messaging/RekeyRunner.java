@@ -7,7 +7,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyBatch;
 import dev.vez.engine.admission.KeyedOperationLimit;
@@ -111,7 +111,7 @@ public final class RekeyRunner {
   void resume() {
     CompletableFuture<Void> _ =
         group
-            .<List<QueueId>>ask(QueueStateMachine::queuesToRekey)
+            .<List<QueueId>>ask(QueueQueries::queuesToRekey)
             .thenAccept(
                 result -> {
                   if (result instanceof Result.Accepted<List<QueueId>>(var queues)) {
@@ -156,7 +156,7 @@ public final class RekeyRunner {
     int seen = requests.getOrDefault(id, 0);
     CompletableFuture<Void> _ =
         group
-            .<Optional<RekeyBatch>>ask(machine -> machine.nextToRekey(id, BATCH_MAX))
+            .<Optional<RekeyBatch>>ask(queries -> queries.nextToRekey(id, BATCH_MAX))
             .thenAccept(
                 result -> {
                   if (result instanceof Result.Accepted<Optional<RekeyBatch>>(var batch)) {

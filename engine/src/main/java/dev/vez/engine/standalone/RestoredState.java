@@ -49,7 +49,7 @@ public final class RestoredState {
     // Detaches all consumers. Otherwise, they would get the messages that return.
     commands.add(new BecomeLeader(settings, MachineVersion.NEWEST));
     commands.addAll(releaseLeases(store));
-    for (MemberRecord member : machine.catalogue().members()) {
+    for (MemberRecord member : machine.queries().catalogue().members()) {
       // The last voter cannot be removed, but a learner can.
       commands.add(
           new AddMember(

@@ -50,6 +50,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
@@ -115,7 +116,7 @@ public final class SampleCommands {
         new ReleaseLeases(QUEUE, LEASED, true),
         new FailLeases(QUEUE, LEASED, FailedAttempt.Kind.DISCONNECTED, true),
         new KeepLeases(QUEUE, LEASED, 30, true),
-        new AckReturnedMessage(QUEUE, MESSAGE, "tenant", POSITION, 31),
+        new AckReturnedMessage(QUEUE, MESSAGE, "tenant", POSITION, Place.of(31)),
         new CancelMessages(QUEUE, List.of("invoice-1", "invoice-2")));
   }
 

@@ -18,6 +18,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
@@ -188,7 +189,7 @@ public final class RandomRecords {
               "n" + oneOf(FAIRNESS_KEYS),
               id(),
               oneOf(FAIRNESS_KEYS),
-              natural(),
+              Place.of(natural()),
               anyPlace());
       case 16 -> new IdempotencyKeyCountRecord(queue(), positive(), number());
       case 12 -> new FailureHistoryRecord(queue(), oneOf(PLACES), history());

@@ -21,6 +21,7 @@ import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -102,7 +103,7 @@ public final class SampleRecords {
             "invoice-1",
             new MessageId(135, 136),
             "tenant-9",
-            137,
+            Place.of(137),
             new MessagePosition(138, 139)));
   }
 

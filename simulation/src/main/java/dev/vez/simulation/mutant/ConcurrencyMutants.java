@@ -52,7 +52,7 @@ final class ConcurrencyMutants {
                 "A fairness key at its concurrency limit is never served again.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.body("queue.flow.ParkedFlows", "release", code -> code.return_())))
+                    ClassPatch.body("queue.flow.Flow", "release", code -> code.return_())))
             .foundBy(Invariant.WORK_CONSERVING),
         new Mutant(
                 "raised-limit-without-effect",

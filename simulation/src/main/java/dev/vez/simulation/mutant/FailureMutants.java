@@ -21,11 +21,10 @@ import java.util.List;
 /** Defects in retries, delays, dead-lettering and redrives. */
 final class FailureMutants {
 
-  private static final ClassDesc GROUP = ClassPatch.domain("queue.flow.GroupState");
-  private static final ClassDesc BACKLOG = ClassPatch.domain("queue.scheduling.Backlog");
+  private static final ClassDesc WAITING = ClassPatch.domain("queue.lifecycle.WaitingMessages");
   private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
   private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
-  private static final ClassDesc TRANSFERS = ClassPatch.domain("queue.retry.MessageMover");
+  private static final ClassDesc DEAD_LETTERS = ClassPatch.domain("queue.lifecycle.DeadLetters");
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
   private static final ClassDesc WRONG = ClassPatch.domain("queue.WrongRules");
 
@@ -63,7 +62,7 @@ final class FailureMutants {
                 "rabbitmq-server#12141",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.retry.FailedDeliveries",
+                        "queue.lifecycle.FailedDeliveries",
                         "isDead",
                         code ->
                             code.aload(3)
@@ -111,7 +110,7 @@ final class FailureMutants {
                     + " extensions.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.constant("queue.retry.LeaseExpiry", "expire", 500_000, 0)))
+                    ClassPatch.constant("queue.lifecycle.LeaseExpiry", "expire", 500_000, 0)))
             .foundBy(Invariant.JOB_DONE_ONCE),
         new Mutant(
                 "failures-retried-at-once",
@@ -164,17 +163,7 @@ final class FailureMutants {
                 "A message is lost while it moves to the dead-letter queue.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.body(
-                        "queue.retry.MessageMover",
-                        "move",
-                        code ->
-                            code.aload(0)
-                                .getfield(TRANSFERS, "group", GROUP)
-                                .aload(1)
-                                .aload(3)
-                                .invokestatic(
-                                    WRONG, "drop", MethodTypeDesc.of(CD_void, GROUP, FLOW, MESSAGE))
-                                .return_())))
+                    ClassPatch.body("queue.lifecycle.DeadLetters", "copy", code -> code.return_())))
             .foundBy(Invariant.NO_ACCEPTED_MESSAGE_LOST),
         new Mutant(
                 "dead-letter-doubled",
@@ -214,15 +203,15 @@ final class FailureMutants {
 
   private static ClassPatch beforeMove(String rule) {
     return ClassPatch.before(
-        "queue.retry.MessageMover",
-        "move",
+        "queue.lifecycle.DeadLetters",
+        "copy",
         code ->
             code.aload(0)
-                .getfield(TRANSFERS, "backlog", BACKLOG)
+                .getfield(DEAD_LETTERS, "waiting", WAITING)
                 .aload(1)
                 .aload(2)
                 .aload(3)
                 .invokestatic(
-                    WRONG, rule, MethodTypeDesc.of(CD_void, BACKLOG, FLOW, QUEUE, MESSAGE)));
+                    WRONG, rule, MethodTypeDesc.of(CD_void, WAITING, FLOW, QUEUE, MESSAGE)));
   }
 }

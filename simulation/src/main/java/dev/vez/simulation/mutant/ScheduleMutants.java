@@ -15,7 +15,7 @@ import java.util.List;
 final class ScheduleMutants {
 
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
-  private static final ClassDesc NAMES = ClassPatch.domain("queue.scheduling.MessageNames");
+  private static final ClassDesc NAMES = ClassPatch.domain("queue.lifecycle.MessageNames");
   private static final ClassDesc POSITION = ClassPatch.domain("id.MessagePosition");
   private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
 
@@ -28,8 +28,7 @@ final class ScheduleMutants {
                 "A message that was replaced or cancelled while a consumer had it is retried.",
                 "oban#635",
                 new PatchedBroker(
-                    ClassPatch.body(
-                        "queue.scheduling.LeaseRegistry", "supersede", code -> code.return_())))
+                    ClassPatch.body("queue.flow.Lease", "supersede", code -> code.return_())))
             .foundBy(Invariant.NAME_OF_NEWEST),
         new Mutant(
             "name-keeps-old-place",
@@ -37,11 +36,11 @@ final class ScheduleMutants {
             "",
             new PatchedBroker(
                 ClassPatch.before(
-                    "queue.scheduling.MessageNames",
+                    "queue.lifecycle.MessageNames",
                     "put",
                     code ->
-                        code.aload(2)
-                            .aload(5)
+                        code.aload(3)
+                            .aload(4)
                             .invokevirtual(MESSAGE, "enqueued", MethodTypeDesc.of(POSITION))
                             .invokevirtual(
                                 POSITION, "equals", MethodTypeDesc.of(CD_boolean, CD_Object))
@@ -52,11 +51,12 @@ final class ScheduleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.before(
-                        "queue.Schedules",
+                        "queue.lifecycle.Schedules",
                         "supersede",
                         code ->
                             code.aload(0)
-                                .getfield(ClassPatch.domain("queue.Schedules"), "names", NAMES)
+                                .getfield(
+                                    ClassPatch.domain("queue.lifecycle.Schedules"), "names", NAMES)
                                 .aload(1)
                                 .aload(2)
                                 .invokestatic(
@@ -79,9 +79,7 @@ final class ScheduleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.scheduling.Backlog",
-                        "hasExpired",
-                        code -> code.iconst_0().ireturn())))
+                        "queue.flow.Backlog", "hasExpired", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.EXPIRED_NOT_DELIVERED),
         new Mutant(
                 "max-delay-ignored",

@@ -18,8 +18,6 @@ import java.util.function.Consumer;
 final class SchedulingMutants {
 
   private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
-  private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
-  private static final ClassDesc RING = ClassPatch.domain("queue.flow.FlowRing");
   private static final ClassDesc REASON =
       ClassPatch.domain("queue.stats.DeliveryStatus$WaitReason");
 
@@ -31,7 +29,7 @@ final class SchedulingMutants {
                 "turn-never-ends",
                 "A fairness key keeps its turn while it has messages.",
                 "",
-                patched("queue.scheduling.DeficitRoundRobin", "moveToEnd", CodeBuilder::return_))
+                patched("queue.flow.Flow", "endTurn", onlyCalls("closeTurn")))
             .foundBy(Invariant.FAIRNESS_BOUND),
         new Mutant(
                 "turns-too-long",
@@ -50,15 +48,15 @@ final class SchedulingMutants {
                 "Fairness keys at their concurrency limit stay in the ring, and each entry visits"
                     + " them.",
                 "",
-                patched("queue.flow.ParkedFlows", "add", SchedulingMutants::returnToRing))
+                patched("queue.flow.Flow", "park", onlyCalls("activate")))
             .foundBy(Invariant.BLOCKED_KEYS_COST_NOTHING),
         new Mutant(
                 "limits-not-explained",
                 "The broker says that a blocked fairness key waits for its turn.",
                 "",
                 patched(
-                    "queue.scheduling.DeliveryStatusReader",
-                    "reason",
+                    "queue.flow.Flow",
+                    "waitReason",
                     code -> code.getstatic(REASON, "TURN", REASON).areturn()))
             .foundBy(Invariant.WAITING_EXPLAINED),
         new Mutant(
@@ -66,15 +64,13 @@ final class SchedulingMutants {
                 "A message that runs longer than expected is only charged at its end.",
                 "",
                 patched(
-                    "queue.scheduling.WorkerTime",
-                    "chargeRunning",
-                    code -> code.iconst_0().ireturn()))
+                    "queue.flow.WorkerTime", "chargeRunning", code -> code.iconst_0().ireturn()))
             .foundBy(Invariant.WORKER_TIME_CHARGED),
         new Mutant(
                 "debts-without-effect",
                 "A fairness key that has used too much worker time takes its next turn as usual.",
                 "",
-                patched("queue.scheduling.WorkerTime", "balance", CodeBuilder::return_))
+                patched("queue.flow.Flow", "balance", CodeBuilder::return_))
             .foundBy(Invariant.WORKER_TIME_CHARGED),
         new Mutant(
                 "worker-time-forgotten-by-restart",
@@ -98,14 +94,9 @@ final class SchedulingMutants {
         .lreturn();
   }
 
-  /** {@code flow.queue.ring.addLast(flow);} */
-  private static void returnToRing(CodeBuilder code) {
-    code.aload(1)
-        .getfield(FLOW, "queue", QUEUE)
-        .getfield(QUEUE, "ring", RING)
-        .aload(1)
-        .invokevirtual(RING, "addLast", MethodTypeDesc.of(CD_void, FLOW))
-        .return_();
+  /** Returns a body that only calls another method of the flow. */
+  private static Consumer<CodeBuilder> onlyCalls(String method) {
+    return code -> code.aload(0).invokevirtual(FLOW, method, MethodTypeDesc.of(CD_void)).return_();
   }
 
   private static StateRecord uncharged(StateRecord record) {

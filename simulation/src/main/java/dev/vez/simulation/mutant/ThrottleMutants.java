@@ -182,7 +182,7 @@ final class ThrottleMutants {
             "pulsar#8703",
             new PatchedBroker(
                 ClassPatch.body(
-                    "queue.flow.LimitMonitor", "ripen", code -> code.iconst_0().ireturn()))));
+                    "queue.flow.LimitMonitor", "refillDue", code -> code.iconst_0().ireturn()))));
   }
 
   private static StateRecord filled(StateRecord record) {

@@ -181,7 +181,7 @@ final class Recount {
     if (current != null && !waiting.isEmpty()) {
       QueueStateMachine machine = QueueStateMachine.recover(store, 1, current.machineVersion());
       for (QueueId queue : queues) {
-        machine.deliveryStatus(queue, null, KEYS_MAX).stream()
+        machine.queries().deliveryStatus(queue, null, KEYS_MAX).stream()
             .flatMap(status -> status.keys().stream())
             .filter(key -> isWrong(key.reason(), flows.get(new FlowOf(queue, key.fairnessKey()))))
             .forEach(key -> misexplained.add("queue " + queue + " says " + key));
@@ -399,7 +399,8 @@ final class Recount {
                   && !message
                       .waiting()
                       .equals(
-                          new Waiting(name.fairnessKey(), name.dueMicros(), name.position())))) {
+                          new Waiting(
+                              name.fairnessKey(), name.place().micros(), name.position())))) {
             misplaced.add("the name record of " + message + " is " + name);
           }
         });

@@ -321,7 +321,8 @@ public final class SimulatedNode {
     stores.restore(QueueGroup.NUMBER, checkpoint);
     try (StateStore store = stores.open(QueueGroup.NUMBER)) {
       QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
-      LogEntry first = RestoredState.firstEntry(store, machine, machine.settings().orElseThrow());
+      LogEntry first =
+          RestoredState.firstEntry(store, machine, machine.queries().settings().orElseThrow());
       world
           .logWatch()
           .committed(first.index(), first.term(), LogEntryCodec.encode(first.proposal()));

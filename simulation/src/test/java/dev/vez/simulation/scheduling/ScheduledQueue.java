@@ -143,7 +143,7 @@ final class ScheduledQueue {
   /** What the broker says about each key is what the model acts on. */
   void checkReasons(SchedulingModel model) {
     for (SchedulingModel.KeyState key : model.keys.values()) {
-      DeliveryStatus status = machine.deliveryStatus(QUEUE, key.name, 1).orElseThrow();
+      DeliveryStatus status = machine.queries().deliveryStatus(QUEUE, key.name, 1).orElseThrow();
       assertThat(status.keys().getFirst())
           .satisfies(
               told -> {

@@ -11,6 +11,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
@@ -62,7 +63,8 @@ class MessageLedgerTest {
 
   @Test
   void shouldReportLateAckThatRemovesMessageOfAnotherConsumer() {
-    AckReturnedMessage ack = new AckReturnedMessage(QUEUE, MESSAGE.id(), "key", POSITION, 0);
+    AckReturnedMessage ack =
+        new AckReturnedMessage(QUEUE, MESSAGE.id(), "key", POSITION, Place.PENDING);
     MessageRecord pending = new MessageRecord(QUEUE, "key", POSITION, MESSAGE);
     assertThat(follow(2, new Mutation.Put(pending))).isEmpty();
     assertThat(follow(3, new Mutation.Remove(pending.key()), new Mutation.Put(LEASED))).isEmpty();
@@ -79,7 +81,8 @@ class MessageLedgerTest {
 
   @Test
   void shouldAcceptLateAckOfPendingMessage() {
-    AckReturnedMessage ack = new AckReturnedMessage(QUEUE, MESSAGE.id(), "key", POSITION, 0);
+    AckReturnedMessage ack =
+        new AckReturnedMessage(QUEUE, MESSAGE.id(), "key", POSITION, Place.PENDING);
     MessageRecord pending = new MessageRecord(QUEUE, "key", POSITION, MESSAGE);
     assertThat(follow(2, new Mutation.Put(pending))).isEmpty();
 

@@ -13,6 +13,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
@@ -179,7 +180,12 @@ public final class StoreSalvage {
           write(lease);
           flow(lease.queue(), lease.fairnessKey()).leased++;
           if (!lease.isLast()) {
-            writeName(lease.queue(), lease.fairnessKey(), 0, lease.position(), lease.message());
+            writeName(
+                lease.queue(),
+                lease.fairnessKey(),
+                Place.PENDING,
+                lease.position(),
+                lease.message());
           }
         }
       }
@@ -190,7 +196,7 @@ public final class StoreSalvage {
           writeName(
               delayed.queue(),
               delayed.fairnessKey(),
-              delayed.dueMicros(),
+              Place.of(delayed.dueMicros()),
               delayed.position(),
               delayed.message());
         }
@@ -202,7 +208,7 @@ public final class StoreSalvage {
           writeName(
               unkeyed.queue(),
               unkeyed.fairnessKey(),
-              Long.MAX_VALUE,
+              Place.UNKEYED,
               unkeyed.position(),
               unkeyed.message());
         }
@@ -212,7 +218,11 @@ public final class StoreSalvage {
           write(pending);
           flow(pending.queue(), pending.fairnessKey()).addPending(pending);
           writeName(
-              pending.queue(), pending.fairnessKey(), 0, pending.position(), pending.message());
+              pending.queue(),
+              pending.fairnessKey(),
+              Place.PENDING,
+              pending.position(),
+              pending.message());
         }
       }
       default -> throw new IllegalArgumentException("Expected a message, but got " + record.key());
@@ -222,12 +232,12 @@ public final class StoreSalvage {
   private void writeName(
       QueueId queue,
       String fairnessKey,
-      long dueMicros,
+      Place place,
       MessagePosition position,
       MessageMetadata message) {
     String name = message.lifetime().name();
     if (!name.isEmpty()) {
-      write(new NameRecord(queue, name, message.id(), fairnessKey, dueMicros, position));
+      write(new NameRecord(queue, name, message.id(), fairnessKey, place, position));
     }
   }
 

@@ -22,10 +22,10 @@ public final class CachedMessage {
   @Nullable CachedMessage next;
 
   /** Log index of the entry that put it at its position, 0 if it was read from the store. */
-  public final long putIndex;
+  final long putIndex;
 
   /** Slot of the message in that entry's {@code MutationBatch}. */
-  public final int slot;
+  final int slot;
 
   /** Wall clock of the enqueue in epoch milliseconds. */
   public final long enqueuedAtMillis;
@@ -44,7 +44,7 @@ public final class CachedMessage {
   private final List<Integer> amounts;
   private final Lifetime lifetime;
 
-  public CachedMessage(MessagePosition position, MessageMetadata message, long putIndex, int slot) {
+  CachedMessage(MessagePosition position, MessageMetadata message, long putIndex, int slot) {
     this.putIndex = putIndex;
     this.slot = slot;
     idHigh = message.id().high();
@@ -67,12 +67,12 @@ public final class CachedMessage {
     return new CachedMessage(record.position(), record.message(), 0, -1);
   }
 
-  public MessagePosition position() {
+  MessagePosition position() {
     return new MessagePosition(positionIndex, positionOrdinal);
   }
 
   /** Returns its name and when it expires. */
-  public Lifetime lifetime() {
+  Lifetime lifetime() {
     return lifetime;
   }
 
@@ -87,7 +87,7 @@ public final class CachedMessage {
   }
 
   /** Returns its record as a message of {@code flow}. */
-  public MessageRecord toRecord(Flow flow) {
+  MessageRecord toRecord(Flow flow) {
     MessageMetadata message =
         new MessageMetadata(
             new MessageId(idHigh, idLow),

@@ -9,8 +9,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides what a group limits between its queues: leases, idempotency keys, limits of patterns, and
- * memory for fairness keys. A queue must leave as much to others as it uses itself, but it can
+ * Divides what the broker limits between its queues: leases, idempotency keys, limits of patterns,
+ * and memory for fairness keys. A queue must leave as much to others as it uses itself, but it can
  * always use its equal share. So no queue can use up what others need. All of them together can
  * exceed the limit, but hardly ever reach twice its value. A dead-letter queue has no share of its
  * own, but as much as the queues that it belongs to. The queues of a client divide a single share,
@@ -121,23 +121,25 @@ public final class FairLimits {
   // Leases
 
   /** Counts a new lease. */
-  public void add(Lease lease) {
+  void add(Lease lease) {
     leaseUnits += lease.units;
     lease.flow.queue.leaseUnits += lease.units;
+    lease.flow.queue.refreshDeliverable();
   }
 
   /** Stops counting a lease that has ended. */
-  public void remove(Lease lease) {
+  void remove(Lease lease) {
     leaseUnits -= lease.units;
     lease.flow.queue.leaseUnits -= lease.units;
+    lease.flow.queue.refreshDeliverable();
   }
 
   /**
-   * Updates how many leases queues may have. Call this before an entry delivers messages, and
-   * whenever the next queue has its turn. It looks at the queues only if that has changed, which is
-   * rare, because the number is a power of two.
+   * Updates how many leases queues may have. That stays the same during the turn of a queue. It
+   * looks at the queues only if that has changed, which is rare, because the number is a power of
+   * two.
    */
-  public void limitLeases() {
+  void limitLeases() {
     boolean isAnyAffected = areSharesChanged || !group.settings().equals(limitedBy);
     if (isAnyAffected) {
       int most = queuesOfClients.values().stream().mapToInt(queues -> queues).max().orElse(1);
@@ -154,7 +156,7 @@ public final class FairLimits {
       areSharesChanged = false;
       for (MessageQueue queue : group.queues.values()) {
         if (queue.leaseUnits >= lower) {
-          group.refreshRunnable(queue);
+          queue.refreshDeliverable();
         }
       }
     }
@@ -223,7 +225,7 @@ public final class FairLimits {
   }
 
   /** Stops counting everything that belongs to a deleted queue. */
-  public void forget(MessageQueue queue) {
+  void forget(MessageQueue queue) {
     if (!linked.containsKey(queue.id)) {
       count(queue, -1);
     }

@@ -1,28 +1,27 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.RingPosition;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
+import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.RecordKey;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A flow in memory: the messages of one fairness key. It contains the fields of the flow record and
- * a cache of the first pending messages. While messages are pending, the flow is in the ring of its
- * queue, in a wait list for shared limits, or parked because of a limit of its own.
+ * a cache of the first pending messages. {@link FlowState} says where it waits.
  *
- * <p>The cache always contains the first {@code window.size()} pending messages in order of
- * position. It is complete exactly if its size is {@code pending}. All other messages are only in
- * the store and are read page by page.
+ * <p>Every method that changes it marks it as dirty, so that its record is written at the end of
+ * the entry, and updates the counts and rings of its queue.
  */
 public final class Flow extends Ring.Link<Flow> {
 
@@ -35,32 +34,41 @@ public final class Flow extends Ring.Link<Flow> {
   /** A flow whose rate can never recover is checked after an hour, in case its limit changes. */
   private static final long CHECK_MICROS_MAX = 3_600_000_000L;
 
+  /** Charge for the first message of a new flow. */
+  private static final long FIRST_CHARGE_MICROS = 10_000;
+
+  private static final long CHARGE_MICROS_MIN = 1_000;
+
+  /** Maximum surplus of a flow, unless its turn is longer: a minute of worker time. */
+  private static final long SURPLUS_MICROS_MAX = 60_000_000;
+
+  /** The mean follows each new value by this fraction. */
+  private static final int MEAN_FRACTION = 8;
+
   public final MessageQueue queue;
   public final String key;
 
-  public final FlowCache window = new FlowCache(this);
+  final FlowCache cache = new FlowCache(this);
+  private FlowState state = FlowState.INACTIVE;
 
-  public long pending;
-  public long leased;
-  public long delayed;
-  public int weight = 1;
-  public long deficit;
-  public boolean visiting;
+  private long pending;
+  private long leased;
+  private long delayed;
+  private int weight = 1;
+  private long deficit;
+  private boolean isInTurn;
 
   /**
    * The round of its next turn if its queue is fair by time. Until its first turn after such a
    * change, it is 0.
    */
-  public long round;
+  private long round;
 
   /** The round in whose ring it is. It leaves that ring after {@link #round} has changed. */
-  long roundOfRing;
+  private long roundOfRing;
 
   /** Moving average of the worker time for its messages, 0 if it is not known. */
-  public long meanMicros;
-
-  /** Whether it has no pending message, and is only in the ring because of its debt. */
-  public boolean isIdle;
+  private long meanMicros;
 
   // Positions and the digest are stored as primitive numbers. They change at every visit. As
   // objects, they would live until the next visit, which burdens the garbage collector.
@@ -73,34 +81,22 @@ public final class Flow extends Ring.Link<Flow> {
   private long writtenHigh;
   private long writtenLow;
 
-  /** The wait list that contains it, or null. */
-  public @Nullable WaitList waitList;
+  /** The wait list that contains it; null unless it is {@link FlowState#THROTTLED}. */
+  private @Nullable WaitList waitList;
 
   /** Log time until which nothing is delivered, 0 if it is not paused. */
-  public long pausedUntilMicros;
+  private long pausedUntilMicros;
 
   /** Log times at which something is due, by {@link FlowTimers.Kind}; 0 for never. */
-  final long[] dueMicros = new long[FlowTimers.Kind.values().length];
+  private final long[] dueMicros = new long[FlowTimers.Kind.values().length];
 
   /** No delay of its messages ends earlier; 0 if none is delayed. */
-  public long delayedFromMicros;
+  private long delayedFromMicros;
 
   /** Token bucket of its fairness key after the last delivery, null if its rate is not limited. */
   private @Nullable TokenBucket bucket;
 
-  /** Messages that the current entry has added and that are not in the cache. */
-  @Nullable TreeMap<MessagePosition, CachedMessage> unstored;
-
-  /**
-   * Positions of stored messages that the current entry has removed from anywhere in the flow. The
-   * store still contains them.
-   */
-  public @Nullable TreeSet<MessagePosition> removed;
-
-  /** Position of the last message that the current entry has taken from the store. */
-  public MessagePosition takenFromStore = MessagePosition.NONE;
-
-  boolean dirty;
+  private boolean isDirty;
 
   /** Settings of its own, null if only those for each key of the queue apply. */
   private @Nullable KeySettings settings;
@@ -108,10 +104,11 @@ public final class Flow extends Ring.Link<Flow> {
   public Flow(MessageQueue queue, String key) {
     this.queue = queue;
     this.key = key;
-    refreshSettings();
+    settings = queue.keySettings.own(key);
   }
 
-  public Flow(MessageQueue queue, FlowRecord record, Digest hash) {
+  /** Restores a flow, which is in no ring yet. */
+  Flow(MessageQueue queue, FlowRecord record, Digest hash) {
     this(queue, record.fairnessKey());
     pending = record.pending();
     leased = record.leased();
@@ -121,9 +118,9 @@ public final class Flow extends Ring.Link<Flow> {
     weight = record.weight();
     deficit = record.deficit();
     setRingPosition(record.ringPosition());
-    visiting = record.visiting();
+    isInTurn = record.visiting();
     round = record.round();
-    isIdle = pending == 0 && !record.ringPosition().equals(RingPosition.NONE);
+
     meanMicros = record.meanMicros();
     delayedFromMicros = record.delayedFromMicros();
     FlowLimits limits = record.limits();
@@ -134,6 +131,250 @@ public final class Flow extends Ring.Link<Flow> {
               0, 0, limits.tokensMicros(), limits.remainder(), limits.refilledAtMicros());
     }
     setWritten(hash);
+    queue.pending += pending;
+    queue.delayed += delayed;
+    queue.group.checks.set(this, limits.checkAtMicros());
+    queue.group.wakes.set(this, record.wakeMicros());
+  }
+
+  // State
+
+  public FlowState state() {
+    return state;
+  }
+
+  /** Returns its wait list; null unless it is {@link FlowState#THROTTLED}. */
+  @Nullable WaitList waitList() {
+    return waitList;
+  }
+
+  /** Returns the shared limit at which it waits; null unless it is {@link FlowState#THROTTLED}. */
+  public @Nullable Limit blockingLimit() {
+    return waitList == null ? null : waitList.at.limit;
+  }
+
+  /** Whether it is in the ring of its queue. */
+  boolean takesTurns() {
+    return state == FlowState.ACTIVE || state == FlowState.IN_DEBT;
+  }
+
+  /** Moves it to the end of its round. A flow that has no round yet starts with the next one. */
+  void activate() {
+    FlowRing ring = queue.ring;
+    if (ring.isByTime()) {
+      round = round == 0 ? ring.round() + 1 : Math.max(round, ring.round());
+    } else {
+      forgetWorkerTime();
+    }
+    moveTo(FlowState.ACTIVE);
+  }
+
+  /** Interrupts its turn until its own limits allow another delivery. */
+  public void park() {
+    moveTo(FlowState.PARKED);
+    scheduleCheck();
+  }
+
+  /** Activates it if it is parked and its own limits allow a delivery. */
+  void release() {
+    if (state == FlowState.PARKED) {
+      scheduleCheck();
+      if (!isBlocked()) {
+        activate();
+      }
+    }
+  }
+
+  /** Interrupts its turn, and joins the flows that need the same shared limits. */
+  void throttle(List<String> needed, Limit blocking) {
+    moveTo(FlowState.INACTIVE); // This may remove the last wait list at the same limit.
+    setRingPosition(queue.group.entry.nextRingPosition());
+    enter(FlowState.THROTTLED, queue.waitList(needed, blocking));
+  }
+
+  /**
+   * Does nothing if it has pending messages. Otherwise it leaves its ring, unless it is in debt:
+   * then it waits until other flows have used as much worker time.
+   */
+  public void restIfEmpty() {
+    if (pending > 0) {
+      return;
+    }
+    if (isInTurn) {
+      closeTurn();
+    }
+    if (queue.ring.isByTime() && round > queue.ring.round() + 1) {
+      moveTo(FlowState.IN_DEBT);
+    } else {
+      moveTo(FlowState.INACTIVE);
+      round = 0;
+      deficit = 0;
+    }
+  }
+
+  /** Gives up its place, and takes the one that its messages and its balance call for. */
+  void rejoin() {
+    if (pending > 0) {
+      activate();
+    } else {
+      restIfEmpty();
+    }
+  }
+
+  private void moveTo(FlowState next) {
+    markDirty();
+    switch (state) {
+      case INACTIVE -> {}
+      case ACTIVE, IN_DEBT -> queue.ring.remove(this);
+      case PARKED -> queue.parked.remove(this);
+      case THROTTLED -> Objects.requireNonNull(waitList).remove(this);
+    }
+    setRingPosition(
+        next == FlowState.INACTIVE ? RingPosition.NONE : queue.group.entry.nextRingPosition());
+    enter(next, null);
+  }
+
+  /** Takes the last place of a state, with the ring position and the round that it has. */
+  void enter(FlowState next, @Nullable WaitList list) {
+    state = next;
+    waitList = list;
+    roundOfRing = round;
+    switch (next) {
+      case INACTIVE -> {}
+      case ACTIVE, IN_DEBT -> queue.ring.addLast(this);
+      case PARKED -> queue.parked.addLast(this);
+      case THROTTLED -> Objects.requireNonNull(list).add(this);
+    }
+    queue.refreshRunnable();
+  }
+
+  long roundOfRing() {
+    return roundOfRing;
+  }
+
+  /**
+   * Returns its position in the ring, among the parked flows or in the list of throttled flows,
+   * {@link RingPosition#NONE} if it is in none of them.
+   */
+  RingPosition ringPosition() {
+    return new RingPosition(ringIndex, ringOrdinal);
+  }
+
+  private void setRingPosition(RingPosition ringPosition) {
+    ringIndex = ringPosition.index();
+    ringOrdinal = ringPosition.ordinal();
+  }
+
+  // Messages
+
+  public long pending() {
+    return pending;
+  }
+
+  public long leased() {
+    return leased;
+  }
+
+  /** Returns the number of messages that are delayed or wait for their keys. */
+  public long delayed() {
+    return delayed;
+  }
+
+  /** Returns a log time before which no delay ends; 0 if no message is delayed. */
+  public long delayedFromMicros() {
+    return delayedFromMicros;
+  }
+
+  public void setDelayedFromMicros(long micros) {
+    markDirty();
+    delayedFromMicros = micros;
+  }
+
+  /** Returns the first pending message, or null if it is not cached. */
+  public @Nullable CachedMessage firstCached() {
+    return cache.peekFirst();
+  }
+
+  /** Counts a new pending message, and lets the flow take part in scheduling. */
+  void addPending(MessagePosition position) {
+    markDirty();
+    if (pending == 0 || position.compareTo(first()) < 0) {
+      setFirst(position);
+    }
+    if (pending == 0 || position.compareTo(new MessagePosition(lastIndex, lastOrdinal)) > 0) {
+      setLast(position);
+    }
+    pending++;
+    queue.pending++;
+    if (state == FlowState.INACTIVE) {
+      activate();
+    } else if (state == FlowState.IN_DEBT) {
+      state = FlowState.ACTIVE; // It keeps its place.
+      queue.ring.inDebt--;
+    }
+  }
+
+  /** Stops counting a pending message. No other one has a position before {@code first}. */
+  void removePending(MessagePosition first) {
+    markDirty();
+    pending--;
+    queue.pending--;
+    if (pending > 0) {
+      setFirst(first);
+    } else {
+      setFirst(MessagePosition.NONE);
+      setLast(MessagePosition.NONE);
+    }
+  }
+
+  /** Counts a message that is delayed or waits for its keys. */
+  public void addDelayed(Place place) {
+    markDirty();
+    delayed++;
+    queue.delayed++;
+    if (place instanceof Place.Delayed(long due, _)) {
+      delayedFromMicros = delayedFromMicros == 0 ? due : Math.min(due, delayedFromMicros);
+      queue.group.wakes.note(this, due);
+    }
+  }
+
+  /** Reverts {@link #addDelayed} for the message at a position. */
+  public void removeDelayed(MessagePosition position) {
+    markDirty();
+    delayed--;
+    queue.delayed--;
+    cache.noteRemoved(position);
+  }
+
+  /**
+   * Whether the current entry has removed the message at a position, which the store still
+   * contains.
+   */
+  public boolean hasRemoved(MessagePosition position) {
+    return cache.removed != null && cache.removed.contains(position);
+  }
+
+  /** Returns the number of messages for which {@link #hasRemoved} is true. */
+  public int removedCount() {
+    return cache.removed == null ? 0 : cache.removed.size();
+  }
+
+  /**
+   * Counts a delivery, which costs balance, and a token if the rate of its fairness key is limited.
+   */
+  void addLease() {
+    payForMessage();
+    leased++;
+    bucket = bucket(queue.group.logTimeMicros);
+    if (bucket != null) {
+      bucket.take(1);
+    }
+  }
+
+  void removeLease() {
+    markDirty();
+    leased--;
+    release();
   }
 
   /** No pending message has an earlier position. */
@@ -141,57 +382,209 @@ public final class Flow extends Ring.Link<Flow> {
     return new MessagePosition(firstIndex, firstOrdinal);
   }
 
-  public void setFirst(MessagePosition position) {
+  private void setFirst(MessagePosition position) {
     firstIndex = position.index();
     firstOrdinal = position.ordinal();
   }
 
-  /** No pending message has a later position. */
-  public MessagePosition last() {
-    return new MessagePosition(lastIndex, lastOrdinal);
-  }
-
-  public void setLast(MessagePosition position) {
+  private void setLast(MessagePosition position) {
     lastIndex = position.index();
     lastOrdinal = position.ordinal();
   }
 
+  // Turns
+
+  /** Sets the weight that its messages have chosen. */
+  public void setWeight(int next) {
+    markDirty();
+    weight = next;
+  }
+
   /**
-   * Returns its position in the ring, among the parked flows or in the list of throttled flows,
-   * {@link RingPosition#NONE} if it is in none of them.
+   * Begins its turn, or continues the one that was interrupted.
+   *
+   * @return whether the turn is new
    */
-  public RingPosition ringPosition() {
-    return new RingPosition(ringIndex, ringOrdinal);
+  public boolean beginTurn() {
+    markDirty();
+    // Its balance has another unit if the queue has changed between fairness by time and by
+    // messages.
+    if (!queue.ring.isByTime()) {
+      forgetWorkerTime();
+    } else if (round == 0) {
+      round = queue.ring.round();
+    }
+    if (isInTurn) {
+      return false;
+    }
+    isInTurn = true;
+    deficit += turn();
+    return true;
   }
 
-  public void setRingPosition(RingPosition ringPosition) {
-    ringIndex = ringPosition.index();
-    ringOrdinal = ringPosition.ordinal();
+  /** Whether its turn allows another message. */
+  public boolean hasBalance() {
+    return deficit > 0;
   }
 
-  /** Call this after the settings of its fairness key have changed. */
-  final void refreshSettings() {
-    settings = queue.keySettings.own(key);
+  /** Ends its turn, and waits for the next one. */
+  public void endTurn() {
+    closeTurn();
+    activate();
+  }
+
+  /** Its next turn is in the next round, or later if it is in debt. */
+  private void closeTurn() {
+    isInTurn = false;
+    if (queue.ring.isByTime()) {
+      round = Math.max(round, queue.ring.round()) + 1;
+      balance();
+    }
+  }
+
+  /** Returns what its next message costs: one message, or worker time. */
+  long cost() {
+    if (!queue.ring.isByTime()) {
+      return 1;
+    }
+    return meanMicros == 0 ? FIRST_CHARGE_MICROS : Math.max(CHARGE_MICROS_MIN, meanMicros);
+  }
+
+  void payForMessage() {
+    markDirty();
+    deficit -= cost();
+  }
+
+  /** Charges worker time, or pays it back if {@code micros} is negative. */
+  void charge(long micros) {
+    markDirty();
+    long earlier = round;
+    deficit -= micros;
+    if (state == FlowState.INACTIVE) {
+      if (micros > 0) {
+        closeTurn();
+      }
+      restIfEmpty();
+      return;
+    }
+    if (!isInTurn) {
+      balance();
+    } else if (deficit <= 0) {
+      closeTurn();
+    }
+    // While no other flow waits, rounds are skipped, so debts cost nothing. A refund for such a
+    // debt
+    // must not let the flow keep its turn for hours when others arrive.
+    deficit = Math.min(deficit, Math.max(turn(), SURPLUS_MICROS_MAX));
+    if (round != earlier && takesTurns()) {
+      round = Math.max(round, queue.ring.round());
+      moveTo(state);
+    }
+  }
+
+  /** Moves its next turn: to a later round for a debt, to an earlier one for a surplus. */
+  private void balance() {
+    long turn = turn();
+    long rounds = 0;
+    if (deficit <= -turn) {
+      rounds = -deficit / turn;
+    } else if (deficit > 0) {
+      long earliest = queue.ring.round() + 1;
+      rounds = -Math.min((deficit + turn - 1) / turn, Math.max(0, round - earliest));
+    }
+    round += rounds;
+    deficit += rounds * turn;
+  }
+
+  /** Adds the worker time of a message to the mean. */
+  void noteWorkerTime(long micros) {
+    markDirty();
+    long mean = meanMicros == 0 ? FIRST_CHARGE_MICROS : meanMicros;
+    meanMicros = Math.max(1, mean + (micros - mean) / MEAN_FRACTION);
+  }
+
+  /** Applies a lower weight to the current turn, too: it may have been very long. */
+  void limitTurn() {
+    if (deficit > turn()) {
+      markDirty();
+      deficit = turn();
+    }
+  }
+
+  /** Discards the unused worker time of its turn, or its debt. */
+  private void forgetWorkerTime() {
+    if (round != 0) {
+      round = 0;
+      deficit = 0;
+      isInTurn = false;
+    }
+  }
+
+  /** Returns the weight for its next turn: the configured one, or that of its messages. */
+  public int turnWeight() {
+    KeySettings own = settings;
+    return own == null || own.weight() == KeySetting.UNSET ? weight : (int) own.weight();
+  }
+
+  /**
+   * Returns what its balance gains per turn: messages, or microseconds of worker time if its queue
+   * is fair by time.
+   */
+  private long turn() {
+    long messages = (long) turnWeight() * queue.group.settings().quantum();
+    return queue.ring.isByTime() ? MICROS_PER_MESSAGE * messages : messages;
+  }
+
+  // Limits of its own
+
+  void setSettings(@Nullable KeySettings own) {
+    settings = own;
+  }
+
+  /**
+   * Delivers nothing until the given log time. Never shortens a pause. An active flow is parked
+   * when its turn comes.
+   */
+  public void pauseUntil(long micros) {
+    if (micros > pausedUntilMicros) {
+      markDirty();
+      pausedUntilMicros = micros;
+      if (state == FlowState.PARKED) {
+        scheduleCheck();
+      }
+    }
+  }
+
+  private void scheduleCheck() {
+    queue.group.checks.set(this, nextCheckMicros(queue.group.logTimeMicros));
+  }
+
+  /** Returns what its next message waits for, checked in the same order as for a delivery. */
+  public WaitReason waitReason() {
+    if (pending == 0) {
+      return delayed > 0 ? WaitReason.DELAY : WaitReason.NO_MESSAGES;
+    } else if (isAtConcurrencyLimit()) {
+      return settings != null && settings.isPaused() ? WaitReason.PAUSED : WaitReason.CONCURRENCY;
+    } else if (isBlocked()) {
+      return pausedUntilMicros > queue.group.logTimeMicros
+          ? WaitReason.PAUSED
+          : WaitReason.KEY_RATE_LIMIT;
+    } else if (waitList != null) {
+      return waitList.at.limit.waitReason();
+    }
+    Flow first = queue.ring.isByTime() ? queue.ring.peekFirst() : null;
+    return first != null && round > Math.max(first.round, queue.ring.round()) + 1
+        ? WaitReason.WORKER_TIME
+        : WaitReason.TURN;
   }
 
   /** Whether one of its own limits blocks it, whatever its next message. */
-  public boolean isBlocked(long nowMicros) {
-    return isAtConcurrencyLimit() || pausedUntilMicros > nowMicros || lacksToken(nowMicros);
-  }
-
-  /** Whether the rate limit of its fairness key blocks it. */
-  public boolean lacksToken(long nowMicros) {
+  public boolean isBlocked() {
+    long nowMicros = queue.group.logTimeMicros;
     TokenBucket now = bucket(nowMicros);
-    return now != null && !now.hasToken();
-  }
-
-  /** Takes a token for a delivery if the rate of its fairness key is limited. */
-  public void takeToken(long nowMicros) {
-    TokenBucket now = bucket(nowMicros);
-    if (now != null) {
-      now.take(1);
-    }
-    bucket = now;
+    return isAtConcurrencyLimit()
+        || pausedUntilMicros > nowMicros
+        || (now != null && !now.hasToken());
   }
 
   /**
@@ -239,14 +632,8 @@ public final class Flow extends Ring.Link<Flow> {
   }
 
   /** Whether no further message may be in flight. */
-  public boolean isAtConcurrencyLimit() {
+  private boolean isAtConcurrencyLimit() {
     return leased >= concurrencyMax();
-  }
-
-  /** Whether deliveries of this fairness key are stopped. */
-  public boolean isPaused() {
-    KeySettings own = settings;
-    return own != null && own.isPaused();
   }
 
   /** Returns the maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit. */
@@ -260,24 +647,10 @@ public final class Flow extends Ring.Link<Flow> {
         : own.concurrency();
   }
 
-  /** Whether it waits until its own limits allow a delivery. */
-  public boolean isParked() {
-    return memberOf == queue.parked;
-  }
+  // Record
 
-  /** Returns the weight for its next turn: the configured one, or that of its messages. */
-  public int turnWeight() {
-    KeySettings own = settings;
-    return own == null || own.weight() == KeySetting.UNSET ? weight : (int) own.weight();
-  }
-
-  /**
-   * Returns what its balance gains per turn: messages, or microseconds of worker time if its queue
-   * is fair by time.
-   */
-  public long turn(GroupSettings settings) {
-    long messages = (long) turnWeight() * settings.quantum();
-    return queue.ring.isByTime() ? MICROS_PER_MESSAGE * messages : messages;
+  public FlowCounts counts() {
+    return new FlowCounts(key, pending, deficit, turnWeight());
   }
 
   /** Returns the memory that it uses, without that for its messages. */
@@ -285,80 +658,64 @@ public final class Flow extends Ring.Link<Flow> {
     return BYTES + key.length();
   }
 
-  /** Returns the hash of the last written record, zero if there is none. */
-  Digest written() {
-    return new Digest(writtenHigh, writtenLow);
+  long dueMicros(FlowTimers.Kind kind) {
+    return dueMicros[kind.index];
   }
 
-  void setWritten(Digest hash) {
-    writtenHigh = hash.high();
-    writtenLow = hash.low();
-  }
-
-  /** Notes that the current entry has removed a message, wherever it was. */
-  public void noteRemoved(MessagePosition position) {
-    TreeSet<MessagePosition> positions = removed;
-    if (positions == null) {
-      positions = new TreeSet<>();
-      removed = positions;
-    }
-    positions.add(position);
-  }
-
-  /** Whether the current entry has removed the message at a position. */
-  public boolean hasRemoved(MessagePosition position) {
-    return removed != null && removed.contains(position);
-  }
-
-  private long checkAtMicros() {
-    return dueMicros[FlowTimers.Kind.CHECK.index];
-  }
-
-  boolean isWindowComplete() {
-    return window.size() == pending;
+  void setDueMicros(FlowTimers.Kind kind, long micros) {
+    markDirty();
+    dueMicros[kind.index] = micros;
   }
 
   /** Whether it has no messages of any kind, and a new flow would be the same. */
   public boolean isGone() {
-    return isEmpty() && !isIdle && checkAtMicros() == 0;
+    return isEmpty() && state == FlowState.INACTIVE && dueMicros(FlowTimers.Kind.CHECK) == 0;
   }
 
   /** Whether it has no messages of any kind. */
-  boolean isEmpty() {
+  private boolean isEmpty() {
     return pending == 0 && leased == 0 && delayed == 0;
   }
 
-  /** Whether it waits for its turn in the ring of its queue. */
-  public boolean isInTurnRing() {
-    return isInRing() && waitList == null && !isParked();
-  }
-
-  /** Discards the unused worker time of its turn, or its debt. */
-  public void forgetWorkerTime() {
-    if (round != 0) {
-      round = 0;
-      deficit = 0;
-      visiting = false;
+  void markDirty() {
+    if (!isDirty) {
+      isDirty = true;
+      queue.group.dirtyFlows.add(this);
     }
   }
 
-  /**
-   * Updates {@link #first()} after the first message was taken. Call this after decrementing {@code
-   * pending}.
-   */
-  public void advanceFirst(MessagePosition taken) {
-    if (pending == 0) {
-      setFirst(MessagePosition.NONE);
-      setLast(MessagePosition.NONE);
-      return;
-    }
-    // Not the position of the next message, even if it is cached: the contents of the cache must
-    // not affect a record.
-    firstIndex = taken.index();
-    firstOrdinal = taken.ordinal() + 1;
+  void markClean() {
+    isDirty = false;
+    cache.endEntry();
   }
 
-  FlowRecord toRecord() {
+  /** Writes its record. If it is gone, removes it from the store and from its queue. */
+  void flush() {
+    GroupState group = queue.group;
+    if (isEmpty()) {
+      scheduleCheck(); // Its rate limit and pause apply to the next message, too.
+      group.wakes.set(this, 0);
+    }
+    if (delayed == 0) {
+      delayedFromMicros = 0;
+    }
+    Digest written = new Digest(writtenHigh, writtenLow);
+    if (isGone()) {
+      queue.flows.remove(key);
+      group.fairLimits.remove(this);
+      group.changes.removeReplaced(queue.sum, written, new RecordKey.OfFlow(queue.id, key));
+    } else {
+      setWritten(group.changes.replace(queue.sum, written, toRecord()));
+    }
+    markClean();
+  }
+
+  private void setWritten(Digest hash) {
+    writtenHigh = hash.high();
+    writtenLow = hash.low();
+  }
+
+  private FlowRecord toRecord() {
     return new FlowRecord(
         queue.id,
         key,
@@ -366,17 +723,17 @@ public final class Flow extends Ring.Link<Flow> {
         leased,
         delayed,
         first(),
-        last(),
+        new MessagePosition(lastIndex, lastOrdinal),
         weight,
         deficit,
         ringPosition(),
-        visiting,
+        isInTurn,
         waitsAt(),
-        isParked(),
+        state == FlowState.PARKED,
         limits(),
         round,
         meanMicros,
-        dueMicros[FlowTimers.Kind.WAKE.index],
+        dueMicros(FlowTimers.Kind.WAKE),
         delayedFromMicros);
   }
 
@@ -394,7 +751,10 @@ public final class Flow extends Ring.Link<Flow> {
   private FlowLimits limits() {
     WaitList list = waitList != null && waitList.needed.size() > 1 ? waitList : null;
     TokenBucket last = bucket;
-    if (list == null && last == null && checkAtMicros() == 0 && pausedUntilMicros == 0) {
+    if (list == null
+        && last == null
+        && dueMicros(FlowTimers.Kind.CHECK) == 0
+        && pausedUntilMicros == 0) {
       return FlowLimits.NONE;
     }
     WaitList ofFirst = list != null && list.first() == this ? list : null;
@@ -402,15 +762,11 @@ public final class Flow extends Ring.Link<Flow> {
         list == null ? List.of() : list.needed,
         ofFirst == null ? 0 : ofFirst.futileMoves,
         ofFirst != null && ofFirst.isStarved,
-        checkAtMicros(),
+        dueMicros(FlowTimers.Kind.CHECK),
         pausedUntilMicros,
         last == null ? 0 : last.tokensMicros(),
         last == null ? 0 : last.remainder(),
         last == null ? 0 : last.refilledAtMicros(),
         ofFirst == null ? 0 : ofFirst.keptUntilMicros);
-  }
-
-  RecordKey recordKey() {
-    return new RecordKey.OfFlow(queue.id, key);
   }
 }

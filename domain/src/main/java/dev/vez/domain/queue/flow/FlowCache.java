@@ -2,10 +2,15 @@ package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.id.MessagePosition;
 import java.util.NoSuchElementException;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The cached messages of a flow, in order of position. */
-public final class FlowCache extends Ring.Link<FlowCache> {
+/**
+ * The first pending messages of a flow, in order of position, and what the current entry has
+ * changed in the flow. All other messages are only in the store and are read page by page.
+ */
+final class FlowCache extends Ring.Link<FlowCache> {
 
   final Flow flow;
 
@@ -15,6 +20,18 @@ public final class FlowCache extends Ring.Link<FlowCache> {
 
   /** Memory that is accounted for these messages. */
   long bytes;
+
+  /** Messages that the current entry has added and that are not in the cache. */
+  @Nullable TreeMap<MessagePosition, CachedMessage> unstored;
+
+  /**
+   * Positions of stored messages that the current entry has removed from anywhere in the flow. The
+   * store still contains them.
+   */
+  @Nullable TreeSet<MessagePosition> removed;
+
+  /** Position of the last message that the current entry has taken from the store. */
+  MessagePosition takenFromStore = MessagePosition.NONE;
 
   FlowCache(Flow flow) {
     this.flow = flow;
@@ -28,7 +45,7 @@ public final class FlowCache extends Ring.Link<FlowCache> {
     return size;
   }
 
-  public @Nullable CachedMessage peekFirst() {
+  @Nullable CachedMessage peekFirst() {
     return first;
   }
 
@@ -119,5 +136,18 @@ public final class FlowCache extends Ring.Link<FlowCache> {
     first = null;
     last = null;
     size = 0;
+  }
+
+  void noteRemoved(MessagePosition position) {
+    if (removed == null) {
+      removed = new TreeSet<>();
+    }
+    removed.add(position);
+  }
+
+  void endEntry() {
+    unstored = null;
+    removed = null;
+    takenFromStore = MessagePosition.NONE;
   }
 }

@@ -1,5 +1,7 @@
 package dev.vez.domain.queue.flow;
 
+import dev.vez.domain.effect.SchedulingRounds;
+import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.KeySettingsRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the queue is fair by messages, this is one ring: a flow goes to its end after its turn. If
  * the queue is fair by time, the turns are in numbered rounds. A flow that has used more worker
  * time than one turn allows skips rounds, until the other flows have used as much. It keeps its
- * place even if it has no pending messages, so that it cannot avoid its debt. Such a flow is
- * <em>idle</em>.
+ * place even if it has no pending messages, so that it cannot avoid its debt. Such a flow is {@link
+ * FlowState#IN_DEBT}.
  *
  * <p>When a queue is fair by messages again, its flows return from later rounds in small steps.
  */
@@ -30,10 +32,20 @@ public final class FlowRing {
   private long round;
   private boolean isByTime;
   private int size;
-  private int idle;
+
+  /** Number of its flows that are {@link FlowState#IN_DEBT}. */
+  int inDebt;
+
+  // Only for statistics: turns that the current entry has started, and rotations that it has
+  // completed.
+  private int turns;
+  private int rotations;
+
+  /** The current rotation is complete when the turn of this flow ends. */
+  private @Nullable Flow lastOfRotation;
 
   /** Whether turns are charged by worker time, and not by messages. */
-  public boolean isByTime() {
+  boolean isByTime() {
     return isByTime;
   }
 
@@ -41,7 +53,7 @@ public final class FlowRing {
    * Returns the number of the current round, 0 if the queue has never been fair by time. It never
    * decreases, because flows that wait elsewhere refer to it.
    */
-  public long round() {
+  long round() {
     return round;
   }
 
@@ -51,12 +63,12 @@ public final class FlowRing {
   }
 
   /** Returns the log index of the entry that made the queue fair by time, 0 if it is not. */
-  public long sinceIndex() {
+  long sinceIndex() {
     return sinceIndex;
   }
 
   /** Changes how turns are charged. Existing flows keep their places. */
-  public void setRounds(boolean fairByTime, KeySettingsRecord.Rounds rounds) {
+  void setRounds(boolean fairByTime, KeySettingsRecord.Rounds rounds) {
     isByTime = fairByTime;
     round = rounds.current();
     sinceIndex = rounds.sinceIndex();
@@ -69,15 +81,7 @@ public final class FlowRing {
 
   /** Returns the number of flows with pending messages. */
   public int size() {
-    return size - idle;
-  }
-
-  /**
-   * Whether other flows have several turns before this one, because it has used more worker time.
-   */
-  public boolean isAhead(Flow flow) {
-    Flow first = isByTime ? peekFirst() : null;
-    return first != null && flow.round > Math.max(first.round, round) + 1;
+    return size - inDebt;
   }
 
   /** Returns the flow whose turn it is, or null if the ring is empty. */
@@ -87,35 +91,30 @@ public final class FlowRing {
   }
 
   /** Returns the first flow of the next round that has any, or null if there is none. */
-  public @Nullable Flow firstOfLaterRounds() {
+  @Nullable Flow firstOfLaterRounds() {
     return later.isEmpty() ? null : later.firstEntry().getValue().peekFirst();
   }
 
-  /** Returns the last flow of the current round, or null if it has none. */
-  public @Nullable Flow peekLast() {
-    return current.peekLast();
-  }
-
   /** Returns the flow whose turn follows, or null at the end. */
-  public @Nullable Flow after(Flow flow) {
+  @Nullable Flow after(Flow flow) {
     Flow next = flow.next;
     if (next != null || later.isEmpty()) {
       return next;
     }
     Map.Entry<Long, Ring<Flow>> following =
-        flow.memberOf == current ? later.firstEntry() : later.higherEntry(flow.roundOfRing);
+        flow.memberOf == current ? later.firstEntry() : later.higherEntry(flow.roundOfRing());
     return following == null ? null : following.getValue().peekFirst();
   }
 
   /**
    * Returns the first {@code max} flows with pending messages. There may be fewer if many flows are
-   * idle, because the cost is limited.
+   * in debt, because the cost is limited.
    */
-  public List<Flow> first(int max) {
+  List<Flow> first(int max) {
     List<Flow> result = new ArrayList<>();
     long left = 2L * max + 100;
     for (Flow flow = peekFirst(); flow != null && result.size() < max && left > 0; left--) {
-      if (!flow.isIdle) {
+      if (flow.state() == FlowState.ACTIVE) {
         result.add(flow);
       }
       flow = after(flow);
@@ -123,59 +122,33 @@ public final class FlowRing {
     return result;
   }
 
-  /** Adds a flow to the end of its round. A new flow starts with the next round. */
-  public void addLast(Flow flow) {
-    if (isByTime) {
-      flow.round = flow.round == 0 ? round + 1 : Math.max(flow.round, round);
-    } else {
-      flow.forgetWorkerTime();
-    }
-    restoreLast(flow);
-  }
-
-  /** Adds a flow as it is. */
-  public void restoreLast(Flow flow) {
+  /** Adds a flow to the end of its round. */
+  void addLast(Flow flow) {
     Ring<Flow> ring =
-        flow.round <= round ? current : later.computeIfAbsent(flow.round, _ -> new Ring<>());
+        flow.roundOfRing() <= round
+            ? current
+            : later.computeIfAbsent(flow.roundOfRing(), _ -> new Ring<>());
     ring.addLast(flow);
-    flow.roundOfRing = flow.round;
+
     size++;
-    if (flow.isIdle) {
-      idle++;
+    if (flow.state() == FlowState.IN_DEBT) {
+      inDebt++;
     }
   }
 
   /** Removes a flow. */
-  public void remove(Flow flow) {
+  void remove(Flow flow) {
     Ring<Flow> ring = flow.memberOf;
     if (ring == null) {
       throw new IllegalStateException("The flow does not wait for a turn");
     }
     ring.remove(flow);
     size--;
-    if (flow.isIdle) {
-      idle--;
+    if (flow.state() == FlowState.IN_DEBT) {
+      inDebt--;
     }
     if (ring != current && ring.isEmpty()) {
-      later.remove(flow.roundOfRing);
-    }
-  }
-
-  /** Moves a flow to the end of its round, which may have changed. */
-  public void moveToEnd(Flow flow) {
-    if (!isByTime && later.isEmpty()) {
-      current.moveToEnd(flow);
-    } else {
-      remove(flow);
-      addLast(flow);
-    }
-  }
-
-  /** Notes that an idle flow has a pending message again. */
-  public void wake(Flow flow) {
-    if (flow.isIdle) {
-      flow.isIdle = false;
-      idle--;
+      later.remove(flow.roundOfRing());
     }
   }
 
@@ -184,7 +157,7 @@ public final class FlowRing {
    *
    * @return whether a round has started
    */
-  public boolean startNextRound() {
+  boolean startNextRound() {
     if (!current.isEmpty() || later.isEmpty()) {
       return false;
     }
@@ -192,5 +165,29 @@ public final class FlowRing {
     current = next.getValue();
     round = next.getKey();
     return true;
+  }
+
+  /** Counts a new turn. Returns whether it is the first one since the last {@link #report}. */
+  public boolean countTurn() {
+    if (lastOfRotation == null || !lastOfRotation.takesTurns()) {
+      lastOfRotation = current.peekLast();
+    }
+    return turns++ == 0;
+  }
+
+  /** Counts a rotation if it is complete with the turn of this flow. */
+  public void countEndOfTurn(Flow flow) {
+    if (flow.equals(lastOfRotation)) {
+      rotations++;
+      lastOfRotation = null;
+    }
+  }
+
+  /** Returns the counts, and resets them. */
+  public SchedulingRounds report(QueueId queue) {
+    SchedulingRounds counts = new SchedulingRounds(queue, turns, rotations);
+    turns = 0;
+    rotations = 0;
+    return counts;
   }
 }

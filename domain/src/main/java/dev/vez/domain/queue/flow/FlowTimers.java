@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the flows in which something is due, over all queues of a group. There is one index for
- * each {@link Kind}. A time may be too early, for example because a message was cancelled.
+ * Finds the flows in which something is due, over all queues. There is one index for each {@link
+ * Kind}. A time may be too early, for example because a message was cancelled.
  */
 public final class FlowTimers {
 
@@ -20,7 +20,7 @@ public final class FlowTimers {
     /** The first delay of a message ends, or the first pending message expires. */
     WAKE(1, QueueDeadlines.Kind.FLOW_WAKE);
 
-    /** Position in {@link Flow#dueMicros} and {@link MessageQueue#timers}. */
+    /** Position in the arrays and lists that have an element for each kind. */
     final int index;
 
     private final QueueDeadlines.Kind ofQueue;
@@ -33,7 +33,7 @@ public final class FlowTimers {
     /** Creates the index of a queue: the flows in the order of their times, then by key. */
     NavigableSet<Flow> newIndex() {
       return new TreeSet<>(
-          Comparator.<Flow>comparingLong(flow -> flow.dueMicros[index])
+          Comparator.<Flow>comparingLong(flow -> flow.dueMicros(this))
               .thenComparing(flow -> flow.key));
     }
   }
@@ -46,37 +46,34 @@ public final class FlowTimers {
     this.queues = new QueueDeadlines(kind.ofQueue);
   }
 
-  /**
-   * Sets when something is due in a flow, 0 for never. The time is part of its record, so the
-   * caller must also {@link GroupState#touch} the flow.
-   */
+  /** Sets when something is due in a flow, 0 for never. */
   public void set(Flow flow, long micros) {
-    long earlier = flow.dueMicros[kind.index];
+    long earlier = flow.dueMicros(kind);
     if (micros == earlier) {
+      flow.markDirty();
       return;
     }
     NavigableSet<Flow> flows = flowsOf(flow.queue);
     if (earlier > 0) {
       flows.remove(flow);
     }
-    flow.dueMicros[kind.index] = micros;
+    flow.setDueMicros(kind, micros);
     if (micros > 0) {
       flows.add(flow);
     }
-    queues.replace(
-        flow.queue, flows.isEmpty() ? Long.MAX_VALUE : flows.first().dueMicros[kind.index]);
+    queues.replace(flow.queue, flows.isEmpty() ? Long.MAX_VALUE : flows.first().dueMicros(kind));
   }
 
   /** Notes that something is due in a flow at this time, which must be greater than 0. */
-  public void note(Flow flow, long micros) {
-    long earlier = flow.dueMicros[kind.index];
+  void note(Flow flow, long micros) {
+    long earlier = flow.dueMicros(kind);
     if (earlier == 0 || micros < earlier) {
       set(flow, micros);
     }
   }
 
   /** Returns the flow that is overdue for the longest time, or null if none is due. */
-  public @Nullable Flow firstDue(long nowMicros) {
+  @Nullable Flow firstDue(long nowMicros) {
     MessageQueue queue = queues.firstDue(nowMicros);
     return queue == null ? null : flowsOf(queue).first();
   }
@@ -90,7 +87,7 @@ public final class FlowTimers {
   public List<Flow> due(MessageQueue queue, long nowMicros, int max) {
     List<Flow> due = new ArrayList<>();
     for (Flow flow : flowsOf(queue)) {
-      if (due.size() == max || flow.dueMicros[kind.index] > nowMicros) {
+      if (due.size() == max || flow.dueMicros(kind) > nowMicros) {
         break;
       }
       due.add(flow);

@@ -6,6 +6,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.RecordKey;
 import java.util.Comparator;
 
 /**
@@ -34,7 +35,7 @@ public final class Lease {
   public final Flow flow;
   public final MessagePosition position;
   public final MessageMetadata message;
-  public final ConsumerId consumer;
+  final ConsumerId consumer;
 
   /**
    * How many leases it counts as. Leases are in memory with the throttle keys and names of their
@@ -42,36 +43,27 @@ public final class Lease {
    */
   final int units;
 
-  public long deadlineMicros;
-  public LeaseRecord.State state = LeaseRecord.State.ACTIVE;
+  long deadlineMicros;
+  private LeaseRecord.State state = LeaseRecord.State.ACTIVE;
 
   /** Log time at which it started, 0 if its worker time is not charged. */
-  public long startMicros;
+  long startMicros;
 
   /** Worker time that its flow has been charged for it so far. */
-  public long chargedMicros;
+  long chargedMicros;
 
   /** Log time at which its flow is charged again, {@link Long#MAX_VALUE} for never. */
-  public long nextChargeMicros = Long.MAX_VALUE;
-
-  /**
-   * Worker time that its consumer has reported; -1 if it has not, and 0 if the message was unused.
-   */
-  public long workedMicros = -1;
+  long nextChargeMicros = Long.MAX_VALUE;
 
   /** Hash of its record in the store. */
-  public Digest written = Digest.ZERO;
+  private Digest written = Digest.ZERO;
 
-  /**
-   * Whether the message was replaced or cancelled, so that it does not return to the queue however
-   * the lease ends.
-   */
-  public boolean isLast;
+  private boolean isLast;
 
   /** Whether the lease has ended. The list of its consumer may still contain it. */
-  public boolean ended;
+  boolean ended;
 
-  public Lease(
+  Lease(
       LeaseId id,
       Flow flow,
       MessagePosition position,
@@ -91,7 +83,7 @@ public final class Lease {
     this.deadlineMicros = deadlineMicros;
   }
 
-  public Lease(Flow flow, LeaseRecord record, Digest written) {
+  Lease(Flow flow, LeaseRecord record, Digest written) {
     this(
         record.id(),
         flow,
@@ -99,11 +91,74 @@ public final class Lease {
         record.message(),
         record.consumer(),
         record.deadlineMicros());
-    state = record.state();
+    setState(record.state());
     startMicros = record.startMicros();
     chargedMicros = record.chargedMicros();
     isLast = record.isLast();
     this.written = written;
+  }
+
+  public LeaseRecord.State state() {
+    return state;
+  }
+
+  void setState(LeaseRecord.State next) {
+    countVerdict(-1);
+    state = next;
+    countVerdict(1);
+  }
+
+  /**
+   * Returns the log time at which it expires, or at which something else happens to it if it is not
+   * active.
+   */
+  public long deadlineMicros() {
+    return deadlineMicros;
+  }
+
+  /** Whether its consumer is assumed to work on the message. */
+  public boolean isActive() {
+    return state == LeaseRecord.State.ACTIVE;
+  }
+
+  /**
+   * Whether the message was replaced or cancelled, so that it does not return to the queue however
+   * the lease ends.
+   */
+  public boolean isLast() {
+    return isLast;
+  }
+
+  /** Notes that the message was replaced or cancelled. The consumer can still ack it. */
+  public void supersede() {
+    isLast = true;
+    write();
+  }
+
+  /**
+   * Whether {@code other} refers to it: it is its ID, or {@link LeaseId#NONE} for the current
+   * lease.
+   */
+  public boolean matches(LeaseId other) {
+    return other.equals(LeaseId.NONE) || other.equals(id);
+  }
+
+  void write() {
+    written = flow.queue.group.changes.replace(flow.queue.sum, written, toRecord());
+  }
+
+  /** Removes its record. */
+  void end() {
+    MessageQueue queue = flow.queue;
+    ended = true;
+    countVerdict(-1);
+    queue.group.changes.removeReplaced(queue.sum, written, new RecordKey.OfLease(queue.id, id));
+  }
+
+  private void countVerdict(int change) {
+    if (hasFailed()) {
+      flow.queue.group.pendingVerdicts.add(flow.queue, change);
+    }
   }
 
   /** Whether the attempt has failed, so that the message waits for a verdict. */

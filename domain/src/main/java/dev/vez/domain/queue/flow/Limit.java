@@ -5,6 +5,7 @@ import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.DeliveryStatus.LimitStatus;
+import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.TokenBucketRecord;
 import java.util.Comparator;
@@ -16,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit of a throttle key, shared by all queues of the group: a rate, a maximum number of
- * messages in flight (slots), or both. It can also be paused for some time.
+ * The limit of a throttle key, shared by all queues: a rate, a maximum number of messages in flight
+ * (slots), or both. It can also be paused for some time.
  *
  * <p>A limit can be configured for the key itself, or for each key with the same prefix ({@code
  * tenant:*}). In the second case, it exists only while it differs from a new one.
@@ -30,6 +31,9 @@ public final class Limit {
           .thenComparing(limit -> limit.key);
 
   private static final int MICROS = TokenBucketRecord.MICROS;
+
+  /** Follows every change of its capacity. */
+  private final LimitMonitor monitor;
 
   final String key;
 
@@ -54,17 +58,17 @@ public final class Limit {
   long slotsSince;
 
   /** Number of occupied slots. Not stored: recovery counts the leases. */
-  public long occupied;
+  long occupied;
 
   /** Log time until which nothing is delivered, 0 if it is not paused. */
-  public long pausedUntilMicros;
+  long pausedUntilMicros;
 
   /**
    * For a pattern that has changed: the last limit that has adopted the change, null if all have.
    */
   @Nullable String adoptedUpTo;
 
-  /** Wait lists at this limit, by queue. Use {@link #add} and {@link #remove} to change them. */
+  /** Wait lists at this limit, by queue. */
   final TreeMap<QueueId, WaitListsAtLimit> waiting = new TreeMap<>();
 
   /**
@@ -110,13 +114,15 @@ public final class Limit {
   boolean isCountedAsPause;
 
   /** Creates a limit that limits nothing. */
-  Limit(String key, long nowMicros) {
+  Limit(LimitMonitor monitor, String key, long nowMicros) {
+    this.monitor = monitor;
     this.key = key;
     this.bucket = new TokenBucket(0, 0, nowMicros);
     this.hasNoRate = true;
   }
 
-  public Limit(TokenBucketRecord record, Digest hash) {
+  Limit(LimitMonitor monitor, TokenBucketRecord record, Digest hash) {
+    this.monitor = monitor;
     key = record.throttleKey();
     bucket =
         new TokenBucket(
@@ -159,7 +165,7 @@ public final class Limit {
   }
 
   /** Ends a pause that is over, and refills the bucket. */
-  public void advance(long nowMicros) {
+  void advance(long nowMicros) {
     bucket.refill(nowMicros);
     if (pausedUntilMicros <= nowMicros) {
       pausedUntilMicros = 0;
@@ -167,7 +173,7 @@ public final class Limit {
   }
 
   /** Whether another message could be delivered at the last {@link #advance}. */
-  public boolean hasCapacity() {
+  boolean hasCapacity() {
     return hasCapacityFor(1);
   }
 
@@ -206,7 +212,7 @@ public final class Limit {
   }
 
   /**
-   * Takes tokens and a slot for a message. Call this only if it has capacity.
+   * Takes tokens and a slot for a message.
    *
    * @param tokens number of tokens that the message needs
    */
@@ -219,6 +225,7 @@ public final class Limit {
     }
     turn = taker;
     given++;
+    monitor.save(this);
   }
 
   /** Blocks its key until the given log time. Never shortens a pause. */
@@ -227,6 +234,7 @@ public final class Limit {
     if (turn.equals(QueueId.NONE)) {
       turn = queue;
     }
+    monitor.save(this);
   }
 
   /** Returns the queue that was served last, {@link QueueId#NONE} if none was. */
@@ -236,10 +244,17 @@ public final class Limit {
 
   /** Changes its tokens afterwards, because a message has used more or less than it has taken. */
   void correct(QueueId taker, long unused) {
+    monitor.advance(this);
     bucket.give(unused);
     if (turn.equals(QueueId.NONE)) {
       turn = taker;
     }
+    monitor.save(this);
+  }
+
+  void freeSlots(long slots) {
+    occupied -= slots;
+    monitor.update(this);
   }
 
   /** Whether this lease occupies a slot. */
@@ -247,10 +262,16 @@ public final class Limit {
     return concurrency != KeySetting.UNSET && lease.index() >= slotsSince;
   }
 
-  /** Adds the first wait lists of a queue. */
-  void add(WaitListsAtLimit lists) {
-    waiting.put(lists.queue.id, lists);
-    ready.put(lists.queue.id, lists);
+  /** Returns the wait lists of a queue, which begins to wait here if it has none. */
+  WaitListsAtLimit listsOf(MessageQueue queue) {
+    WaitListsAtLimit lists = waiting.get(queue.id);
+    if (lists == null) {
+      lists = new WaitListsAtLimit(queue, this);
+      waiting.put(queue.id, lists);
+      ready.put(queue.id, lists);
+      queue.waiting.addLast(lists);
+    }
+    return lists;
   }
 
   /** Removes the wait lists of a queue. */
@@ -258,13 +279,15 @@ public final class Limit {
     lists.unlist();
     waiting.remove(lists.queue.id);
     ready.remove(lists.queue.id);
+    lists.queue.waiting.remove(lists);
+    monitor.update(this);
   }
 
   /**
    * Returns the wait lists whose turn it is. They belong to the next queue that can deliver, after
    * the queue that was served last. Returns null if no waiting queue can deliver.
    */
-  public @Nullable WaitListsAtLimit next() {
+  @Nullable WaitListsAtLimit next() {
     return nextAfter(turn);
   }
 
@@ -305,8 +328,18 @@ public final class Limit {
   }
 
   /** Whether all slots are occupied. */
-  public boolean lacksSlot() {
+  boolean lacksSlot() {
     return concurrency != KeySetting.UNSET && occupied >= concurrency;
+  }
+
+  /** Returns what the flows at this limit wait for. */
+  public WaitReason waitReason() {
+    if (hasCapacity()) {
+      return WaitReason.TURN;
+    } else if (pausedUntilMicros > 0) {
+      return WaitReason.THROTTLE_KEY_PAUSED;
+    }
+    return lacksSlot() ? WaitReason.THROTTLE_KEY_CONCURRENCY : WaitReason.RATE_LIMIT;
   }
 
   /** Returns its status for people. */

@@ -7,20 +7,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Notices when limits gain or lose capacity, and tells the queues whose flows wait for it.
+ * Notices when limits gain or lose capacity, and notifies the queues whose flows wait for it.
  *
  * <p>The record of a limit decides whether it has capacity. It is refilled when its next token is
  * due, so that the work is bounded and every replica gets the same result.
  *
  * <p>A scarce limit gains and loses capacity with each token. If many queues wait for it, they are
- * therefore not told at once: a queue learns of the capacity when its turn comes, and most of them
- * never do, because the token is taken before. Each turn looks at all such limits. The more there
- * are, the more queues are therefore told at once.
+ * therefore not notified at once: a queue learns of the capacity when its turn comes, and most of
+ * them never do, because the token is taken before. Each turn looks at all such limits. The more
+ * there are, the more queues are therefore notified at once.
  */
 public final class LimitMonitor {
 
-  /** Number of waiting queues that are told at once if there are no other limits to tell about. */
-  private static final int TOLD_AT_ONCE_MIN = 8;
+  /**
+   * Number of waiting queues that are notified at once if there are no other limits to announce.
+   */
+  private static final int NOTIFIED_AT_ONCE_MIN = 8;
 
   private final GroupState group;
 
@@ -28,15 +30,15 @@ public final class LimitMonitor {
   private final TreeSet<Limit> deadlines = new TreeSet<>(Limit.BY_NEXT_TICK);
 
   /** Limits with capacity of which some waiting queue may not know, by key. */
-  private final TreeMap<String, Limit> untold = new TreeMap<>();
+  private final TreeMap<String, Limit> unannounced = new TreeMap<>();
 
-  /** Whether limits were added there since the last {@link #tell}. */
+  /** Whether limits were added there since the last {@link #announceTo}. */
   private boolean isNew;
 
   /** Limits that the current entry has changed. */
   final List<Limit> changed = new ArrayList<>();
 
-  public LimitMonitor(GroupState group) {
+  LimitMonitor(GroupState group) {
     this.group = group;
   }
 
@@ -45,12 +47,12 @@ public final class LimitMonitor {
    *
    * @return whether more limits are due
    */
-  public boolean ripen(int max) {
+  public boolean refillDue(int max) {
     for (int left = max; nextMicros() <= group.logTimeMicros; left--) {
       if (left == 0) {
         return true;
       }
-      settle(deadlines.first());
+      update(deadlines.first());
     }
     return false;
   }
@@ -59,46 +61,52 @@ public final class LimitMonitor {
    * Returns when the next limit will have capacity for waiting flows, {@link Long#MAX_VALUE} for
    * never.
    */
-  public long nextMicros() {
+  long nextMicros() {
     return deadlines.isEmpty() ? Long.MAX_VALUE : deadlines.first().registeredMicros;
   }
 
   /**
-   * Tells the next queue after this one that can deliver about capacity for its waiting flows, so
-   * that {@link GroupState#runnable} contains it.
+   * Notifies the next queue after this one that can deliver about capacity for its waiting flows,
+   * so that {@link GroupState#runnable} contains it.
    */
-  public void tellNext(QueueId last) {
-    untold
+  void announceToNext(QueueId last) {
+    unannounced
         .values()
         .removeIf(
             limit -> {
               WaitListsAtLimit next = limit.nextAfter(last);
               if (next != null) {
-                list(next);
+                next.list();
               }
-              // If no queue can deliver, each is told as soon as it can.
+              // If no queue can deliver, each is notified as soon as it can.
               return next == null;
             });
   }
 
-  /** Tells the queue whose turn it is about capacity that its flows have gained meanwhile. */
-  public void tell(MessageQueue queue) {
+  /** Notifies the queue whose turn it is about capacity that its flows have gained meanwhile. */
+  public void announceTo(MessageQueue queue) {
     if (!isNew) {
       return;
     }
     isNew = false;
-    for (Limit limit : untold.values()) {
+    for (Limit limit : unannounced.values()) {
       WaitListsAtLimit lists = limit.waiting.get(queue.id);
       if (lists != null) {
-        list(lists);
+        lists.list();
       }
     }
   }
 
-  /** Call this after every change to the capacity of a limit or to the flows that wait for it. */
-  void settle(Limit limit) {
+  /** Refills a limit, and offers its capacity to the waiting flows or withdraws it. */
+  void update(Limit limit) {
     advance(limit);
     refresh(limit);
+  }
+
+  /** Like {@link #update}, for a limit whose record has changed. */
+  void save(Limit limit) {
+    touch(limit);
+    update(limit);
   }
 
   /** Refills a limit, and ends its pause. The record must show that, too. */
@@ -118,12 +126,12 @@ public final class LimitMonitor {
     if (eligible != limit.eligible) {
       limit.eligible = eligible;
       if (!eligible) {
-        untold.remove(limit.key);
-        limit.listed().forEach(this::list);
-      } else if (limit.waiting.size() <= TOLD_AT_ONCE_MIN + untold.size()) {
-        limit.waiting.values().forEach(this::list);
+        unannounced.remove(limit.key);
+        limit.listed().forEach(WaitListsAtLimit::list);
+      } else if (limit.waiting.size() <= NOTIFIED_AT_ONCE_MIN + unannounced.size()) {
+        limit.waiting.values().forEach(WaitListsAtLimit::list);
       } else {
-        untold.put(limit.key, limit);
+        unannounced.put(limit.key, limit);
         isNew = true;
       }
     }
@@ -132,12 +140,6 @@ public final class LimitMonitor {
       touch(limit);
     }
     register(limit, nextTickMicros(limit, isAwaited, hasCapacity));
-  }
-
-  /** Call this after the first flow of these wait lists has changed. */
-  void list(WaitListsAtLimit lists) {
-    lists.list();
-    group.refreshRunnable(lists.queue);
   }
 
   /** Marks a limit as changed, so that its record is written. */

@@ -54,9 +54,9 @@ public final class LimitTable {
   private final Usage inherited = new Usage();
   private final Usage paused = new Usage();
 
-  public LimitTable(GroupState group, LimitMonitor monitor) {
+  public LimitTable(GroupState group) {
     this.group = group;
-    this.monitor = monitor;
+    this.monitor = group.limitMonitor;
   }
 
   /** Limits the rate of a key. A new limit is full, and an existing one keeps its tokens. */
@@ -64,7 +64,7 @@ public final class LimitTable {
     Limit limit = findOrCreate(key);
     setRate(limit, rateMicros, burstMicros);
     limit.isRateInherited = false;
-    changed(limit);
+    configured(limit);
   }
 
   /**
@@ -77,7 +77,7 @@ public final class LimitTable {
       limit.isRateInherited = true;
       limit.pausedUntilMicros = 0;
       inherit(limit);
-      changed(limit);
+      configured(limit);
     }
   }
 
@@ -96,7 +96,7 @@ public final class LimitTable {
       setConcurrency(limit, max, group.entry.index());
       limit.isConcurrencyInherited = false;
     }
-    changed(limit);
+    configured(limit);
   }
 
   /**
@@ -111,8 +111,6 @@ public final class LimitTable {
     }
     Limit limit = findOrCreate(key);
     limit.pause(queue.id, untilMicros);
-    monitor.settle(limit);
-    monitor.touch(limit);
     return true;
   }
 
@@ -139,11 +137,10 @@ public final class LimitTable {
       } else {
         pattern.adoptedUpTo = next.getKey();
         if (inherit(next.getValue())) {
-          monitor.settle(next.getValue());
+          monitor.update(next.getValue());
         }
       }
-      monitor.settle(pattern);
-      monitor.touch(pattern);
+      monitor.save(pattern);
     }
     return false;
   }
@@ -157,15 +154,15 @@ public final class LimitTable {
         .toList();
   }
 
-  public void restore(TokenBucketRecord record) {
-    Limit limit = new Limit(record, group.changes.hashOf(record));
+  void restore(TokenBucketRecord record) {
+    Limit limit = new Limit(monitor, record, group.changes.hashOf(record));
     add(limit);
     count(limit, true);
     notePattern(limit);
   }
 
-  /** Completes recovery. Call this after all limits, waiting flows and leases are restored. */
-  public void restored() {
+  /** Finds the limits that have capacity for waiting flows or need a tick, without writing any. */
+  void refreshAll() {
     ordered.values().forEach(monitor::refresh);
     monitor.changed.forEach(limit -> limit.dirty = false);
     monitor.changed.clear();
@@ -212,7 +209,7 @@ public final class LimitTable {
       if (limit == null) {
         limit = findOrCreate(key);
       } else if (pattern.adoptedUpTo != null && inherit(limit)) {
-        monitor.settle(limit);
+        monitor.update(limit);
       }
     }
     return limit == null || limit.limitsNothing() ? null : limit;
@@ -250,7 +247,7 @@ public final class LimitTable {
   private Limit findOrCreate(String key) {
     Limit limit = group.limits.get(key);
     if (limit == null) {
-      limit = new Limit(key, group.logTimeMicros);
+      limit = new Limit(monitor, key, group.logTimeMicros);
       add(limit);
       inherit(limit);
       monitor.touch(limit);
@@ -368,14 +365,13 @@ public final class LimitTable {
     limit.concurrency = max;
   }
 
-  /** Call this after a change of the configuration. */
-  private void changed(Limit limit) {
+  /** Writes a new configuration. That of a pattern is passed on by {@link #adoptPatterns}. */
+  private void configured(Limit limit) {
     if (LimitName.isPattern(limit.key)) {
       limit.adoptedUpTo = "";
       notePattern(limit);
     }
-    monitor.touch(limit);
-    monitor.settle(limit);
+    monitor.save(limit);
   }
 
   /** How many limits exist that are not configured for their key. */

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The cached messages of all flows of a group, with a common memory limit. The contents of the
- * cache never affect a result: messages that are not cached are read from the store. They are
- * merged with messages that the current entry has added, which are not in the store yet.
+ * The cached messages of all flows, with a common memory limit. The contents of the cache never
+ * affect a result: messages that are not cached are read from the store. They are merged with
+ * messages that the current entry has added, which are not in the store yet.
  */
 public final class MessageCache {
 
@@ -33,16 +33,17 @@ public final class MessageCache {
     this.limits = limits;
   }
 
-  /** Adds a message at the end of its flow. The flow must not have counted it yet. */
-  public void append(Flow flow, CachedMessage item) {
+  /** Adds a message at the end of its flow. */
+  void append(Flow flow, CachedMessage item) {
     // To replace or cancel a named message, all cached messages before it are searched.
     int max = item.lifetime().name().isEmpty() ? messagesMax(flow) : limits.messagesMax();
-    if (flow.isWindowComplete() && flow.window.size() < max) {
-      flow.window.addLast(item);
+    if (flow.cache.size() == flow.pending() && flow.cache.size() < max) {
+      flow.cache.addLast(item);
       charge(flow, item.bytes());
     } else {
       keepUntilStored(flow, item);
     }
+    flow.addPending(item.position());
   }
 
   /**
@@ -54,75 +55,91 @@ public final class MessageCache {
     return Math.max(limits.messagesMax(), usedBytes < limits.budgetBytes() / 2 ? share : 0);
   }
 
-  /** Adds a message at its old position in its flow. The flow must not have counted it yet. */
-  public void insert(Flow flow, CachedMessage item) {
-    CachedMessage lastInWindow = flow.window.peekLast();
+  /** Adds a message at its old position in its flow. */
+  void insert(Flow flow, CachedMessage item) {
+    cache(flow, item, flow.pending());
+    flow.addPending(item.position());
+  }
+
+  /** Replaces the message that has the same position. */
+  void replace(Flow flow, CachedMessage item) {
+    flow.markDirty();
+    uncache(flow, item.position());
+    cache(flow, item, flow.pending() - 1);
+  }
+
+  private void cache(Flow flow, CachedMessage item, long otherMessages) {
+    CachedMessage lastCached = flow.cache.peekLast();
     boolean belongs =
-        flow.isWindowComplete()
-            || (lastInWindow != null && item.position().compareTo(lastInWindow.position()) < 0);
+        flow.cache.size() == otherMessages
+            || (lastCached != null && item.position().compareTo(lastCached.position()) < 0);
     if (!belongs) {
       keepUntilStored(flow, item);
       return;
     }
-    flow.window.insert(item);
+    flow.cache.insert(item);
     charge(flow, item.bytes());
-    if (flow.window.size() > 2 * messagesMax(flow)) {
+    if (flow.cache.size() > 2 * messagesMax(flow)) {
       evict(flow);
     }
   }
 
   /** Returns the first message of a flow without removing it. There must be one. */
-  public CachedMessage peekFirst(Flow flow) {
-    if (flow.window.isEmpty()) {
+  CachedMessage peekFirst(Flow flow) {
+    if (flow.cache.isEmpty()) {
       readPage(flow);
     }
-    return flow.window.getFirst();
+    return flow.cache.getFirst();
   }
 
-  /**
-   * Removes and returns the first message of a flow. There must be one. The caller must update the
-   * counts of the flow.
-   */
-  public CachedMessage takeFirst(Flow flow) {
-    if (flow.window.isEmpty()) {
+  /** Removes and returns the first message of a flow. There must be one. */
+  CachedMessage takeFirst(Flow flow) {
+    if (flow.cache.isEmpty()) {
       readPage(flow);
     }
-    CachedMessage item = flow.window.removeFirst();
+    CachedMessage item = flow.cache.removeFirst();
     if (item.putIndex != entry.index()) {
-      flow.takenFromStore = item.position();
+      flow.cache.takenFromStore = item.position();
     }
     discharge(flow, item);
+    // Not the position of the next message, even if it is cached: the contents of the cache must
+    // not affect a record.
+    flow.removePending(item.position().next());
     return item;
   }
 
-  /**
-   * Removes a message, wherever it is in its flow. The caller must update the counts of the flow.
-   */
-  public void remove(Flow flow, MessagePosition position) {
-    flow.noteRemoved(position);
-    if (flow.unstored != null) {
-      flow.unstored.remove(position);
+  /** Removes a message, wherever it is in its flow. */
+  void remove(Flow flow, MessagePosition position) {
+    uncache(flow, position);
+    // With an earlier position, each later read of the flow would skip the deleted rows again.
+    flow.removePending(flow.pending() == 1 ? MessagePosition.NONE : peekFirst(flow).position());
+  }
+
+  private void uncache(Flow flow, MessagePosition position) {
+    flow.cache.noteRemoved(position);
+    if (flow.cache.unstored != null) {
+      flow.cache.unstored.remove(position);
     }
-    CachedMessage item = flow.window.remove(position);
+    CachedMessage item = flow.cache.remove(position);
     if (item != null) {
       discharge(flow, item);
     }
   }
 
   private void discharge(Flow flow, CachedMessage item) {
-    long bytes = Math.min(item.bytes(), flow.window.bytes);
-    flow.window.bytes -= bytes;
-    flow.queue.windowBytes -= bytes;
+    long bytes = Math.min(item.bytes(), flow.cache.bytes);
+    flow.cache.bytes -= bytes;
+    flow.queue.cachedBytes -= bytes;
     usedBytes -= bytes;
-    if (flow.window.isEmpty()) {
+    if (flow.cache.isEmpty()) {
       unlink(flow);
     }
   }
 
   /** Removes a deleted queue in O(1), regardless of the number of cached messages. */
   public void forget(MessageQueue queue) {
-    usedBytes -= queue.windowBytes;
-    queue.windowBytes = 0;
+    usedBytes -= queue.cachedBytes;
+    queue.cachedBytes = 0;
     if (queue.isInRing()) {
       queues.remove(queue);
     }
@@ -132,9 +149,9 @@ public final class MessageCache {
     int pageMessages = Math.max(limits.pageMessages(), messagesMax(flow) / PAGES);
     List<MessageRecord> stored = readStored(flow, pageMessages);
     int fromStore = 0;
-    TreeMap<MessagePosition, CachedMessage> unstored = flow.unstored;
+    TreeMap<MessagePosition, CachedMessage> unstored = flow.cache.unstored;
     long bytes = 0;
-    while (flow.window.size() < pageMessages) {
+    while (flow.cache.size() < pageMessages) {
       boolean storeHasMore = fromStore < stored.size();
       CachedMessage item;
       if (unstored != null
@@ -147,13 +164,13 @@ public final class MessageCache {
       } else {
         break;
       }
-      flow.window.addLast(item);
+      flow.cache.addLast(item);
       bytes += item.bytes();
     }
-    if (flow.window.isEmpty()) {
+    if (flow.cache.isEmpty()) {
       throw new IllegalStateException(
           "Expected "
-              + flow.pending
+              + flow.pending()
               + " pending messages in a flow of queue "
               + flow.queue.id
               + ", but the store contains none");
@@ -163,7 +180,7 @@ public final class MessageCache {
 
   /** Reads a page of messages from the store, without those that this entry has removed. */
   private List<MessageRecord> readStored(Flow flow, int pageMessages) {
-    TreeSet<MessagePosition> removed = flow.removed;
+    TreeSet<MessagePosition> removed = flow.cache.removed;
     MessagePosition first = firstStored(flow);
     int skipped = removed == null ? 0 : removed.tailSet(first).size();
     List<MessageRecord> page =
@@ -179,30 +196,30 @@ public final class MessageCache {
    * message to an earlier position.
    */
   private static MessagePosition firstStored(Flow flow) {
-    MessagePosition taken = flow.takenFromStore;
+    MessagePosition taken = flow.cache.takenFromStore;
     return taken.compareTo(flow.first()) < 0
         ? flow.first()
         : new MessagePosition(taken.index(), taken.ordinal() + 1);
   }
 
   private void keepUntilStored(Flow flow, CachedMessage item) {
-    TreeMap<MessagePosition, CachedMessage> unstored = flow.unstored;
+    TreeMap<MessagePosition, CachedMessage> unstored = flow.cache.unstored;
     if (unstored == null) {
       unstored = new TreeMap<>();
-      flow.unstored = unstored;
+      flow.cache.unstored = unstored;
     }
     unstored.put(item.position(), item);
   }
 
   private void charge(Flow flow, long bytes) {
     MessageQueue queue = flow.queue;
-    flow.window.bytes += bytes;
-    queue.windowBytes += bytes;
+    flow.cache.bytes += bytes;
+    queue.cachedBytes += bytes;
     usedBytes += bytes;
-    if (flow.window.isInRing()) {
-      queue.windows.moveToEnd(flow.window);
+    if (flow.cache.isInRing()) {
+      queue.caches.moveToEnd(flow.cache);
     } else {
-      queue.windows.addLast(flow.window);
+      queue.caches.addLast(flow.cache);
     }
     if (queue.isInRing()) {
       queues.moveToEnd(queue);
@@ -211,8 +228,8 @@ public final class MessageCache {
     }
     while (usedBytes > limits.budgetBytes()) {
       MessageQueue oldest = queues.peekFirst();
-      FlowCache victim = oldest == null ? null : oldest.windows.peekFirst();
-      if (victim == null || victim == flow.window) {
+      FlowCache victim = oldest == null ? null : oldest.caches.peekFirst();
+      if (victim == null || victim == flow.cache) {
         return;
       }
       evict(victim.flow);
@@ -220,22 +237,22 @@ public final class MessageCache {
   }
 
   private void evict(Flow flow) {
-    FlowCache window = flow.window;
-    for (CachedMessage item = window.peekFirst(); item != null; item = item.next) {
+    FlowCache cache = flow.cache;
+    for (CachedMessage item = cache.peekFirst(); item != null; item = item.next) {
       if (item.putIndex == entry.index()) {
         keepUntilStored(flow, item);
       }
     }
-    window.clear();
-    flow.queue.windowBytes -= window.bytes;
-    usedBytes -= window.bytes;
-    window.bytes = 0;
+    cache.clear();
+    flow.queue.cachedBytes -= cache.bytes;
+    usedBytes -= cache.bytes;
+    cache.bytes = 0;
     unlink(flow);
   }
 
   private void unlink(Flow flow) {
-    flow.queue.windows.remove(flow.window);
-    if (flow.queue.windows.isEmpty()) {
+    flow.queue.caches.remove(flow.cache);
+    if (flow.queue.caches.isEmpty()) {
       queues.remove(flow.queue);
     }
   }

@@ -6,6 +6,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -27,36 +29,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageQueue extends Ring.Link<MessageQueue> {
 
+  final GroupState group;
   public final QueueId id;
-  public long visibilityTimeoutMicros;
+  long visibilityTimeoutMicros;
   public final DigestSum sum;
 
   /** See {@link QueueRecord}. */
   final String clientId;
 
-  /**
-   * Its dead-letter queue, {@link QueueId#NONE} if it has none. Use {@link GroupState#link} to
-   * change it.
-   */
-  public QueueId deadLetters;
+  /** Its dead-letter queue, {@link QueueId#NONE} if it has none. */
+  QueueId deadLetters;
 
   /** See {@link QueueRecord}. */
-  public int maxAttempts;
+  private int maxAttempts;
 
   /** The last purge, or null. */
-  public @Nullable Sweep purge;
+  private @Nullable Sweep purge;
 
   /** The last redrive of this dead-letter queue, or null. */
-  public @Nullable Sweep redrive;
+  private @Nullable Sweep redrive;
 
   /** The last rekey, or null. */
-  public @Nullable Sweep rekey;
-
-  /** Log index of the last entry that has asked for keys. Not part of the state. */
-  public long keysNeededIndex;
+  private @Nullable Sweep rekey;
 
   /** For look-up by key. Never iterated, because the order is undefined. */
-  public final Map<String, Flow> flows = new HashMap<>();
+  final Map<String, Flow> flows = new HashMap<>();
 
   /** Flows that wait for their turn, in scheduling order. */
   public final FlowRing ring = new FlowRing();
@@ -67,7 +64,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    */
   public final Ring<Flow> parked = new Ring<>();
 
-  public final QueueKeySettings keySettings = new QueueKeySettings();
+  public final QueueKeySettings keySettings = new QueueKeySettings(this);
 
   /** For look-up by the throttle keys that they need. Never iterated: the order is undefined. */
   final Map<List<String>, WaitList> waitLists = new HashMap<>();
@@ -79,13 +76,13 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    * Elements of {@link #waiting} whose limit has capacity. If many queues wait for the limit, they
    * are added only when the turn of this queue comes.
    */
-  public final TreeSet<WaitListsAtLimit> eligible = new TreeSet<>(WaitListsAtLimit.BY_FIRST);
+  final TreeSet<WaitListsAtLimit> eligible = new TreeSet<>(WaitListsAtLimit.BY_FIRST);
 
   /** Elements of {@link #waiting} whose limit has found that this queue cannot deliver. */
   final List<WaitListsAtLimit> passedOver = new ArrayList<>();
 
   /** Number of slots that its leases occupy, by throttle key. */
-  public final TreeMap<String, Long> slots = new TreeMap<>();
+  final TreeMap<String, Long> slots = new TreeMap<>();
 
   /** Flows in which something is due at a certain time, by {@link FlowTimers.Kind}. */
   final List<NavigableSet<Flow>> timers =
@@ -95,7 +92,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   final long[] dueMicros = new long[QueueDeadlines.Kind.values().length];
 
   /** For look-up by message. Never iterated, because the order is undefined. */
-  public final Map<MessageId, Lease> leases = new HashMap<>();
+  final Map<MessageId, Lease> leases = new HashMap<>();
 
   /** Sum of {@link Lease#units} of its leases. */
   long leaseUnits;
@@ -106,51 +103,29 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /** Sum of {@link Flow#bytes} of its flows. */
   long flowBytes;
 
-  public final TreeSet<Lease> deadlines = new TreeSet<>(Lease.BY_DEADLINE);
+  final TreeSet<Lease> deadlines = new TreeSet<>(Lease.BY_DEADLINE);
 
   /** Leases whose worker time is charged again while they last, in the order of the next charge. */
-  public final TreeSet<Lease> charges = new TreeSet<>(Lease.BY_NEXT_CHARGE);
+  final TreeSet<Lease> charges = new TreeSet<>(Lease.BY_NEXT_CHARGE);
 
-  public final TreeMap<ConsumerId, AttachedConsumer> consumers = new TreeMap<>();
+  final TreeMap<ConsumerId, AttachedConsumer> consumers = new TreeMap<>();
 
   /** Consumers with credit, in scheduling order. */
-  public final Ring<AttachedConsumer> readyConsumers = new Ring<>();
+  final Ring<AttachedConsumer> readyConsumers = new Ring<>();
 
   /** Caches that are not empty, the least recently changed first. */
-  final Ring<FlowCache> windows = new Ring<>();
+  final Ring<FlowCache> caches = new Ring<>();
 
-  long windowBytes;
-  public long pending;
-  public long delayed;
+  long cachedBytes;
+  long pending;
+  long delayed;
 
-  /** Number of its idempotency keys. */
-  public long keys;
+  boolean deliverable;
 
-  /** Hash of the last written record of the idempotency keys; zero if there is none. */
-  public Digest keyCountWritten = Digest.ZERO;
+  private boolean runnable;
 
-  /** Whether the current entry has changed the idempotency keys. */
-  public boolean keysDirty;
-
-  /**
-   * Number of flow visits that the current entry has started. {@link #rounds} counts completed
-   * rotations.
-   */
-  public int visits;
-
-  public int rounds;
-
-  /**
-   * The current rotation is complete when the visit of this flow ends. Only used for statistics.
-   */
-  public @Nullable Flow lastOfRound;
-
-  /** Whether a consumer has credit, the queue may have another lease, and it is not paused. */
-  public boolean deliverable;
-
-  public boolean runnable;
-
-  public MessageQueue(QueueRecord record, Digest sumSoFar, DigestSum.Total total) {
+  MessageQueue(GroupState group, QueueRecord record, Digest sumSoFar) {
+    this.group = group;
     id = record.id();
     visibilityTimeoutMicros = record.visibilityTimeoutMillis() * 1_000;
     deadLetters = record.deadLetters();
@@ -158,26 +133,75 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     clientId = record.clientId();
     record.sweeps().forEach(this::set);
     Arrays.fill(dueMicros, Long.MAX_VALUE);
-    sum = new DigestSum(id, sumSoFar, total);
+    sum = new DigestSum(id, sumSoFar, group.digest);
   }
 
-  QueueRecord toRecord() {
-    return new QueueRecord(
-        id,
-        visibilityTimeoutMicros / 1_000,
-        deadLetters,
-        maxAttempts,
-        clientId,
-        Stream.of(purge, redrive, rekey).flatMap(Stream::ofNullable).toList());
+  // Record
+
+  public void setVisibilityTimeout(long millis) {
+    update(() -> visibilityTimeoutMicros = millis * 1_000);
+  }
+
+  /** Returns the number of attempts after which a message is a dead letter, 0 for no limit. */
+  public int maxAttempts() {
+    return maxAttempts == QueueRecord.MAX_ATTEMPTS_OF_GROUP
+        ? group.settings().maxAttempts()
+        : maxAttempts;
+  }
+
+  public void setMaxAttempts(int max) {
+    update(() -> maxAttempts = max);
+  }
+
+  /** Returns its dead-letter queue, or null if it has none. */
+  public @Nullable MessageQueue deadLetterQueue() {
+    return group.queue(deadLetters);
+  }
+
+  /** Changes its dead-letter queue, {@link QueueId#NONE} for none. */
+  public void setDeadLetterQueue(QueueId target) {
+    group.fairLimits.unlink(this);
+    update(() -> deadLetters = target);
+    group.fairLimits.link(this);
   }
 
   /** Replaces the last sweep of the same kind. */
-  final void set(Sweep sweep) {
+  public void setSweep(Sweep sweep) {
+    update(() -> set(sweep));
+  }
+
+  private void update(Runnable change) {
+    Digest earlier = group.changes.hashOf(toRecord());
+    change.run();
+    group.changes.replace(sum, earlier, toRecord());
+  }
+
+  private QueueRecord toRecord() {
+    return new QueueRecord(
+        id, visibilityTimeoutMicros / 1_000, deadLetters, maxAttempts, clientId, sweeps());
+  }
+
+  private void set(Sweep sweep) {
     switch (sweep.task()) {
       case SweepTask.Purge _ -> purge = sweep;
       case SweepTask.Redrive _ -> redrive = sweep;
       case SweepTask.Rekey _ -> rekey = sweep;
     }
+  }
+
+  // Sweeps
+
+  /** Returns the last purge, redrive and rekey, as far as they exist. */
+  public List<Sweep> sweeps() {
+    return Stream.of(purge, redrive, rekey).flatMap(Stream::ofNullable).toList();
+  }
+
+  public @Nullable Sweep lastRedrive() {
+    return redrive;
+  }
+
+  public @Nullable Sweep lastRekey() {
+    return rekey;
   }
 
   /**
@@ -187,17 +211,6 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   public boolean hasOldKeys(long index) {
     Sweep last = rekey;
     return last != null && (last.isRunning() || index < last.endIndex());
-  }
-
-  /** Returns its leases in the order of their deadlines, from this deadline and lease ID on. */
-  public Iterable<Lease> leasesFrom(long deadlineMicros, LeaseId first) {
-    if (deadlines.isEmpty()) {
-      return deadlines;
-    }
-    Lease any = deadlines.first();
-    Lease onlyCompared =
-        new Lease(first, any.flow, any.position, any.message, any.consumer, deadlineMicros);
-    return deadlines.tailSet(onlyCompared);
   }
 
   /** Whether a purge is in progress. Rekeys and redrives of the queue wait for its end. */
@@ -223,7 +236,177 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return isPurging() ? purge : isRedriving() ? redrive : null;
   }
 
-  public int inFlight() {
-    return leases.size();
+  // Flows
+
+  /** Returns the flow of a fairness key, or null if it has none. */
+  public @Nullable Flow flow(String fairnessKey) {
+    return flows.get(fairnessKey);
+  }
+
+  /** Returns the flow of a fairness key, which is created if necessary. */
+  public Flow flowFor(String fairnessKey) {
+    Flow flow = flows.get(fairnessKey);
+    return flow == null ? add(new Flow(this, fairnessKey)) : flow;
+  }
+
+  Flow add(Flow flow) {
+    flows.put(flow.key, flow);
+    group.fairLimits.add(flow);
+    return flow;
+  }
+
+  /**
+   * Returns the wait list of the flows that need these limits. A new one waits at {@code blocking}.
+   */
+  WaitList waitList(List<String> needed, Limit blocking) {
+    return waitLists.computeIfAbsent(
+        needed, _ -> new WaitList(this, needed, blocking.listsOf(this)));
+  }
+
+  /**
+   * Returns the first {@code max} flows with pending messages, in the order of {@link #flowAfter}.
+   */
+  public List<Flow> flows(int max) {
+    List<Flow> found = ring.first(max);
+    for (Flow flow = firstBlocked(); flow != null && found.size() < max; flow = flowAfter(flow)) {
+      found.add(flow);
+    }
+    return found;
+  }
+
+  /** Returns the first flow that is not inactive, or null if there is none. */
+  public @Nullable Flow firstFlow() {
+    return ring.isEmpty() ? firstBlocked() : ring.peekFirst();
+  }
+
+  /**
+   * Returns the next flow, or null at the end. The ring is followed by the parked flows, and then
+   * by the wait lists.
+   */
+  public @Nullable Flow flowAfter(Flow flow) {
+    Flow next = flow.takesTurns() ? ring.after(flow) : flow.next;
+    if (next != null) {
+      return next;
+    }
+    WaitList list = flow.waitList();
+    if (list == null) {
+      return flow.takesTurns() ? firstBlocked() : firstOf(waiting.peekFirst());
+    }
+    WaitList nextList = list.at.lists.higher(list);
+    return nextList == null ? firstOf(waiting.after(list.at)) : nextList.first();
+  }
+
+  private @Nullable Flow firstBlocked() {
+    return parked.isEmpty() ? firstOf(waiting.peekFirst()) : parked.peekFirst();
+  }
+
+  private static @Nullable Flow firstOf(@Nullable WaitListsAtLimit lists) {
+    return lists == null ? null : lists.first();
+  }
+
+  // Messages and consumers
+
+  public long pending() {
+    return pending;
+  }
+
+  /** Returns the number of messages that are delayed or wait for their keys. */
+  public long delayed() {
+    return delayed;
+  }
+
+  public QueueCounts counts() {
+    return new QueueCounts(id, pending, delayed, leases.size(), consumers.size(), ring.size());
+  }
+
+  /** Returns the current lease of a message, whichever consumer has it, or null. */
+  public @Nullable Lease lease(MessageId message) {
+    return leases.get(message);
+  }
+
+  /** Returns its leases in the order of their deadlines, from this deadline and lease ID on. */
+  public Iterable<Lease> leasesFrom(long deadlineMicros, LeaseId first) {
+    if (deadlines.isEmpty()) {
+      return deadlines;
+    }
+    Lease any = deadlines.first();
+    Lease onlyCompared =
+        new Lease(first, any.flow, any.position, any.message, any.consumer, deadlineMicros);
+    return deadlines.tailSet(onlyCompared);
+  }
+
+  /** Returns its consumers, ordered by ID. */
+  public List<AttachedConsumer> consumers() {
+    return List.copyOf(consumers.values());
+  }
+
+  /** Returns a consumer, or null if it is not attached. */
+  public @Nullable AttachedConsumer consumer(ConsumerId consumer) {
+    return consumers.get(consumer);
+  }
+
+  /** Attaches a consumer, unless it is attached. */
+  public void attach(ConsumerId consumer, long creditUpTo) {
+    if (!consumers.containsKey(consumer)) {
+      AttachedConsumer attached = new AttachedConsumer(this, consumer);
+      consumers.put(consumer, attached);
+      attached.grant(creditUpTo, LeaseId.NONE);
+    }
+  }
+
+  // Scheduling
+
+  /** Whether a consumer could receive a message now. */
+  public boolean hasCredit() {
+    return !readyConsumers.isEmpty();
+  }
+
+  /** Whether its leases occupy slots of shared limits. */
+  public boolean occupiesSlots() {
+    return !slots.isEmpty();
+  }
+
+  /** Whether a consumer has credit, the queue may have another lease, and it is not paused. */
+  public boolean isDeliverable() {
+    return deliverable;
+  }
+
+  /**
+   * Returns the flow to visit, or null if the queue cannot deliver. Flows whose limit has capacity
+   * again come before the ring. They may belong to another queue whose turn it is at the same
+   * limit.
+   */
+  public @Nullable Flow nextToVisit() {
+    if (!runnable) {
+      return null;
+    }
+    return eligible.isEmpty()
+        ? ring.peekFirst()
+        : Objects.requireNonNull(eligible.first().limit.next()).first();
+  }
+
+  /** Follows the consumers with credit, the leases and the pause of the queue. */
+  void refreshDeliverable() {
+    deliverable = hasCredit() && group.fairLimits.allowsLease(this) && !keySettings.isPaused();
+    if (deliverable && !passedOver.isEmpty()) {
+      passedOver.forEach(lists -> lists.limit.resume(lists));
+      passedOver.clear();
+    }
+    refreshRunnable();
+  }
+
+  /**
+   * Follows {@link #ring} and {@link #eligible}, and keeps {@link GroupState#runnable} up to date.
+   */
+  void refreshRunnable() {
+    boolean now = deliverable && (!ring.isEmpty() || !eligible.isEmpty());
+    if (now != runnable) {
+      runnable = now;
+      if (now) {
+        group.runnable.add(id);
+      } else {
+        group.runnable.remove(id);
+      }
+    }
   }
 }

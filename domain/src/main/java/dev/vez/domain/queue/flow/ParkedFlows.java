@@ -24,37 +24,14 @@ import java.util.TreeSet;
 public final class ParkedFlows {
 
   private final GroupState group;
+  private final WorkerTime workerTime;
 
   /** Queues whose parked flows must be checked, because the limit of each key was raised. */
   private final TreeSet<QueueId> releasing = new TreeSet<>();
 
-  public ParkedFlows(GroupState group) {
+  public ParkedFlows(GroupState group, WorkerTime workerTime) {
     this.group = group;
-  }
-
-  /** Parks a flow that is in no ring. */
-  public void add(Flow flow) {
-    flow.setRingPosition(group.entry.nextRingPosition());
-    flow.queue.parked.addLast(flow);
-    group.checks.set(flow, flow.nextCheckMicros(group.logTimeMicros));
-    group.touch(flow);
-    group.refreshRunnable(flow.queue);
-  }
-
-  /** Releases a flow if it is parked and its limits allow a delivery. */
-  public void release(Flow flow) {
-    if (!flow.isParked()) {
-      return;
-    }
-    group.checks.set(flow, flow.nextCheckMicros(group.logTimeMicros));
-    group.touch(flow);
-    if (!flow.isBlocked(group.logTimeMicros)) {
-      MessageQueue queue = flow.queue;
-      queue.parked.remove(flow);
-      flow.setRingPosition(group.entry.nextRingPosition());
-      queue.ring.addLast(flow);
-      group.refreshRunnable(queue);
-    }
+    this.workerTime = workerTime;
   }
 
   /**
@@ -69,25 +46,11 @@ public final class ParkedFlows {
         return true;
       }
       group.checks.set(flow, 0);
-      group.touch(flow);
-      release(flow);
+
+      flow.release();
       flow = group.checks.firstDue(group.logTimeMicros);
     }
     return false;
-  }
-
-  /**
-   * Delivers nothing of a flow until the given log time. Never shortens a pause. A flow in the ring
-   * is parked when its turn comes.
-   */
-  public void pause(Flow flow, long untilMicros) {
-    if (untilMicros > flow.pausedUntilMicros) {
-      flow.pausedUntilMicros = untilMicros;
-      if (flow.isParked()) {
-        group.checks.set(flow, flow.nextCheckMicros(group.logTimeMicros));
-      }
-      group.touch(flow);
-    }
   }
 
   /** Changes settings of fairness keys, which apply to pending messages at once. */
@@ -104,29 +67,20 @@ public final class ParkedFlows {
             || !Objects.equals(settings.rate(), earlier.rate())) {
           releaseLater(queue);
         }
-        write(queue);
+        queue.keySettings.write();
       } else {
         write(queue, each.fairnessKey(), earlier, settings);
         Flow flow = queue.flows.get(each.fairnessKey());
         if (flow != null) {
-          flow.refreshSettings();
+
           if (each.setting() == KeySetting.WEIGHT) {
-            limitTurn(flow);
+            flow.limitTurn();
           }
-          release(flow);
+          flow.release();
         }
       }
     }
-    group.refreshRunnable(queue);
-  }
-
-  /** Applies a lower weight to the current turn, too: it may have been very long. */
-  private void limitTurn(Flow flow) {
-    long max = flow.turn(group.settings());
-    if (flow.deficit > max) {
-      flow.deficit = max;
-      group.touch(flow);
-    }
+    workerTime.setFairByTime(queue, queue.keySettings.isFairByTime());
   }
 
   private void releaseLater(MessageQueue queue) {
@@ -165,25 +119,24 @@ public final class ParkedFlows {
       Flow flow = queue.parked.peekFirst();
       if (flow == null || flow.ringPosition().compareTo(last) > 0) {
         queue.keySettings.releaseUpTo = RingPosition.NONE;
-        write(queue);
+        queue.keySettings.write();
         return true;
       }
       if (left == 0) {
         break;
       }
-      if (flow.isBlocked(group.logTimeMicros)) {
-        queue.parked.remove(flow);
-        add(flow);
+      if (flow.isBlocked()) {
+        flow.park();
       } else {
-        release(flow);
+        flow.release();
       }
     }
     return false;
   }
 
-  /** Restores settings. Call this before the flows of the queue are restored. */
-  public void restore(MessageQueue queue, KeySettingsRecord record) {
+  void restore(MessageQueue queue, KeySettingsRecord record) {
     queue.keySettings.set(record.fairnessKey(), record.settings());
+    workerTime.restore(queue, record);
     if (record.fairnessKey().equals(KeySetting.EACH_KEY)) {
       queue.keySettings.written = group.changes.hashOf(record);
       queue.keySettings.releaseUpTo = record.releaseUpTo();
@@ -196,26 +149,6 @@ public final class ParkedFlows {
   /** Removes a deleted queue. */
   public void forget(MessageQueue queue) {
     releasing.remove(queue.id);
-  }
-
-  /** Writes the record of the settings for each key. */
-  public void write(MessageQueue queue) {
-    QueueKeySettings all = queue.keySettings;
-    KeySettingsRecord record =
-        new KeySettingsRecord(
-            queue.id,
-            KeySetting.EACH_KEY,
-            all.get(KeySetting.EACH_KEY),
-            all.releaseUpTo,
-            queue.ring.rounds());
-    if (record.settings().equals(KeySettings.NONE)
-        && all.releaseUpTo.equals(RingPosition.NONE)
-        && record.rounds().equals(KeySettingsRecord.Rounds.NONE)) {
-      group.changes.removeReplaced(queue.sum, all.written, record.key());
-      all.written = Digest.ZERO;
-    } else {
-      all.written = group.changes.replace(queue.sum, all.written, record);
-    }
   }
 
   private void write(

@@ -21,20 +21,10 @@ public final class PendingVerdicts {
     this.group = group;
   }
 
-  /** Counts a lease if its message waits for a verdict. */
-  public void add(Lease lease) {
-    if (lease.hasFailed()) {
-      count++;
-      lease.flow.queue.pendingVerdicts++;
-    }
-  }
-
-  /** Stops counting a lease. Call this before its state changes. */
-  public void remove(Lease lease) {
-    if (lease.hasFailed()) {
-      count--;
-      lease.flow.queue.pendingVerdicts--;
-    }
+  /** Changes the number of messages of a queue that wait for a verdict. */
+  void add(MessageQueue queue, int change) {
+    count += change;
+    queue.pendingVerdicts += change;
   }
 
   /** Stops counting the leases of a deleted queue. */

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queue in which something is due first, over all queues of a group. There is one index
- * for each {@link Kind}.
+ * Finds the queue in which something is due first, over all queues. There is one index for each
+ * {@link Kind}.
  */
 public final class QueueDeadlines {
 

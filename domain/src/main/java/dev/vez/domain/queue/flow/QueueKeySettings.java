@@ -5,6 +5,7 @@ import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.RingPosition;
+import dev.vez.domain.record.KeySettingsRecord;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ public final class QueueKeySettings {
 
   /** Default of {@link KeySetting#RETRY_DELAY}: 10 minutes. */
   private static final long RETRY_DELAY_MILLIS = 600_000;
+
+  private final MessageQueue queue;
 
   /** For look-up by key. Never iterated, because the order is undefined. */
   private final Map<String, KeySettings> ofKey = new HashMap<>();
@@ -45,6 +48,10 @@ public final class QueueKeySettings {
 
   /** Hash of the last written record of the settings for each key. */
   Digest written = Digest.ZERO;
+
+  QueueKeySettings(MessageQueue queue) {
+    this.queue = queue;
+  }
 
   /** Whether deliveries of the whole queue are stopped. */
   public boolean isPaused() {
@@ -109,6 +116,26 @@ public final class QueueKeySettings {
       ofKey.remove(fairnessKey);
     } else {
       ofKey.put(fairnessKey, settings);
+    }
+    Flow flow = queue.flow(fairnessKey);
+    if (flow != null) {
+      flow.setSettings(own(fairnessKey));
+    }
+    queue.refreshDeliverable();
+  }
+
+  /** Writes the record of the settings for each key. */
+  void write() {
+    KeySettingsRecord record =
+        new KeySettingsRecord(
+            queue.id, KeySetting.EACH_KEY, ofEach, releaseUpTo, queue.ring.rounds());
+    if (record.settings().equals(KeySettings.NONE)
+        && releaseUpTo.equals(RingPosition.NONE)
+        && record.rounds().equals(KeySettingsRecord.Rounds.NONE)) {
+      queue.group.changes.removeReplaced(queue.sum, written, record.key());
+      written = Digest.ZERO;
+    } else {
+      written = queue.group.changes.replace(queue.sum, written, record);
     }
   }
 

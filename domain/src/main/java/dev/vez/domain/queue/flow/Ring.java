@@ -35,7 +35,7 @@ public final class Ring<T extends Ring.Link<T>> {
     return member.next;
   }
 
-  public void addLast(T member) {
+  void addLast(T member) {
     if (member.memberOf != null) {
       throw new IllegalStateException("The element is already in a ring");
     }
@@ -51,7 +51,7 @@ public final class Ring<T extends Ring.Link<T>> {
     size++;
   }
 
-  public void remove(T member) {
+  void remove(T member) {
     if (member.memberOf != this) {
       throw new IllegalStateException("The element is not in this ring");
     }
@@ -73,7 +73,7 @@ public final class Ring<T extends Ring.Link<T>> {
     size--;
   }
 
-  public void moveToEnd(T member) {
+  void moveToEnd(T member) {
     if (member.memberOf != this || member.next != null) {
       remove(member);
       addLast(member);
@@ -90,7 +90,7 @@ public final class Ring<T extends Ring.Link<T>> {
     @Nullable T previous;
     @Nullable T next;
 
-    public final boolean isInRing() {
+    final boolean isInRing() {
       return memberOf != null;
     }
   }

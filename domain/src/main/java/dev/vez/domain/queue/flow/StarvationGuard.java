@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.flow;
 
+import dev.vez.domain.record.FlowLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +31,17 @@ public final class StarvationGuard {
   /** Limits whose capacity is reserved for the rest of the entry. */
   private final List<Limit> reserved = new ArrayList<>();
 
-  public StarvationGuard(GroupState group, LimitMonitor monitor) {
+  /** The wait list for which limits keep capacity. Null if there is none. */
+  private @Nullable WaitList starved;
+
+  StarvationGuard(GroupState group, LimitMonitor monitor) {
     this.group = group;
     this.monitor = monitor;
   }
 
   /** Whether a limit keeps its last token or slot for another wait list than this one. */
   boolean isReserved(Limit limit, @Nullable WaitList list) {
-    WaitList other = group.starved;
+    WaitList other = starved;
     if (other == null
         || other == list
         || other.at.limit == limit
@@ -64,7 +68,7 @@ public final class StarvationGuard {
     if (list.futileMoves >= FUTILE_MOVES_MAX && canStarve(list)) {
       end();
       list.isStarved = true;
-      group.starved = list;
+      starved = list;
       if (list.at.limit.lacksSlot()) {
         long waitedMicros = group.logTimeMicros - list.keptUntilMicros;
         list.keptUntilMicros =
@@ -91,14 +95,17 @@ public final class StarvationGuard {
 
   /** Removes the wait lists of a deleted queue. */
   void forget(MessageQueue queue) {
-    if (group.starved != null && group.starved.queue == queue) {
+    if (starved != null && starved.queue == queue) {
       end();
     }
   }
 
-  void restore(WaitList list) {
+  void restore(WaitList list, FlowLimits record) {
+    list.futileMoves = record.futileMoves();
+    list.isStarved = record.isStarved();
+    list.keptUntilMicros = record.keptUntilMicros();
     if (list.isStarved) {
-      group.starved = list;
+      starved = list;
     }
   }
 
@@ -109,7 +116,7 @@ public final class StarvationGuard {
    *     can no longer deliver messages
    */
   public boolean endEntry() {
-    WaitList list = group.starved;
+    WaitList list = starved;
     boolean isVoid = list != null && !list.queue.deliverable && !reserved.isEmpty();
     free();
     return isVoid;
@@ -119,8 +126,8 @@ public final class StarvationGuard {
    * Returns when limits stop keeping capacity, or gain more than they keep, so that other flows can
    * continue; {@link Long#MAX_VALUE} if that needs no tick.
    */
-  public long nextMicros() {
-    WaitList list = group.starved;
+  long nextMicros() {
+    WaitList list = starved;
     if (list == null) {
       return Long.MAX_VALUE;
     }
@@ -149,7 +156,7 @@ public final class StarvationGuard {
 
   /** Whether limits can begin to keep capacity for a wait list that has just moved. */
   private boolean canStarve(WaitList list) {
-    WaitList other = group.starved;
+    WaitList other = starved;
     if (other == null) {
       return true;
     }
@@ -177,11 +184,11 @@ public final class StarvationGuard {
   }
 
   private void end() {
-    WaitList list = group.starved;
+    WaitList list = starved;
     if (list != null) {
       list.isStarved = false;
-      group.starved = null;
-      group.touch(list);
+      starved = null;
+      list.markDirty();
       free();
     }
   }
@@ -192,7 +199,7 @@ public final class StarvationGuard {
       reserved.clear();
       for (Limit limit : freed) {
         limit.isReserved = false;
-        monitor.settle(limit);
+        monitor.update(limit);
       }
     }
   }

@@ -2,14 +2,13 @@ package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.effect.ThrottleDecisions;
-import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.record.FlowRecord;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Enforces rate limits and concurrency limits of throttle keys, which all queues of a group share.
+ * Enforces rate limits and concurrency limits of throttle keys, which all queues share.
  *
  * <p>A message needs capacity of all its limits. If one has none, the flow leaves the ring of its
  * queue in the middle of its turn and joins a {@link WaitList}, which waits at that limit. When the
@@ -38,15 +37,16 @@ public final class Throttler {
   /** Limits from which the current entry has requested capacity. */
   private final List<Limit> asked = new ArrayList<>();
 
-  public Throttler(
-      GroupState group,
-      LimitTable limitTable,
-      LimitMonitor monitor,
-      StarvationGuard starvationGuard) {
+  public Throttler(GroupState group, LimitTable limitTable) {
     this.group = group;
     this.limitTable = limitTable;
-    this.monitor = monitor;
-    this.starvationGuard = starvationGuard;
+    this.monitor = group.limitMonitor;
+    this.starvationGuard = group.starvationGuard;
+  }
+
+  /** Whether any throttle key has a limit. */
+  public boolean hasLimits() {
+    return !group.limits.isEmpty();
   }
 
   /**
@@ -67,11 +67,10 @@ public final class Throttler {
         occupySlot(flow.queue, limit);
       }
       limit.take(flow.queue.id, head.amount(head.throttleKeys().indexOf(limit.key)));
-      monitor.touch(limit);
-      monitor.settle(limit);
     }
-    if (flow.waitList != null) {
-      starvationGuard.delivered(flow.waitList);
+    WaitList list = flow.waitList();
+    if (list != null) {
+      starvationGuard.delivered(list);
     }
     return Answer.GIVEN;
   }
@@ -82,13 +81,13 @@ public final class Throttler {
   }
 
   /** Frees the slots of a lease that has ended. */
-  public void release(Lease lease) {
+  void release(Lease lease) {
     if (!lease.flow.queue.slots.isEmpty()) {
       for (Limit limit : occupiedBy(lease)) {
-        limit.occupied--;
+
         lease.flow.queue.slots.computeIfPresent(
             limit.key, (_, count) -> count == 1 ? null : count - 1);
-        monitor.settle(limit);
+        limit.freeSlots(1);
       }
     }
   }
@@ -102,49 +101,16 @@ public final class Throttler {
       int i = lease.message.throttleKeys().indexOf(each.throttleKey());
       Limit limit = i < 0 ? null : limitTable.find(each.throttleKey());
       if (limit != null && !limit.hasNoRate && lease.id.index() >= limit.rateSince) {
-        monitor.advance(limit);
         limit.correct(lease.flow.queue.id, lease.message.amount(i) - each.amount());
-        monitor.touch(limit);
-        monitor.settle(limit);
       }
     }
   }
 
-  /** Removes a flow from its wait list, but does not add it to the ring. */
-  public void leave(Flow flow) {
-    WaitList list = flow.waitList;
-    if (list == null) {
-      throw new IllegalStateException("The flow is in no wait list");
-    }
-    boolean wasFirst = list.first() == flow;
-    list.flows.remove(flow);
-    flow.waitList = null;
-    flow.setRingPosition(RingPosition.NONE);
-    if (wasFirst) {
-      WaitListsAtLimit at = list.at;
-      list.relist(at);
-      group.touch(list);
-      if (list.flows.isEmpty()) {
-        list.queue.waitLists.remove(list.needed);
-        starvationGuard.forget(list);
-      }
-      monitor.list(at);
-      removeIfEmpty(at);
-    }
-  }
-
-  /**
-   * Whether the first message of a waiting flow needs other limits than the rest of its wait list,
-   * so that the flow must leave it.
-   */
-  public boolean isMisplaced(Flow flow, CachedMessage head) {
-    WaitList list = flow.waitList;
-    if (list == null) {
-      return false;
-    }
+  /** Whether a message needs exactly the limits for which the flows of a list wait. */
+  boolean needsOnly(WaitList list, CachedMessage head) {
     List<Limit> needed = limitTable.neededBy(head);
-    return needed.size() != list.needed.size()
-        || !needed.stream().allMatch(limit -> list.needed.contains(limit.key));
+    return needed.size() == list.needed.size()
+        && needed.stream().allMatch(limit -> list.needed.contains(limit.key));
   }
 
   /** Removes the waiting flows and occupied slots of a deleted queue. */
@@ -152,7 +118,7 @@ public final class Throttler {
     for (WaitListsAtLimit lists = queue.waiting.peekFirst();
         lists != null;
         lists = queue.waiting.peekFirst()) {
-      remove(lists);
+      lists.limit.remove(lists);
     }
     starvationGuard.forget(queue);
     group.occupying.remove(queue);
@@ -160,15 +126,14 @@ public final class Throttler {
         (key, count) -> {
           Limit limit = group.limits.get(key);
           if (limit != null) {
-            limit.occupied -= count;
             monitor.touch(limit);
-            monitor.settle(limit);
+            limit.freeSlots(count);
           }
         });
   }
 
   /** Counts the slots that a restored lease occupies. */
-  public void restoreSlots(Lease lease) {
+  void restoreSlots(Lease lease) {
     for (Limit limit : occupiedBy(lease)) {
       limit.occupied++;
       occupySlot(lease.flow.queue, limit);
@@ -182,23 +147,23 @@ public final class Throttler {
     queue.slots.merge(limit.key, 1L, Long::sum);
   }
 
-  /** Restores a waiting flow. Call this for each of them in order of ring position. */
-  public void restoreWaiting(Flow flow, FlowRecord record) {
+  /**
+   * Returns the wait list that the record of a flow names. The first flow of a list restores it.
+   */
+  WaitList restoreWaitList(MessageQueue queue, FlowRecord record) {
     List<String> keys =
         record.limits().needed().isEmpty() ? List.of(record.bucket()) : record.limits().needed();
-    WaitList list = flow.queue.waitLists.get(keys);
-    Limit limit = list == null ? group.limits.get(record.bucket()) : list.at.limit;
-    if (limit == null) {
-      throw new IllegalStateException(
-          "A flow of queue " + flow.queue.id + " waits for a limit that does not exist");
-    }
-    WaitList created = join(flow, keys, limit);
+    WaitList list = queue.waitLists.get(keys);
     if (list == null) {
-      created.futileMoves = record.limits().futileMoves();
-      created.isStarved = record.limits().isStarved();
-      created.keptUntilMicros = record.limits().keptUntilMicros();
-      starvationGuard.restore(created);
+      Limit limit = group.limits.get(record.bucket());
+      if (limit == null) {
+        throw new IllegalStateException(
+            "A flow of queue " + queue.id + " waits for a limit that does not exist");
+      }
+      list = queue.waitList(keys, limit);
+      starvationGuard.restore(list, record.limits());
     }
+    return list;
   }
 
   /** Reports how often the entry has asked each limit for capacity. */
@@ -213,7 +178,7 @@ public final class Throttler {
 
   private boolean admits(Limit limit, Flow flow) {
     monitor.advance(limit);
-    WaitList list = flow.waitList;
+    WaitList list = flow.waitList();
     if (!limit.hasCapacity() || starvationGuard.isReserved(limit, list)) {
       return false;
     }
@@ -230,7 +195,7 @@ public final class Throttler {
    * @return whether the flow or its wait list has moved
    */
   private boolean wait(Flow flow, List<Limit> needed, Limit limit) {
-    WaitList list = flow.waitList;
+    WaitList list = flow.waitList();
     List<String> keys = needed.stream().map(each -> each.key).sorted().toList();
     if (list != null && list.needed.equals(keys)) {
       if (list.at.limit == limit) {
@@ -240,72 +205,14 @@ public final class Throttler {
         }
         return false;
       }
-      noteRefusal(limit);
-      move(list, limit);
-      return true;
+      list.moveTo(limit.listsOf(flow.queue));
+      starvationGuard.moved(list);
+    } else {
+      flow.throttle(keys, limit);
     }
     noteRefusal(limit);
-    if (list == null) {
-      flow.queue.ring.remove(flow);
-    } else {
-      leave(flow);
-    }
-    flow.setRingPosition(group.entry.nextRingPosition());
-    join(flow, keys, limit);
-    monitor.settle(limit);
-    group.touch(flow);
-    group.refreshRunnable(flow.queue);
+    monitor.update(limit);
     return true;
-  }
-
-  private WaitList join(Flow flow, List<String> keys, Limit limit) {
-    MessageQueue queue = flow.queue;
-    WaitList list = queue.waitLists.get(keys);
-    if (list == null) {
-      list = new WaitList(queue, keys, at(queue, limit));
-      queue.waitLists.put(keys, list);
-    }
-    list.flows.addLast(flow);
-    flow.waitList = list;
-    if (list.first() == flow) {
-      list.relist(list.at);
-      monitor.list(list.at);
-    }
-    return list;
-  }
-
-  /** Moves a wait list with all its flows. */
-  private void move(WaitList list, Limit limit) {
-    WaitListsAtLimit earlier = list.at;
-    list.relist(at(list.queue, limit));
-    starvationGuard.moved(list);
-    group.touch(list);
-    monitor.list(earlier);
-    removeIfEmpty(earlier);
-    monitor.list(list.at);
-    monitor.settle(limit);
-  }
-
-  private static WaitListsAtLimit at(MessageQueue queue, Limit limit) {
-    WaitListsAtLimit at = limit.waiting.get(queue.id);
-    if (at == null) {
-      at = new WaitListsAtLimit(queue, limit);
-      limit.add(at);
-      queue.waiting.addLast(at);
-    }
-    return at;
-  }
-
-  private void removeIfEmpty(WaitListsAtLimit at) {
-    if (at.lists.isEmpty()) {
-      remove(at);
-    }
-  }
-
-  private void remove(WaitListsAtLimit at) {
-    at.queue.waiting.remove(at);
-    at.limit.remove(at);
-    monitor.settle(at.limit);
   }
 
   /** Returns the limits of which a lease occupies a slot. */

@@ -69,7 +69,7 @@ public final class TokenBucket {
     return tokensMicros == burstMicros;
   }
 
-  /** Takes tokens. Call this only if it has at least one. */
+  /** Takes tokens, also if that causes a debt. */
   void take(long tokens) {
     give(-tokens);
   }

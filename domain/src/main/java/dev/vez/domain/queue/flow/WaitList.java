@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The whole list waits at one limit that has no capacity. When that limit has capacity again but
  * another one has not, the list moves to that one, however many flows it has.
  */
-public final class WaitList {
+final class WaitList {
 
   /** Orders lists by the arrival of their first flow. */
   static final Comparator<WaitList> BY_FIRST =
@@ -24,10 +24,10 @@ public final class WaitList {
   /** Throttle keys of the limits that the next messages need, in order. */
   final List<String> needed;
 
-  public final Ring<Flow> flows = new Ring<>();
+  final Ring<Flow> flows = new Ring<>();
 
   /** The limit that currently blocks the list, with the other lists of the queue that it blocks. */
-  public WaitListsAtLimit at;
+  WaitListsAtLimit at;
 
   /** Number of moves from one limit to another since one of its flows delivered a message. */
   int futileMoves;
@@ -42,7 +42,7 @@ public final class WaitList {
   long keptUntilMicros;
 
   /** Ring position of its first flow, under which {@link #at} lists it; null if it is empty. */
-  @Nullable RingPosition listed;
+  private @Nullable RingPosition listed;
 
   WaitList(MessageQueue queue, List<String> needed, WaitListsAtLimit at) {
     this.queue = queue;
@@ -50,12 +50,42 @@ public final class WaitList {
     this.at = at;
   }
 
-  public Flow first() {
+  Flow first() {
     return Objects.requireNonNull(flows.peekFirst());
   }
 
-  /** Call this after its first flow or {@link #at} has changed. */
-  void relist(WaitListsAtLimit next) {
+  void add(Flow flow) {
+    flows.addLast(flow);
+    if (first() == flow) {
+      moveTo(at);
+    }
+  }
+
+  /** Removes a flow. The list ends with its last one. */
+  void remove(Flow flow) {
+    boolean wasFirst = first() == flow;
+    flows.remove(flow);
+    if (flows.isEmpty()) {
+      queue.waitLists.remove(needed);
+    }
+    if (wasFirst) {
+      moveTo(at);
+    }
+    if (flows.isEmpty()) {
+      queue.group.starvationGuard.forget(this);
+    }
+  }
+
+  /** Marks it as changed. If it needs several limits, its first flow stores its state. */
+  void markDirty() {
+    if (!flows.isEmpty() && needed.size() > 1) {
+      first().markDirty();
+    }
+  }
+
+  /** Takes the place of its first flow among the lists at a limit, which may be the present one. */
+  void moveTo(WaitListsAtLimit next) {
+    WaitListsAtLimit earlier = at;
     if (listed != null) {
       at.lists.remove(this);
     }
@@ -64,6 +94,12 @@ public final class WaitList {
     listed = first == null ? null : first.ringPosition();
     if (first != null) {
       next.lists.add(this);
+    }
+    markDirty();
+    earlier.list();
+    next.list();
+    if (earlier.lists.isEmpty()) {
+      earlier.limit.remove(earlier);
     }
   }
 }

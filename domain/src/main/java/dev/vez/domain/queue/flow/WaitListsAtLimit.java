@@ -17,7 +17,7 @@ public final class WaitListsAtLimit extends Ring.Link<WaitListsAtLimit> {
 
   final MessageQueue queue;
   public final Limit limit;
-  public final TreeSet<WaitList> lists = new TreeSet<>(WaitList.BY_FIRST);
+  final TreeSet<WaitList> lists = new TreeSet<>(WaitList.BY_FIRST);
 
   /**
    * Ring position of its first flow while it is in {@link MessageQueue#eligible}, otherwise null.
@@ -29,7 +29,7 @@ public final class WaitListsAtLimit extends Ring.Link<WaitListsAtLimit> {
     this.limit = limit;
   }
 
-  public Flow first() {
+  Flow first() {
     return lists.first().first();
   }
 
@@ -38,23 +38,31 @@ public final class WaitListsAtLimit extends Ring.Link<WaitListsAtLimit> {
    * capacity, by the position of their first flow.
    */
   void list() {
-    boolean isEligible = limit.eligible && !lists.isEmpty();
-    RingPosition position = isEligible ? first().ringPosition() : null;
-    if (!Objects.equals(position, listed)) {
-      unlist();
-      listed = position;
-      if (isEligible) {
-        queue.eligible.add(this);
-        limit.listed.add(this);
-      }
-    }
+    setListed(limit.eligible && !lists.isEmpty() ? first().ringPosition() : null);
   }
 
   void unlist() {
+    setListed(null);
+  }
+
+  private void setListed(@Nullable RingPosition position) {
+    if (Objects.equals(position, listed)) {
+      return;
+    }
     if (listed != null) {
       queue.eligible.remove(this);
       limit.listed.remove(this);
-      listed = null;
     }
+    listed = position;
+    if (position != null) {
+      queue.eligible.add(this);
+      limit.listed.add(this);
+    }
+    queue.refreshRunnable();
+  }
+
+  /** Returns the number of flows in the first {@code max} lists. */
+  public long countFlows(int max) {
+    return lists.stream().limit(max).mapToLong(list -> list.flows.size()).sum();
   }
 }

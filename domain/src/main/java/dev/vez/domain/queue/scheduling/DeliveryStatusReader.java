@@ -5,8 +5,6 @@ import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Limit;
 import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.Ring;
-import dev.vez.domain.queue.flow.WaitList;
 import dev.vez.domain.queue.flow.WaitListsAtLimit;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
@@ -14,6 +12,7 @@ import dev.vez.domain.queue.stats.DeliveryStatus.LimitStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.State;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitingKeys;
+import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.MessageRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,9 +40,9 @@ public final class DeliveryStatusReader {
       GroupState group, MessageQueue queue, @Nullable String fairnessKey, int max) {
     if (fairnessKey == null) {
       return status(
-          group, queue, flows(queue, max).stream().map(flow -> status(group, flow, 0)).toList());
+          group, queue, queue.flows(max).stream().map(flow -> status(group, flow, 0)).toList());
     }
-    Flow known = queue.flows.get(fairnessKey);
+    Flow known = queue.flow(fairnessKey);
     Flow flow = known == null ? new Flow(queue, fairnessKey) : known;
     return status(group, queue, List.of(status(group, flow, sinceMillis(group, flow))));
   }
@@ -56,10 +55,8 @@ public final class DeliveryStatusReader {
   public static DeliveryStatus longestWaiting(GroupState group, MessageQueue queue, int max) {
     List<Flow> cached = new ArrayList<>();
     List<Flow> stored = new ArrayList<>();
-    for (Flow flow : flows(queue, Integer.MAX_VALUE)) {
-      if (flow.pending > 0) {
-        (flow.window.peekFirst() == null ? stored : cached).add(flow);
-      }
+    for (Flow flow : queue.flows(Integer.MAX_VALUE)) {
+      (flow.firstCached() == null ? stored : cached).add(flow);
     }
     List<Flow> oldest = new ArrayList<>(least(cached, flow -> sinceMillis(group, flow), max));
     oldest.addAll(least(stored, flow -> flow.first().index(), max));
@@ -92,53 +89,28 @@ public final class DeliveryStatusReader {
 
   /** Returns since when the next message of a flow can be delivered, 0 if there is none. */
   private static long sinceMillis(GroupState group, Flow flow) {
-    CachedMessage cached = flow.window.peekFirst();
+    CachedMessage cached = flow.firstCached();
     if (cached != null) {
       return cached.enqueuedAtMillis;
     }
     // Not through the cache, which contains what is delivered next.
     List<MessageRecord> stored =
-        flow.pending == 0
+        flow.pending() == 0
             ? List.of()
             : group.reader.readMessages(flow.queue.id, flow.key, flow.first(), 1);
     return stored.isEmpty() ? 0 : stored.getFirst().message().enqueuedAtMillis();
   }
 
-  /**
-   * Returns the first {@code max} flows in scheduling order, followed by those that wait for
-   * something else than their turn.
-   */
-  private static List<Flow> flows(MessageQueue queue, int max) {
-    List<Flow> flows = queue.ring.first(max);
-    add(queue.parked, max, flows);
-    for (WaitListsAtLimit lists = queue.waiting.peekFirst();
-        lists != null && flows.size() < max;
-        lists = queue.waiting.after(lists)) {
-      for (WaitList list : lists.lists) {
-        add(list.flows, max, flows);
-      }
-    }
-    return flows;
-  }
-
-  private static void add(Ring<Flow> ring, int max, List<Flow> flows) {
-    for (Flow flow = ring.peekFirst();
-        flow != null && flows.size() < max;
-        flow = ring.after(flow)) {
-      flows.add(flow);
-    }
-  }
-
   private static DeliveryStatus status(GroupState group, MessageQueue queue, List<KeyStatus> keys) {
-    MessageQueue deadLetters = group.queues.get(queue.deadLetters);
+    QueueCounts counts = queue.counts();
+    MessageQueue target = queue.deadLetterQueue();
+    QueueCounts dead = target == null ? null : target.counts();
     return new DeliveryStatus(
         state(group, queue),
-        queue.consumers.size(),
-        queue.pending,
-        queue.inFlight(),
-        deadLetters == null
-            ? 0
-            : deadLetters.pending + deadLetters.delayed + deadLetters.inFlight(),
+        counts.consumers(),
+        counts.pending(),
+        counts.inFlight(),
+        dead == null ? 0 : dead.pending() + dead.delayed() + dead.inFlight(),
         waiting(group, queue),
         keys);
   }
@@ -146,12 +118,12 @@ public final class DeliveryStatusReader {
   private static State state(GroupState group, MessageQueue queue) {
     if (queue.keySettings.isPaused()) {
       return State.PAUSED;
-    } else if (queue.consumers.isEmpty()) {
+    } else if (queue.counts().consumers() == 0) {
       return State.NO_CONSUMER;
     } else if (group.fairLimits.isFull(queue)) {
       return State.IN_FLIGHT_LIMIT;
     }
-    return queue.deliverable ? State.DELIVERING : State.NO_CREDIT;
+    return queue.isDeliverable() ? State.DELIVERING : State.NO_CREDIT;
   }
 
   private static List<WaitingKeys> waiting(GroupState group, MessageQueue queue) {
@@ -165,73 +137,38 @@ public final class DeliveryStatusReader {
     WaitListsAtLimit lists = queue.waiting.peekFirst();
     for (int i = 0; lists != null && i < THROTTLE_KEYS_MAX; i++) {
       // The number of lists is limited, too: with many of them, the sum would take too long.
-      long keys = 0;
-      int left = WAIT_LISTS_MAX;
-      for (WaitList list : lists.lists) {
-        keys += list.flows.size();
-        if (--left == 0) {
-          break;
-        }
-      }
+      long keys = lists.countFlows(WAIT_LISTS_MAX);
       Limit limit = lists.limit;
-      waiting.add(new WaitingKeys(reasonAt(limit), limit.status(group.logTimeMicros), keys));
+      waiting.add(new WaitingKeys(limit.waitReason(), limit.status(group.logTimeMicros()), keys));
       lists = queue.waiting.after(lists);
     }
     return waiting;
   }
 
   private static KeyStatus status(GroupState group, Flow flow, long sinceMillis) {
-    long now = group.logTimeMicros;
-    WaitReason reason = reason(flow, now);
-    WaitList list = flow.waitList;
+    long now = group.logTimeMicros();
+    WaitReason reason = flow.waitReason();
     boolean isShared =
         reason == WaitReason.RATE_LIMIT
             || reason == WaitReason.THROTTLE_KEY_CONCURRENCY
             || reason == WaitReason.THROTTLE_KEY_PAUSED;
-    Limit limit = list == null || !isShared ? null : list.at.limit;
+    Limit limit = isShared ? flow.blockingLimit() : null;
     long next =
         reason == WaitReason.DELAY
-            ? flow.delayedFromMicros
+            ? flow.delayedFromMicros()
             : limit == null ? flow.nextCheckMicros(now) : limit.nextCapacityMicros();
     return new KeyStatus(
         flow.key,
-        flow.pending,
-        flow.leased,
-        flow.delayed,
+        flow.pending(),
+        flow.leased(),
+        flow.delayed(),
         flow.concurrencyMax(),
         reason,
-        next == Long.MAX_VALUE || (flow.pending == 0 && reason != WaitReason.DELAY)
+        next == Long.MAX_VALUE || (flow.pending() == 0 && reason != WaitReason.DELAY)
             ? 0
             : Math.max(0, next - now),
         limit == null ? LimitStatus.NONE : limit.status(now),
         flow.turnWeight(),
         sinceMillis);
-  }
-
-  /** Returns what the next message waits for, checked in the same order as for a delivery. */
-  private static WaitReason reason(Flow flow, long nowMicros) {
-    if (flow.pending == 0) {
-      return flow.delayed > 0 ? WaitReason.DELAY : WaitReason.NO_MESSAGES;
-    } else if (flow.isAtConcurrencyLimit()) {
-      return flow.isPaused() ? WaitReason.PAUSED : WaitReason.CONCURRENCY;
-    } else if (flow.pausedUntilMicros > nowMicros) {
-      return WaitReason.PAUSED;
-    } else if (flow.lacksToken(nowMicros)) {
-      return WaitReason.KEY_RATE_LIMIT;
-    }
-    WaitList list = flow.waitList;
-    if (list != null) {
-      return reasonAt(list.at.limit);
-    }
-    return flow.queue.ring.isAhead(flow) ? WaitReason.WORKER_TIME : WaitReason.TURN;
-  }
-
-  private static WaitReason reasonAt(Limit limit) {
-    if (limit.hasCapacity()) {
-      return WaitReason.TURN;
-    } else if (limit.pausedUntilMicros > 0) {
-      return WaitReason.THROTTLE_KEY_PAUSED;
-    }
-    return limit.lacksSlot() ? WaitReason.THROTTLE_KEY_CONCURRENCY : WaitReason.RATE_LIMIT;
   }
 }

@@ -4,10 +4,9 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.flow.CachedMessage;
 import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.FlowState;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.WaitList;
-import dev.vez.domain.queue.flow.WaitListsAtLimit;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.record.MessageRecord;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +80,8 @@ public final class WaitSampler {
     readsLeft = READS_MAX;
     read.keySet().removeIf(flow -> !isWaiting(flow));
     deadLetterQueues = new TreeSet<>();
-    for (MessageQueue queue : group.queues.values()) {
-      deadLetterQueues.add(queue.deadLetters);
+    for (MessageQueue queue : group.queues()) {
+      Optional.ofNullable(queue.deadLetterQueue()).ifPresent(it -> deadLetterQueues.add(it.id));
     }
     List<Found> known = overall;
     overall = new ArrayList<>();
@@ -100,8 +100,8 @@ public final class WaitSampler {
 
   private void sampleQueues() {
     List<MessageQueue> waiting = new ArrayList<>();
-    for (MessageQueue queue : group.queues.values()) {
-      if (queue.pending > 0) {
+    for (MessageQueue queue : group.queues()) {
+      if (queue.pending() > 0) {
         waiting.add(queue);
       }
     }
@@ -110,7 +110,7 @@ public final class WaitSampler {
       int before = (int) waiting.stream().filter(queue -> queue.id.compareTo(first) < 0).count();
       Collections.rotate(waiting, -before);
     }
-    int flowsMax = Math.max(FLOWS_PER_QUEUE_MIN, FLOWS_MAX / Math.max(1, group.queues.size()));
+    int flowsMax = Math.max(FLOWS_PER_QUEUE_MIN, FLOWS_MAX / Math.max(1, group.queues().size()));
     int readers = Math.max(1, Math.min(shortOfReads, waiting.size()));
     int readsMax = Math.max(1, READS_MAX / readers);
     firstReader = null;
@@ -132,7 +132,7 @@ public final class WaitSampler {
     Found longest = before == null ? null : refresh(before.longest);
     Flow start = before == null || !isWaiting(before.next) ? null : before.next;
     if (start == null) {
-      start = firstOf(queue);
+      start = queue.firstFlow();
     }
     Flow flow = start;
     for (int i = 0; i < flowsMax && flow != null; i++) {
@@ -145,8 +145,8 @@ public final class WaitSampler {
         longest = found;
       }
       offer(found);
-      Flow next = after(flow);
-      flow = next == null ? firstOf(queue) : next;
+      Flow next = queue.flowAfter(flow);
+      flow = next == null ? queue.firstFlow() : next;
       if (flow == start) {
         break; // All flows were seen.
       }
@@ -180,13 +180,15 @@ public final class WaitSampler {
   }
 
   private boolean isWaiting(@Nullable Flow flow) {
-    return flow != null && flow.isInRing() && group.queues.get(flow.queue.id) == flow.queue;
+    return flow != null
+        && flow.state() != FlowState.INACTIVE
+        && group.queue(flow.queue.id) == flow.queue;
   }
 
   /** Returns the wait of a flow, null if this sample may not read any more from the store. */
   private @Nullable Found find(Flow flow) {
     MessagePosition first = flow.first();
-    CachedMessage cached = flow.window.peekFirst();
+    CachedMessage cached = flow.firstCached();
     if (cached != null) {
       return new Found(flow, first, cached.enqueuedAtMillis);
     }
@@ -208,37 +210,6 @@ public final class WaitSampler {
       read.pollFirstEntry();
     }
     return found;
-  }
-
-  private static @Nullable Flow firstOf(MessageQueue queue) {
-    Flow first = queue.ring.peekFirst();
-    if (first == null) {
-      first = queue.parked.peekFirst();
-    }
-    return first == null ? firstOf(queue.waiting.peekFirst()) : first;
-  }
-
-  private static @Nullable Flow firstOf(@Nullable WaitListsAtLimit lists) {
-    return lists == null ? null : lists.first();
-  }
-
-  /** Returns the next flow: in the same ring, or the first one of the next ring. */
-  private static @Nullable Flow after(Flow flow) {
-    MessageQueue queue = flow.queue;
-    WaitList list = flow.waitList;
-    if (list != null) {
-      Flow next = list.flows.after(flow);
-      if (next != null) {
-        return next;
-      }
-      WaitList nextList = list.at.lists.higher(list);
-      return nextList == null ? firstOf(queue.waiting.after(list.at)) : nextList.first();
-    }
-    Flow next = flow.isParked() ? queue.parked.after(flow) : queue.ring.after(flow);
-    if (next == null && !flow.isParked()) {
-      next = queue.parked.peekFirst();
-    }
-    return next == null ? firstOf(queue.waiting.peekFirst()) : next;
   }
 
   /**

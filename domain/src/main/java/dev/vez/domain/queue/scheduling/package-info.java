@@ -1,7 +1,4 @@
-/**
- * From pending to leased: the backlog of each flow, deficit round robin, leases, and consumer
- * credit.
- */
+/** From pending to leased: deficit round robin, consumer credit, and why messages wait. */
 @NullMarked
 package dev.vez.domain.queue.scheduling;
 

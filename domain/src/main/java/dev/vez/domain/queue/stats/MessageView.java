@@ -4,6 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.Place;
 
 /**
  * A message of a queue at one moment.
@@ -14,8 +15,8 @@ import dev.vez.domain.message.MessageState;
  * @param position its position in its flow; for a delayed message, the position that orders it
  *     among those with the same end of their delay
  * @param message the message without its payload
- * @param untilMicros log time in microseconds at which its lease expires or its delay ends; 0 for a
- *     ready message, {@link Long#MAX_VALUE} if it waits for its keys
+ * @param untilMicros log time in microseconds at which its lease expires; without a lease, {@link
+ *     Place#micros}
  */
 public record MessageView(
     MessageState state,
@@ -25,8 +26,16 @@ public record MessageView(
     MessageMetadata message,
     long untilMicros) {
 
-  /** Whether it waits until the new script of its queue has chosen its keys. */
-  public boolean isUnkeyed() {
-    return state == MessageState.DELAYED && untilMicros == Long.MAX_VALUE;
+  /** Returns the view of a message that has no lease. */
+  public static MessageView of(
+      String fairnessKey, Place place, MessagePosition position, MessageMetadata message) {
+    return new MessageView(
+        place instanceof Place.Pending ? MessageState.READY : MessageState.DELAYED,
+        new MessageCursor(
+            place instanceof Place.Unkeyed ? null : fairnessKey, place.micros(), position),
+        fairnessKey,
+        position,
+        message,
+        place.micros());
   }
 }

@@ -4,13 +4,14 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
 import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.scheduling.UnkeyedMessages;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
+import dev.vez.domain.queue.stats.RekeyBatch;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -22,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the messages of a queue page by page, without changing anything. Must be called between two
- * entries, or as the first step of an entry, while the store contains the whole state.
+ * Reads the messages of a queue page by page from the store, without changing anything. Queries and
+ * {@link Sweeps} use it while the store contains the whole state.
  */
 public final class MessageBrowser {
 
@@ -31,7 +32,7 @@ public final class MessageBrowser {
   private static final MessagePosition END = new MessagePosition(Long.MAX_VALUE, Integer.MAX_VALUE);
 
   /** Time after the delays of all messages of a flow. */
-  private static final long LAST_MICROS = UnkeyedMessages.NEVER_MICROS - 1;
+  private static final long LAST_MICROS = Place.UNKEYED.micros() - 1;
 
   private static final MessagePage NO_MESSAGES = new MessagePage(List.of(), null);
 
@@ -75,7 +76,7 @@ public final class MessageBrowser {
       case READY -> byFlow(queue, state, onlyKey, from, untilIndex, max);
       case LEASED -> leased(queue, onlyKey, from, max);
       case DELAYED ->
-          from.micros() == UnkeyedMessages.NEVER_MICROS
+          from.micros() == Place.UNKEYED.micros()
               ? unkeyed(queue, onlyKey, from.position(), max)
               : byFlow(queue, state, onlyKey, from, untilIndex, max);
     };
@@ -83,23 +84,53 @@ public final class MessageBrowser {
 
   /** Returns the message with a name, or an empty page. */
   public MessagePage named(MessageQueue queue, String name) {
-    NameRecord place = group.reader.readName(queue.id, name).orElse(null);
-    if (place == null) {
+    NameRecord at = group.reader.readName(queue.id, name).orElse(null);
+    if (at == null) {
       return NO_MESSAGES;
     }
-    Lease lease = queue.leases.get(place.message());
+    Lease lease = queue.lease(at.message());
     if (lease != null) {
       return new MessagePage(List.of(viewOf(lease)), null);
     }
-    MessageState state = place.dueMicros() == 0 ? MessageState.READY : MessageState.DELAYED;
-    MessageCursor at = new MessageCursor(place.fairnessKey(), place.dueMicros(), place.position());
+    MessageState state =
+        at.place() instanceof Place.Pending ? MessageState.READY : MessageState.DELAYED;
+    MessageCursor from = new MessageCursor(at.fairnessKey(), at.place().micros(), at.position());
     return new MessagePage(
-        read(queue, state, place.fairnessKey(), at, Long.MAX_VALUE, 1).messages(), null);
+        read(queue, state, at.fairnessKey(), from, Long.MAX_VALUE, 1).messages(), null);
+  }
+
+  /**
+   * Returns the next messages for which the script must run, or null if there are none.
+   *
+   * @param max maximum number of messages of each state, 1 or greater
+   */
+  public @Nullable RekeyBatch nextToRekey(MessageQueue queue, long catalogueIndex, int max) {
+    Sweep rekey = queue.lastRekey();
+    if (rekey == null || queue.isPurging()) {
+      return null;
+    }
+    List<MessageView> messages =
+        new ArrayList<>(unkeyed(queue, null, MessagePosition.NONE, max).messages());
+    if (!rekey.isRunning()) {
+      return messages.isEmpty()
+          ? null
+          : new RekeyBatch(catalogueIndex, rekey.id(), messages, rekey.next(), rekey.next(), false);
+    }
+    MessagePage ready = read(queue, rekey, max);
+    messages.addAll(ready.messages());
+    return new RekeyBatch(
+        catalogueIndex,
+        rekey.id(),
+        messages,
+        rekey.next(),
+        ready.next() == null ? rekey.next() : ready.next(),
+        ready.next() == null);
   }
 
   /** Returns messages that wait for their keys, which count as delayed. */
-  MessagePage unkeyed(MessageQueue queue, @Nullable String onlyKey, MessagePosition from, int max) {
-    if (queue.delayed == 0) {
+  private MessagePage unkeyed(
+      MessageQueue queue, @Nullable String onlyKey, MessagePosition from, int max) {
+    if (queue.delayed() == 0) {
       return NO_MESSAGES;
     }
     List<UnkeyedMessageRecord> page = group.reader.readUnkeyed(queue.id, from, max);
@@ -108,19 +139,14 @@ public final class MessageBrowser {
             .filter(each -> onlyKey == null || onlyKey.equals(each.fairnessKey()))
             .map(
                 each ->
-                    new MessageView(
-                        MessageState.DELAYED,
-                        unkeyedFrom(each.position()),
-                        each.fairnessKey(),
-                        each.position(),
-                        each.message(),
-                        UnkeyedMessages.NEVER_MICROS))
+                    MessageView.of(
+                        each.fairnessKey(), Place.UNKEYED, each.position(), each.message()))
             .toList(),
         page.size() < max ? null : unkeyedFrom(page.getLast().position().next()));
   }
 
   private static MessageCursor unkeyedFrom(MessagePosition position) {
-    return new MessageCursor(null, UnkeyedMessages.NEVER_MICROS, position);
+    return new MessageCursor(null, Place.UNKEYED.micros(), position);
   }
 
   /** Returns ready or delayed messages, one flow after the other. */
@@ -131,13 +157,13 @@ public final class MessageBrowser {
       MessageCursor from,
       long untilIndex,
       int max) {
-    if ((state == MessageState.READY ? queue.pending : queue.delayed) == 0) {
+    if ((state == MessageState.READY ? queue.pending() : queue.delayed()) == 0) {
       // Reading the flows could take long: the store may still contain many deleted rows.
       return NO_MESSAGES;
     }
     // Messages that wait for their keys come last.
     MessageCursor afterLast =
-        state == MessageState.DELAYED && queue.rekey != null
+        state == MessageState.DELAYED && queue.lastRekey() != null
             ? unkeyedFrom(MessagePosition.NONE)
             : null;
     List<MessageView> found = new ArrayList<>();
@@ -177,8 +203,8 @@ public final class MessageBrowser {
       long untilIndex,
       int max,
       List<MessageView> found) {
-    Flow flow = queue.flows.get(key);
-    if (flow == null || (state == MessageState.READY ? flow.pending : flow.delayed) == 0) {
+    Flow flow = queue.flow(key);
+    if (flow == null || (state == MessageState.READY ? flow.pending() : flow.delayed()) == 0) {
       return null;
     }
     return state == MessageState.READY
@@ -198,14 +224,7 @@ public final class MessageBrowser {
       if (record.position().index() >= untilIndex) {
         return null;
       }
-      found.add(
-          new MessageView(
-              MessageState.READY,
-              new MessageCursor(flow.key, 0, record.position()),
-              flow.key,
-              record.position(),
-              record.message(),
-              0));
+      found.add(MessageView.of(flow.key, Place.PENDING, record.position(), record.message()));
     }
     return page.size() < max
         ? null
@@ -215,8 +234,8 @@ public final class MessageBrowser {
   private @Nullable MessageCursor readDelayed(
       Flow flow, MessageCursor from, int max, List<MessageView> found) {
     MessageCursor start =
-        from.micros() < flow.delayedFromMicros
-            ? new MessageCursor(flow.key, flow.delayedFromMicros, MessagePosition.NONE)
+        from.micros() < flow.delayedFromMicros()
+            ? new MessageCursor(flow.key, flow.delayedFromMicros(), MessagePosition.NONE)
             : new MessageCursor(flow.key, from.micros(), from.position());
     if (max == 0) {
       return start;
@@ -227,14 +246,8 @@ public final class MessageBrowser {
     for (DelayedMessageRecord record : page) {
       // A dead letter only waits for its turn to move. It belongs to the other queue.
       if (!record.isDeadLetter()) {
-        found.add(
-            new MessageView(
-                MessageState.DELAYED,
-                new MessageCursor(flow.key, record.dueMicros(), record.position()),
-                flow.key,
-                record.position(),
-                record.message(),
-                record.dueMicros()));
+        Place place = new Place.Delayed(record.dueMicros(), /* isDeadLetter= */ false);
+        found.add(MessageView.of(flow.key, place, record.position(), record.message()));
       }
     }
     return page.size() < max
@@ -267,10 +280,12 @@ public final class MessageBrowser {
     return new MessageView(
         MessageState.LEASED,
         new MessageCursor(
-            null, lease.deadlineMicros, new MessagePosition(lease.id.index(), lease.id.ordinal())),
+            null,
+            lease.deadlineMicros(),
+            new MessagePosition(lease.id.index(), lease.id.ordinal())),
         lease.flow.key,
         lease.position,
         lease.message,
-        lease.deadlineMicros);
+        lease.deadlineMicros());
   }
 }

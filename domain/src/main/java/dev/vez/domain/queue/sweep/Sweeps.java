@@ -7,27 +7,23 @@ import dev.vez.domain.effect.KeysNeeded;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.flow.QueueDeadlines;
-import dev.vez.domain.queue.retry.DelayedMessages;
-import dev.vez.domain.queue.retry.MessageMover;
-import dev.vez.domain.queue.scheduling.Backlog;
-import dev.vez.domain.queue.scheduling.EndedMessages;
-import dev.vez.domain.queue.scheduling.MessageNames;
-import dev.vez.domain.queue.scheduling.UnkeyedMessages;
+import dev.vez.domain.queue.lifecycle.DeadLetters;
+import dev.vez.domain.queue.lifecycle.Ending;
+import dev.vez.domain.queue.lifecycle.WaitingMessage;
+import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.record.DelayedMessageRecord;
-import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.UnkeyedMessageRecord;
+import dev.vez.domain.statemachine.EntryContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Purges and redrives. Each is a cursor in the record of its queue. Each later entry removes or
@@ -47,36 +43,21 @@ public final class Sweeps {
   private static final long SECOND_MICROS = 1_000_000;
 
   private final GroupState group;
+  private final WaitingMessages waiting;
+  private final DeadLetters deadLetters;
   private final MessageBrowser browser;
-  private final Backlog backlog;
-  private final DelayedMessages delayedMessages;
-  private final UnkeyedMessages unkeyedMessages;
-  private final MessageNames names;
-  private final EndedMessages endedMessages;
-  private final MessageMover messageMover;
   private final QueueDeadlines deadlines = new QueueDeadlines(QueueDeadlines.Kind.SWEEP);
 
   public Sweeps(
-      GroupState group,
-      MessageBrowser browser,
-      Backlog backlog,
-      DelayedMessages delayedMessages,
-      UnkeyedMessages unkeyedMessages,
-      MessageNames names,
-      EndedMessages endedMessages,
-      MessageMover messageMover) {
+      GroupState group, MessageBrowser browser, WaitingMessages waiting, DeadLetters deadLetters) {
     this.group = group;
     this.browser = browser;
-    this.backlog = backlog;
-    this.delayedMessages = delayedMessages;
-    this.unkeyedMessages = unkeyedMessages;
-    this.names = names;
-    this.endedMessages = endedMessages;
-    this.messageMover = messageMover;
+    this.waiting = waiting;
+    this.deadLetters = deadLetters;
   }
 
   public StartSweep.Outcome start(StartSweep command) {
-    MessageQueue queue = group.queues.get(command.queue());
+    MessageQueue queue = group.queue(command.queue());
     if (queue == null) {
       return new CommandOutcome.QueueNotFound();
     }
@@ -95,15 +76,16 @@ public final class Sweeps {
       }
       case SweepTask.Rekey _ -> group.entry.effect(new KeysNeeded(queue.id));
     }
-    Sweep sweep = new Sweep(command.task(), group.entry.nextSweepId(), first, group.logTimeMicros);
+    Sweep sweep =
+        new Sweep(command.task(), group.entry.nextSweepId(), first, group.logTimeMicros());
     write(queue, sweep);
     return new StartSweep.Started(sweep.id());
   }
 
   public CommandOutcome.Applied pause(PauseRedrive command) {
-    MessageQueue queue = group.queues.get(command.queue());
-    Sweep redrive = queue == null ? null : queue.redrive;
-    long untilMicros = group.logTimeMicros + command.millis() * 1_000L;
+    MessageQueue queue = group.queue(command.queue());
+    Sweep redrive = queue == null ? null : queue.lastRedrive();
+    long untilMicros = group.logTimeMicros() + command.millis() * 1_000L;
     if (queue != null
         && redrive != null
         && redrive.isRunning()
@@ -113,7 +95,7 @@ public final class Sweeps {
     return new CommandOutcome.Applied();
   }
 
-  /** Finds out when the next sweep of a queue continues. Also called after a restart. */
+  /** Finds out when the next sweep of a queue continues. */
   public void schedule(MessageQueue queue) {
     Sweep next = queue.nextSweep();
     deadlines.replace(queue, next == null ? Long.MAX_VALUE : next.nextMicros());
@@ -122,9 +104,8 @@ public final class Sweeps {
   /** Ends the sweeps of a deleted queue. */
   public void forget(MessageQueue queue) {
     deadlines.forget(queue);
-    Stream.of(queue.purge, queue.redrive)
-        .flatMap(Stream::ofNullable)
-        .filter(Sweep::isRunning)
+    queue.sweeps().stream()
+        .filter(sweep -> sweep.isRunning() && !(sweep.task() instanceof SweepTask.Rekey))
         .map(sweep -> new SweepFinished(queue.id, sweep.finished(group.entry.index())))
         .forEach(group.entry::effect);
   }
@@ -136,14 +117,13 @@ public final class Sweeps {
 
   /**
    * Continues the sweeps that are due, those that have waited longest first. Each gets an equal
-   * share of the entry's limit. Must be called before anything else in the entry, while the store
-   * contains the whole state.
+   * share of the entry's limit.
    *
    * @return whether a tick is needed immediately to continue
    */
-  public boolean step() {
+  public boolean step(EntryContext.Start start) {
     int moves = group.settings().movesPerEntryMax();
-    List<MessageQueue> due = deadlines.due(group.logTimeMicros, Math.min(moves, PER_ENTRY_MAX));
+    List<MessageQueue> due = deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX));
     for (MessageQueue queue : due) {
       Sweep sweep = Objects.requireNonNull(queue.nextSweep());
       int max = moves / due.size();
@@ -153,14 +133,14 @@ public final class Sweeps {
                 queue,
                 advance(
                     queue,
-                    sweep.restingUntil(group.logTimeMicros),
+                    sweep.restingUntil(group.logTimeMicros()),
                     max,
                     message -> remove(queue, message)));
         case SweepTask.Redrive redrive -> write(queue, redrive(queue, sweep, redrive, max));
         case SweepTask.Rekey _ -> throw new IllegalStateException("Only the leader can rekey");
       }
     }
-    return deadlines.nextMicros() <= group.logTimeMicros;
+    return deadlines.nextMicros() <= group.logTimeMicros();
   }
 
   /**
@@ -168,18 +148,18 @@ public final class Sweeps {
    * because there was no leader, it makes up for one second at most.
    */
   private Sweep redrive(MessageQueue queue, Sweep sweep, SweepTask.Redrive redrive, int max) {
-    MessageQueue parent = group.queues.get(redrive.parent());
+    MessageQueue parent = group.queue(redrive.parent());
     if (parent == null) {
       return sweep.finished(group.entry.index());
     }
     long left = redrive.count() == 0 ? Long.MAX_VALUE : redrive.count() - sweep.changed();
     long allowed = Math.min(left, max);
     long intervalMicros = 0;
-    long fromMicros = group.logTimeMicros;
+    long fromMicros = group.logTimeMicros();
     if (redrive.ratePerSecond() > 0) {
       intervalMicros = Math.ceilDiv(SECOND_MICROS, redrive.ratePerSecond());
-      fromMicros = Math.max(sweep.nextMicros(), group.logTimeMicros - SECOND_MICROS);
-      allowed = Math.min(allowed, (group.logTimeMicros - fromMicros) / intervalMicros + 1);
+      fromMicros = Math.max(sweep.nextMicros(), group.logTimeMicros() - SECOND_MICROS);
+      allowed = Math.min(allowed, (group.logTimeMicros() - fromMicros) / intervalMicros + 1);
     }
     Sweep after = advance(queue, sweep, (int) allowed, message -> move(queue, message, parent));
     long moved = after.changed() - sweep.changed();
@@ -235,53 +215,31 @@ public final class Sweeps {
   }
 
   private boolean remove(MessageQueue queue, MessageView message) {
-    take(queue, message);
-    endedMessages.remove(queue, message.message());
+    waiting.end(locate(queue, message), Ending.PURGED);
     return true;
   }
 
   private boolean move(MessageQueue queue, MessageView message, MessageQueue parent) {
-    if (!messageMover.hasRoom()) {
+    if (!deadLetters.hasRoom()) {
       return false;
     }
-    Flow flow = take(queue, message);
-    group.changes.removeFailures(queue.sum, queue.id, message.message());
-    MessageMetadata moved = names.withoutLifetime(queue, message.message());
-    messageMover.move(flow, parent, moved.withoutAttempts());
+    deadLetters.redrive(locate(queue, message), parent);
     return true;
   }
 
-  /** Removes a message from its flow, and returns the flow. */
-  private Flow take(MessageQueue queue, MessageView message) {
-    Flow flow = Objects.requireNonNull(queue.flows.get(message.fairnessKey()));
-    if (message.isUnkeyed()) {
-      unkeyedMessages.remove(
-          flow,
-          new UnkeyedMessageRecord(queue.id, message.position(), flow.key, message.message()));
-    } else if (message.state() == MessageState.DELAYED) {
-      delayedMessages.remove(
-          flow,
-          new DelayedMessageRecord(
-              queue.id,
-              flow.key,
-              message.untilMicros(),
-              message.position(),
-              message.message(),
-              /* isDeadLetter= */ false));
-    } else {
-      backlog.remove(
-          flow, new MessageRecord(queue.id, flow.key, message.position(), message.message()));
-    }
-    return flow;
+  /** Sweeps never concern leased messages. */
+  private static WaitingMessage locate(MessageQueue queue, MessageView view) {
+    Flow flow = Objects.requireNonNull(queue.flow(view.fairnessKey()));
+    return new WaitingMessage(flow, Place.of(view.untilMicros()), view.position(), view.message());
   }
 
   /** Replaces the record of a sweep, and reports its end. */
   private void write(MessageQueue queue, Sweep sweep) {
-    group.write(queue, sweep);
+    queue.setSweep(sweep);
     schedule(queue);
     if (!sweep.isRunning()) {
       group.entry.effect(new SweepFinished(queue.id, sweep));
-      if (queue.rekey != null) {
+      if (queue.lastRekey() != null) {
         group.entry.effect(new KeysNeeded(queue.id)); // Rekeys wait for the end of a purge.
       }
     }

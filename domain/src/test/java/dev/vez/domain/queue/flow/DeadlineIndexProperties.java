@@ -9,9 +9,8 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.queue.scheduling.LeaseDeadlines;
+import dev.vez.domain.queue.MapStore;
 import dev.vez.domain.record.QueueRecord;
-import dev.vez.domain.statemachine.DigestSum;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -99,12 +98,12 @@ class DeadlineIndexProperties {
   }
 
   private static List<MessageQueue> queues() {
-    DigestSum.Total total = new DigestSum.Total();
+    GroupState group = new GroupState(new MapStore());
     return IntStream.range(0, QUEUES)
         .mapToObj(
             number ->
                 new MessageQueue(
-                    new QueueRecord(new QueueId(1, number), 1_000), Digest.ZERO, total))
+                    group, new QueueRecord(new QueueId(1, number), 1_000), Digest.ZERO))
         .toList();
   }
 

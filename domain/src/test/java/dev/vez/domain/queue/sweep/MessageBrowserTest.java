@@ -94,8 +94,10 @@ class MessageBrowserTest {
   @Test
   void shouldKnowNoOtherQueue() {
     assertThat(
-            group.machine.messages(
-                new QueueId(9, 9), MessageState.READY, null, MessageCursor.START, 1))
+            group
+                .machine
+                .queries()
+                .messages(new QueueId(9, 9), MessageState.READY, null, MessageCursor.START, 1))
         .isEmpty();
   }
 
@@ -112,6 +114,6 @@ class MessageBrowserTest {
   }
 
   private MessagePage page(MessageState state, @Nullable String key, MessageCursor from, int max) {
-    return group.machine.messages(QUEUE, state, key, from, max).orElseThrow();
+    return group.machine.queries().messages(QUEUE, state, key, from, max).orElseThrow();
   }
 }

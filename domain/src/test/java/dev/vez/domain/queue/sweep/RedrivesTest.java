@@ -83,7 +83,8 @@ class RedrivesTest {
     MessageMetadata message = group.waiting(QUEUE).getFirst().message();
     assertThat(message.weight()).isEqualTo(3);
     assertThat(message.throttleKeys()).containsExactly("x", "y");
-    assertThat(group.machine.flows(QUEUE, 1)).containsExactly(new FlowCounts("a", 1, 0, 3));
+    assertThat(group.machine.queries().flows(QUEUE, 1))
+        .containsExactly(new FlowCounts("a", 1, 0, 3));
   }
 
   @Test
@@ -161,9 +162,9 @@ class RedrivesTest {
   @Test
   void shouldMoveOneKeyOnly() {
     die("a", "b", "b", "c");
-    assertThat(group.machine.redrivable(DEAD_LETTERS, "b")).isEqualTo(2);
-    assertThat(group.machine.redrivable(DEAD_LETTERS, null)).isEqualTo(4);
-    assertThat(group.machine.redrivable(DEAD_LETTERS, "none")).isZero();
+    assertThat(group.machine.queries().redrivable(DEAD_LETTERS, "b")).isEqualTo(2);
+    assertThat(group.machine.queries().redrivable(DEAD_LETTERS, null)).isEqualTo(4);
+    assertThat(group.machine.queries().redrivable(DEAD_LETTERS, "none")).isZero();
     group.apply(redrive(0, "b", 0));
 
     runToTheEnd();
@@ -196,7 +197,7 @@ class RedrivesTest {
     die(times(25, "a"));
     group.apply(ALL);
     group.apply(new Tick());
-    assertThat(group.machine.redrivesUnderWay()).containsExactly(DEAD_LETTERS);
+    assertThat(group.machine.queries().redrivesUnderWay()).containsExactly(DEAD_LETTERS);
 
     group.apply(new PauseRedrive(DEAD_LETTERS, 3_000));
     group.apply(new PauseRedrive(DEAD_LETTERS, 1_000));
@@ -209,7 +210,7 @@ class RedrivesTest {
     runToTheEnd();
     assertThat(redriven).isEqualTo(25);
     assertThat(group.waiting(QUEUE)).hasSize(25);
-    assertThat(group.machine.redrivesUnderWay()).isEmpty();
+    assertThat(group.machine.queries().redrivesUnderWay()).isEmpty();
   }
 
   @Test

@@ -47,7 +47,7 @@ class RekeysTest {
 
     assertThat(keys()).containsExactly("even2", "even4", "even6", "odd1", "odd3", "odd5", "odd7");
     assertThat(done.changed()).isEqualTo(7);
-    assertThat(group.machine.queuesToRekey()).isEmpty();
+    assertThat(group.machine.queries().queuesToRekey()).isEmpty();
   }
 
   @Test
@@ -55,10 +55,10 @@ class RekeysTest {
     group.apply(group.enqueue("a", "a"));
     group.apply(START);
 
-    group.apply(verdicts(group.machine.nextToRekey(QUEUE, 10).orElseThrow(), 1));
+    group.apply(verdicts(group.machine.queries().nextToRekey(QUEUE, 10).orElseThrow(), 1));
 
     assertThat(keys()).containsExactly("a1", "a2");
-    assertThat(group.machine.queuesToRekey()).isEmpty();
+    assertThat(group.machine.queries().queuesToRekey()).isEmpty();
   }
 
   @Test
@@ -114,7 +114,7 @@ class RekeysTest {
     group.apply(nack(leased.get(1)));
     runToTheEnd(1);
     group.apply(nack(leased.get(2), new NackVerdict.Retry(1_000)));
-    assertThat(group.machine.queuesToRekey()).isEmpty();
+    assertThat(group.machine.queries().queuesToRekey()).isEmpty();
     group.advance(2 * SECOND);
     assertThat(group.apply(new Tick()).effects()).contains(new KeysNeeded(QUEUE));
     runToTheEnd(1);
@@ -127,7 +127,7 @@ class RekeysTest {
   void shouldNotTouchAMessageThatWasLeasedInTheMeantime() {
     group.apply(group.enqueue("a", "a"));
     group.apply(START);
-    RekeyMessages verdicts = verdicts(group.machine.nextToRekey(QUEUE, 9).orElseThrow());
+    RekeyMessages verdicts = verdicts(group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow());
     group.attach(1);
 
     group.apply(verdicts);
@@ -141,7 +141,7 @@ class RekeysTest {
   void shouldIgnoreVerdictsOfAReplacedRekey() {
     group.apply(group.enqueue("a", "a"));
     group.apply(START);
-    RekeyMessages late = verdicts(group.machine.nextToRekey(QUEUE, 9).orElseThrow());
+    RekeyMessages late = verdicts(group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow());
     group.apply(START);
 
     group.apply(late);
@@ -161,8 +161,8 @@ class RekeysTest {
     group.apply(group.enqueue(keys));
     group.apply(START);
 
-    while (!group.machine.queuesToRekey().isEmpty()) {
-      RekeyBatch batch = group.machine.nextToRekey(QUEUE, 5).orElseThrow();
+    while (!group.machine.queries().queuesToRekey().isEmpty()) {
+      RekeyBatch batch = group.machine.queries().nextToRekey(QUEUE, 5).orElseThrow();
       group.apply(verdicts(batch));
       assertThat(group.store.all(FlowRecord.class))
           .filteredOn(flow -> flow.fairnessKey().equals("a"))
@@ -182,7 +182,7 @@ class RekeysTest {
     group.apply(START);
     runToTheEnd(1);
     group.apply(nack(leased));
-    RekeyMessages late = verdicts(group.machine.nextToRekey(QUEUE, 1).orElseThrow());
+    RekeyMessages late = verdicts(group.machine.queries().nextToRekey(QUEUE, 1).orElseThrow());
 
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge("a", Long.MAX_VALUE)), late);
     group.apply(new Tick());
@@ -197,12 +197,12 @@ class RekeysTest {
     Arrays.fill(keys, "z");
     group.apply(group.enqueue(keys));
     group.apply(START);
-    RekeyMessages late = verdicts(group.machine.nextToRekey(QUEUE, 5).orElseThrow());
+    RekeyMessages late = verdicts(group.machine.queries().nextToRekey(QUEUE, 5).orElseThrow());
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)));
 
     group.apply(late);
     assertThat(keys()).allMatch(key -> key.startsWith("z"));
-    assertThat(group.machine.queuesToRekey()).isEmpty();
+    assertThat(group.machine.queries().queuesToRekey()).isEmpty();
     boolean isAskedAgain = false;
     while (group.counts().pending() > 0) {
       isAskedAgain |= group.apply(new Tick()).effects().contains(new KeysNeeded(QUEUE));
@@ -221,11 +221,11 @@ class RekeysTest {
 
   /** Does what the leader does. */
   private Sweep runToTheEnd(int max) {
-    for (int i = 0; !group.machine.queuesToRekey().isEmpty(); i++) {
+    for (int i = 0; !group.machine.queries().queuesToRekey().isEmpty(); i++) {
       assertThat(i).as("entries").isLessThan(1_000);
-      group.apply(verdicts(group.machine.nextToRekey(QUEUE, max).orElseThrow()));
+      group.apply(verdicts(group.machine.queries().nextToRekey(QUEUE, max).orElseThrow()));
     }
-    return group.machine.rekey(QUEUE).orElseThrow();
+    return group.machine.queries().rekey(QUEUE).orElseThrow();
   }
 
   private static RekeyMessages verdicts(RekeyBatch batch) {

@@ -1,4 +1,4 @@
-package dev.vez.domain.queue.retry;
+package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
@@ -10,22 +10,15 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.LeaseRegistry;
 import dev.vez.domain.queue.flow.LimitTable;
 import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.ParkedFlows;
-import dev.vez.domain.queue.flow.Throttler;
-import dev.vez.domain.queue.scheduling.Backlog;
-import dev.vez.domain.queue.scheduling.EndedMessages;
-import dev.vez.domain.queue.scheduling.LeaseRegistry;
-import dev.vez.domain.queue.scheduling.MessageNames;
-import dev.vez.domain.queue.scheduling.UnkeyedMessages;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.LeaseRecord;
-import dev.vez.domain.record.QueueRecord;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles failed attempts: the message is retried, immediately or later, or moves to the
@@ -34,64 +27,47 @@ import org.jspecify.annotations.Nullable;
 public final class FailedDeliveries {
 
   private final GroupState group;
+  private final WaitingMessages waiting;
+  private final EndedMessages ended;
   private final LeaseRegistry leases;
-  private final Backlog backlog;
-  private final UnkeyedMessages unkeyedMessages;
-  private final DelayedMessages delayedMessages;
   private final DeadLetters deadLetters;
-  private final Throttler throttler;
   private final LimitTable limitTable;
-  private final ParkedFlows parkedFlows;
-  private final EndedMessages endedMessages;
-  private final MessageNames names;
 
   public FailedDeliveries(
       GroupState group,
       LeaseRegistry leases,
-      Backlog backlog,
-      UnkeyedMessages unkeyedMessages,
-      DelayedMessages delayedMessages,
-      DeadLetters deadLetters,
-      Throttler throttler,
       LimitTable limitTable,
-      ParkedFlows parkedFlows,
-      EndedMessages endedMessages,
-      MessageNames names) {
+      WaitingMessages waiting,
+      DeadLetters deadLetters,
+      EndedMessages ended) {
     this.group = group;
     this.leases = leases;
-    this.backlog = backlog;
-    this.unkeyedMessages = unkeyedMessages;
-    this.delayedMessages = delayedMessages;
-    this.deadLetters = deadLetters;
-    this.throttler = throttler;
     this.limitTable = limitTable;
-    this.parkedFlows = parkedFlows;
-    this.endedMessages = endedMessages;
-    this.names = names;
+    this.waiting = waiting;
+    this.deadLetters = deadLetters;
+    this.ended = ended;
   }
 
   /** Handles a nack from the consumer. */
-  public NackMessage.Outcome nacked(Lease lease, NackMessage command) {
+  NackMessage.Outcome nacked(Lease lease, NackMessage command) {
     FailedAttempt attempt =
         new FailedAttempt(
             lease.message.nextAttempt(), command.kind(), command.failedAtMillis(), command.error());
-    if (command.kind() == FailedAttempt.Kind.NACKED) {
-      leases.noteWork(lease, command.report());
-    }
-    NackMessage.Outcome outcome = fail(lease, attempt, command.verdict());
-    throttler.correct(lease, command.report().used());
-    return outcome;
+    WorkReport report =
+        command.kind() == FailedAttempt.Kind.NACKED ? command.report() : WorkReport.NONE;
+    return fail(lease, attempt, command.verdict(), report);
   }
 
   /** Counts failed attempts that no consumer has reported, or has them judged. */
-  public FailLeases.Outcome failed(@Nullable MessageQueue queue, FailLeases command) {
+  public FailLeases.Outcome failed(FailLeases command) {
+    MessageQueue queue = group.queue(command.queue());
     int counted = 0;
     int deadLettered = 0;
     for (LeasedMessage each : command.messages()) {
-      Lease lease = queue == null ? null : LeaseRegistry.find(queue, each.id());
+      Lease lease = queue == null ? null : queue.lease(each.id());
       if (lease == null
           || !lease.id.equals(each.lease())
-          || lease.state == LeaseRecord.State.ACTIVE // Its consumer has extended it meanwhile.
+          || lease.isActive() // Its consumer has extended it meanwhile.
           || lease.hasFailed()) {
         continue;
       }
@@ -99,7 +75,7 @@ public final class FailedDeliveries {
         awaitVerdict(lease, command.kind());
       } else {
         counted++;
-        if (fail(lease, attempt(lease, command.kind()), new NackVerdict.Backoff())
+        if (fail(lease, attempt(lease, command.kind()), new NackVerdict.Backoff(), WorkReport.NONE)
             instanceof NackMessage.DeadLettered) {
           deadLettered++;
         }
@@ -110,12 +86,14 @@ public final class FailedDeliveries {
 
   /** Asks the leader about a lease whose deadline has passed, for the first time or again. */
   void overdue(Lease lease) {
-    switch (lease.state) {
+    switch (lease.state()) {
       case EXPIRED, DISCONNECTED -> {
-        await(lease, lease.state);
+        await(lease, lease.state());
         group.entry.effect(
             new LeaseOverdue(
-                lease.flow.queue.id, leased(lease), lease.state == LeaseRecord.State.DISCONNECTED));
+                lease.flow.queue.id,
+                leased(lease),
+                lease.state() == LeaseRecord.State.DISCONNECTED));
       }
       case ACTIVE -> throw new IllegalStateException("Lease " + lease.id + " has not expired");
       case FAILED_BY_EXPIRY -> awaitVerdict(lease, FailedAttempt.Kind.EXPIRED);
@@ -142,38 +120,31 @@ public final class FailedDeliveries {
 
   private FailedAttempt attempt(Lease lease, FailedAttempt.Kind kind) {
     return new FailedAttempt(
-        lease.message.nextAttempt(), kind, group.logTimeMicros / 1_000, /* error= */ "");
+        lease.message.nextAttempt(), kind, group.logTimeMicros() / 1_000, /* error= */ "");
   }
 
-  private NackMessage.Outcome fail(Lease lease, FailedAttempt attempt, NackVerdict verdict) {
+  private NackMessage.Outcome fail(
+      Lease lease, FailedAttempt attempt, NackVerdict verdict, WorkReport report) {
+    leases.end(lease, report);
     if (verdict instanceof NackVerdict.Pause pause) {
       return pause(lease, attempt, pause);
     }
-    Flow flow = lease.flow;
-    MessageQueue queue = flow.queue;
-    leases.end(lease);
-    if (lease.isLast) {
-      endedMessages.dropSuperseded(queue, lease.message);
+    MessageQueue queue = lease.flow.queue;
+    if (lease.isLast()) {
+      ended.endSuperseded(queue, lease.message);
       return new NackMessage.Dropped(lease.message.nextAttempt());
     }
     FailureHistory history = deadLetters.historyOf(queue, lease.message).with(attempt);
     MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
     boolean isDead = isDead(queue, message, verdict);
-    MessageQueue target = isDead ? deadLetters.targetOf(queue) : null;
-    if (target != null) {
-      message = names.withoutLifetime(queue, message);
-    }
+    MessageQueue target = isDead ? queue.deadLetterQueue() : null;
     if (target != null && deadLetters.hasRoom()) {
-      deadLetters.move(flow, target, lease.message, message, history);
+      deadLetters.add(lease.flow, target, lease.message, message, history);
       return new NackMessage.DeadLettered(message.attempts());
     }
-    group.changes.replaceFailures(
-        queue.sum,
-        lease.message,
-        new FailureHistoryRecord(queue.id, message.enqueued(), history),
-        message.failuresHash());
+    write(lease, message, history);
     if (target != null) {
-      delay(lease, message, group.logTimeMicros, true);
+      deadLetters.addLater(lease.flow, positionOfDelay(lease), message);
       return new NackMessage.DeadLettered(message.attempts());
     }
     if (isDead) {
@@ -181,6 +152,15 @@ public final class FailedDeliveries {
     }
     retry(lease, message, verdict);
     return new NackMessage.Retried(message.attempts(), isDead);
+  }
+
+  private void write(Lease lease, MessageMetadata message, FailureHistory history) {
+    MessageQueue queue = lease.flow.queue;
+    group.changes.replaceFailures(
+        queue.sum,
+        lease.message,
+        new FailureHistoryRecord(queue.id, message.enqueued(), history),
+        message.failuresHash());
   }
 
   /**
@@ -191,31 +171,24 @@ public final class FailedDeliveries {
   private NackMessage.Outcome pause(Lease lease, FailedAttempt attempt, NackVerdict.Pause verdict) {
     MessageQueue queue = lease.flow.queue;
     MessageMetadata message = lease.message;
-    long untilMicros = group.logTimeMicros + verdict.delayMillis() * 1_000;
-    leases.end(lease);
+    long untilMicros = group.logTimeMicros() + verdict.delayMillis() * 1_000;
+
     boolean isThrottleKeyPaused =
         verdict.throttleKey() != null
             && message.throttleKeys().contains(verdict.throttleKey())
             && limitTable.pause(queue, verdict.throttleKey(), untilMicros);
     if (!isThrottleKeyPaused) {
-      parkedFlows.pause(lease.flow, untilMicros);
+      lease.flow.pauseUntil(untilMicros);
       FailureHistory history = deadLetters.historyOf(queue, lease.message).with(attempt);
       message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
-      group.changes.replaceFailures(
-          queue.sum,
-          lease.message,
-          new FailureHistoryRecord(queue.id, message.enqueued(), history),
-          message.failuresHash());
+      write(lease, message, history);
     }
-    leases.putBack(lease, message);
+    waiting.putBack(lease, message);
     return new NackMessage.Paused(message.attempts());
   }
 
   private boolean isDead(MessageQueue queue, MessageMetadata message, NackVerdict verdict) {
-    int max =
-        queue.maxAttempts == QueueRecord.MAX_ATTEMPTS_OF_GROUP
-            ? group.settings().maxAttempts()
-            : queue.maxAttempts;
+    int max = queue.maxAttempts();
     return switch (verdict) {
       case NackVerdict.DeadLetter() -> true;
       case NackVerdict.Retry _, NackVerdict.Backoff _ -> max > 0 && message.attempts() >= max;
@@ -229,20 +202,17 @@ public final class FailedDeliveries {
             ? chosen
             : RetryBackoff.delayMillis(message, lease.flow.queue.keySettings.retryDelayMaxMillis());
     if (delayMillis > 0) {
-      delay(lease, message, group.logTimeMicros + delayMillis * 1_000, false);
-    } else if (endedMessages.dropExpired(lease.flow.queue, message)) {
-      return;
-    } else if (lease.flow.queue.hasOldKeys(lease.id.index())) {
-      unkeyedMessages.put(lease.flow, group.entry.nextPosition(), message);
+      Place place = new Place.Delayed(group.logTimeMicros() + delayMillis * 1_000, false);
+      waiting.put(lease.flow, place, positionOfDelay(lease), message);
     } else {
-      backlog.putAtTail(lease.flow, message);
+      waiting.putBack(lease.flow, lease.id.index(), /* position= */ null, message);
     }
   }
 
-  private void delay(Lease lease, MessageMetadata message, long dueMicros, boolean isDeadLetter) {
-    // The old position shows that the message still has old keys when its delay ends.
-    MessagePosition position =
-        lease.flow.queue.hasOldKeys(lease.id.index()) ? lease.position : group.entry.nextPosition();
-    delayedMessages.put(lease.flow, position, message, dueMicros, isDeadLetter);
+  /** The old position shows that the message still has old keys when its delay ends. */
+  private MessagePosition positionOfDelay(Lease lease) {
+    return lease.flow.queue.hasOldKeys(lease.id.index())
+        ? lease.position
+        : group.entry.nextPosition();
   }
 }

@@ -1,4 +1,4 @@
-package dev.vez.domain.queue.retry;
+package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.message.MessageMetadata;
 

@@ -1,4 +1,4 @@
-package dev.vez.domain.queue.retry;
+package dev.vez.domain.queue.lifecycle;
 
 import static dev.vez.domain.queue.GroupFixture.DEAD_LETTERS;
 import static dev.vez.domain.queue.GroupFixture.QUEUE;
@@ -37,6 +37,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -270,11 +271,15 @@ class FailedDeliveriesTest {
     DelayedMessageRecord delayed = group.store.all(DelayedMessageRecord.class).getFirst();
     AckReturnedMessage ack =
         new AckReturnedMessage(
-            QUEUE, job.message().id(), "a", delayed.position(), delayed.dueMicros());
+            QUEUE, job.message().id(), "a", delayed.position(), Place.of(delayed.dueMicros()));
     assertThat(
             group.outcome(
                 new AckReturnedMessage(
-                    QUEUE, job.message().id(), "a", delayed.position(), delayed.dueMicros() + 1)))
+                    QUEUE,
+                    job.message().id(),
+                    "a",
+                    delayed.position(),
+                    Place.of(delayed.dueMicros() + 1))))
         .isEqualTo(new CommandOutcome.LeaseNotFound());
 
     assertThat(group.outcome(ack)).isEqualTo(new CommandOutcome.Applied());

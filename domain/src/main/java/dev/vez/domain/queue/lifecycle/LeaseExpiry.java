@@ -1,9 +1,8 @@
-package dev.vez.domain.queue.retry;
+package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.scheduling.LeaseDeadlines;
-import dev.vez.domain.queue.scheduling.LeaseRegistry;
+import dev.vez.domain.queue.flow.LeaseRegistry;
 import dev.vez.domain.record.LeaseRecord;
 
 /**
@@ -20,17 +19,11 @@ public final class LeaseExpiry {
   private static final long GRACE_MICROS = 500_000;
 
   private final GroupState group;
-  private final LeaseDeadlines deadlines;
   private final LeaseRegistry leases;
   private final FailedDeliveries failedDeliveries;
 
-  public LeaseExpiry(
-      GroupState group,
-      LeaseDeadlines deadlines,
-      LeaseRegistry leases,
-      FailedDeliveries failedDeliveries) {
+  public LeaseExpiry(GroupState group, LeaseRegistry leases, FailedDeliveries failedDeliveries) {
     this.group = group;
-    this.deadlines = deadlines;
     this.leases = leases;
     this.failedDeliveries = failedDeliveries;
   }
@@ -42,15 +35,15 @@ public final class LeaseExpiry {
    */
   public boolean expire() {
     int left = group.settings().expiriesPerEntryMax();
-    Lease due = deadlines.firstDue(group.logTimeMicros);
+    Lease due = leases.firstOverdue();
     while (due != null && left > 0) {
-      if (due.state == LeaseRecord.State.ACTIVE) {
-        leases.await(due, LeaseRecord.State.EXPIRED, group.logTimeMicros + GRACE_MICROS);
+      if (due.isActive()) {
+        leases.await(due, LeaseRecord.State.EXPIRED, group.logTimeMicros() + GRACE_MICROS);
       } else {
         failedDeliveries.overdue(due);
       }
       left--;
-      due = deadlines.firstDue(group.logTimeMicros);
+      due = leases.firstOverdue();
     }
     return due != null;
   }

@@ -1,10 +1,10 @@
-package dev.vez.domain.queue.scheduling;
+package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -54,27 +54,22 @@ public final class MessageNames {
             .orElse(null);
   }
 
-  /**
-   * Notes where a message waits from now on. If it has a name, the name belongs to it.
-   *
-   * @param dueMicros end of its delay, 0 if it is pending, {@link UnkeyedMessages#NEVER_MICROS} if
-   *     it waits for its keys
-   */
-  public void put(Flow flow, MessagePosition position, long dueMicros, MessageMetadata message) {
+  /** Notes where a message waits from now on. If it has a name, the name belongs to it. */
+  void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
     String name = message.lifetime().name();
     if (name.isEmpty()) {
       return;
     }
     MessageQueue queue = flow.queue;
     Named earlier = find(queue, name);
-    NameRecord record = new NameRecord(queue.id, name, message.id(), flow.key, dueMicros, position);
+    NameRecord record = new NameRecord(queue.id, name, message.id(), flow.key, place, position);
     group.changes.replace(
         queue.sum, earlier == null ? Digest.ZERO : group.changes.hashOf(earlier.record()), record);
     changed.put(new NameOf(queue.id, name), new Named(record, message));
   }
 
   /** Removes the name of a message that has ended, unless a newer message has the name. */
-  public void remove(MessageQueue queue, MessageMetadata message) {
+  void remove(MessageQueue queue, MessageMetadata message) {
     String name = message.lifetime().name();
     Named named = name.isEmpty() ? null : find(queue, name);
     if (named != null && named.record().message().equals(message.id())) {
@@ -83,17 +78,8 @@ public final class MessageNames {
     }
   }
 
-  /**
-   * Returns a message without a name and an expiry. Dead letters have neither, also after a
-   * redrive.
-   */
-  public MessageMetadata withoutLifetime(MessageQueue queue, MessageMetadata message) {
-    remove(queue, message);
-    return message.with(Lifetime.NONE, message.enqueuedAtMillis());
-  }
-
   /** Ends the entry. */
-  public void flush() {
+  void flush() {
     changed.clear();
   }
 }

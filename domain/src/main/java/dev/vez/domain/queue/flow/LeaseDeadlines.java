@@ -1,38 +1,40 @@
-package dev.vez.domain.queue.scheduling;
+package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.QueueDeadlines;
 import java.util.NavigableSet;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the lease that is due first, over all queues of a group: at its deadline, or for its next
- * charge. Each queue is registered with a time at or before that of its first lease. The
- * registration is corrected only when necessary, so that an ack does not cost anything here.
+ * Finds the lease that is due first, over all queues: at its deadline, or for its next charge. Each
+ * queue is registered with a time at or before that of its first lease. The registration is
+ * corrected only when necessary, so that an ack does not cost anything here.
  */
-public final class LeaseDeadlines {
+final class LeaseDeadlines {
 
   private final Function<MessageQueue, NavigableSet<Lease>> leases;
   private final ToLongFunction<Lease> time;
+  private final ObjLongConsumer<Lease> setTime;
   private final QueueDeadlines queues;
 
   private LeaseDeadlines(
       Function<MessageQueue, NavigableSet<Lease>> leases,
       ToLongFunction<Lease> time,
+      ObjLongConsumer<Lease> setTime,
       QueueDeadlines queues) {
     this.leases = leases;
     this.time = time;
+    this.setTime = setTime;
     this.queues = queues;
   }
 
   /** Creates an empty index of the times at which leases expire. */
-  public static LeaseDeadlines ofExpiry() {
+  static LeaseDeadlines ofExpiry() {
     return new LeaseDeadlines(
         queue -> queue.deadlines,
         lease -> lease.deadlineMicros,
+        (lease, micros) -> lease.deadlineMicros = micros,
         new QueueDeadlines(QueueDeadlines.Kind.LEASE_EXPIRY));
   }
 
@@ -41,28 +43,40 @@ public final class LeaseDeadlines {
     return new LeaseDeadlines(
         queue -> queue.charges,
         lease -> lease.nextChargeMicros,
+        (lease, micros) -> lease.nextChargeMicros = micros,
         new QueueDeadlines(QueueDeadlines.Kind.WORKER_TIME_CHARGE));
   }
 
   /** Adds a lease to those of its queue. */
-  public void add(Lease lease) {
+  void add(Lease lease) {
     MessageQueue queue = lease.flow.queue;
     leases.apply(queue).add(lease);
     queues.note(queue, time.applyAsLong(lease));
   }
 
-  /** Removes a lease from those of its queue. Call this before its time changes. */
-  public void remove(Lease lease) {
+  /** Removes a lease from those of its queue. */
+  void remove(Lease lease) {
     leases.apply(lease.flow.queue).remove(lease);
   }
 
+  /** Changes the time of a lease, {@link Long#MAX_VALUE} for never. */
+  void set(Lease lease, long micros) {
+    if (time.applyAsLong(lease) != Long.MAX_VALUE) {
+      remove(lease);
+    }
+    setTime.accept(lease, micros);
+    if (micros != Long.MAX_VALUE) {
+      add(lease);
+    }
+  }
+
   /** Removes a deleted queue. */
-  public void forget(MessageQueue queue) {
+  void forget(MessageQueue queue) {
     queues.forget(queue);
   }
 
   /** Returns the lease that is due first, or null if none is due at {@code nowMicros}. */
-  public @Nullable Lease firstDue(long nowMicros) {
+  @Nullable Lease firstDue(long nowMicros) {
     for (MessageQueue queue = queues.firstDue(nowMicros);
         queue != null;
         queue = queues.firstDue(nowMicros)) {
@@ -79,7 +93,7 @@ public final class LeaseDeadlines {
   /**
    * Returns a time at or before that of the first lease, {@link Long#MAX_VALUE} if there are none.
    */
-  public long nextMicros() {
+  long nextMicros() {
     return queues.nextMicros();
   }
 }

@@ -1,0 +1,111 @@
+package dev.vez.domain.queue;
+
+import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.EnqueueMessages.MessageOutcome;
+import dev.vez.domain.hash.XxHash64;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Schedule;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.lifecycle.Schedules;
+import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.record.PayloadRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Accepts or rejects new messages. */
+final class Enqueues {
+
+  private final GroupState group;
+  private final WaitingMessages waiting;
+  private final Schedules schedules;
+  private final IdempotencyKeys idempotencyKeys;
+
+  Enqueues(
+      GroupState group,
+      WaitingMessages waiting,
+      Schedules schedules,
+      IdempotencyKeys idempotencyKeys) {
+    this.group = group;
+    this.waiting = waiting;
+    this.schedules = schedules;
+    this.idempotencyKeys = idempotencyKeys;
+  }
+
+  EnqueueMessages.Outcome enqueue(EnqueueMessages command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    List<NewMessage> messages = command.messages();
+    List<MessageOutcome> outcomes = null; // Only needed if a message is not accepted.
+    for (int i = 0; i < messages.size(); i++) {
+      MessageOutcome outcome = decide(queue, messages.get(i), command);
+      if (outcome instanceof MessageOutcome.Accepted) {
+        put(queue, messages.get(i));
+      } else if (outcomes == null) {
+        outcomes = new ArrayList<>(Collections.nCopies(i, MessageOutcome.Accepted.INSTANCE));
+      }
+      if (outcomes != null) {
+        outcomes.add(outcome);
+      }
+    }
+    return outcomes == null
+        ? new EnqueueMessages.Enqueued()
+        : new EnqueueMessages.PerMessage(outcomes);
+  }
+
+  private MessageOutcome decide(MessageQueue queue, NewMessage message, EnqueueMessages command) {
+    MessageOutcome refusal = refuseAtFullBacklog(queue, message);
+    if (refusal == null
+        && !group.fairLimits.allowsKey(
+            queue, message.fairnessKey(), command.fairnessKeyBytesMax())) {
+      refusal = new MessageOutcome.TooManyFairnessKeys();
+    }
+    if (!message.idempotencyKey().isEmpty()) {
+      // A duplicate gets the ID of the first message, however full the backlog is.
+      return idempotencyKeys.decide(queue, message, refusal);
+    }
+    return refusal == null ? MessageOutcome.Accepted.INSTANCE : refusal;
+  }
+
+  private @Nullable MessageOutcome refuseAtFullBacklog(MessageQueue queue, NewMessage message) {
+    if (!queue.keySettings.limitsBacklogs()) {
+      return null;
+    }
+    String fairnessKey = message.fairnessKey();
+    long max = queue.keySettings.backlogMax(fairnessKey);
+    Flow flow = queue.flow(fairnessKey);
+    long backlog = flow == null ? 0 : flow.pending() + flow.delayed();
+    return backlog < max
+            || (backlog == max
+                && schedules.isWaiting(queue, message.schedule().name(), fairnessKey))
+        ? null
+        : new MessageOutcome.BacklogFull(max);
+  }
+
+  private void put(MessageQueue queue, NewMessage message) {
+    Flow flow = queue.flowFor(message.fairnessKey());
+    MessagePosition position = group.entry.nextPosition();
+    MessageMetadata info = message.metadata().enqueuedAt(position, XxHash64.of(message.payload()));
+    group.changes.putPayload(
+        queue.sum, new PayloadRecord(queue.id, position, message.payload()), info.payloadHash());
+
+    if (message.schedule().equals(Schedule.NONE)) {
+      flow.setWeight(info.weight());
+      waiting.put(flow, Place.PENDING, position, info);
+    } else {
+      schedules.enqueue(flow, info, message.schedule());
+    }
+    if (!message.idempotencyKey().isEmpty()) {
+      idempotencyKeys.add(queue, message, position);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package dev.vez.domain.queue;
+
+import dev.vez.domain.catalogue.Catalogue;
+import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.MessageCursor;
+import dev.vez.domain.message.MessageState;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.scheduling.DeliveryStatusReader;
+import dev.vez.domain.queue.scheduling.WaitSampler;
+import dev.vez.domain.queue.stats.DeliveryStatus;
+import dev.vez.domain.queue.stats.FlowCounts;
+import dev.vez.domain.queue.stats.LongestWaits;
+import dev.vez.domain.queue.stats.MessagePage;
+import dev.vez.domain.queue.stats.QueueCounts;
+import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.TokenBucketLevel;
+import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.Sweep;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the state of a {@link QueueStateMachine} between two entries. No query affects the result
+ * of an entry.
+ */
+public final class QueueQueries {
+
+  private final QueueStateMachineParts parts;
+  private final GroupState group;
+  private final WaitSampler waitSampler;
+
+  QueueQueries(QueueStateMachineParts parts) {
+    this.parts = parts;
+    this.group = parts.group;
+    this.waitSampler = new WaitSampler(group);
+  }
+
+  /** Returns the catalogue. Its views change with the next entry. */
+  public Catalogue catalogue() {
+    return parts.catalogue;
+  }
+
+  /**
+   * Returns the log index of the last entry with a command for the catalogue; 0 if there was none
+   * since the state machine was restored.
+   */
+  public long catalogueIndex() {
+    return parts.catalogueIndex;
+  }
+
+  /** Returns the log time of the last entry, in microseconds. */
+  public long logTimeMicros() {
+    return group.logTimeMicros();
+  }
+
+  /** Returns the group's settings, or empty if the group never had a leader. */
+  public Optional<GroupSettings> settings() {
+    return group.isInitialized() ? Optional.of(group.settings()) : Optional.empty();
+  }
+
+  /** Returns the counts of all queues, ordered by ID. */
+  public List<QueueCounts> counts() {
+    return group.queues().stream().map(MessageQueue::counts).toList();
+  }
+
+  /** Returns the counts of one queue. */
+  public Optional<QueueCounts> counts(QueueId id) {
+    return queue(id).map(MessageQueue::counts);
+  }
+
+  /**
+   * Returns the counts of the first {@code max} flows of a queue in scheduling order, followed by
+   * flows that wait because of limits of their own and flows that wait for shared limits.
+   */
+  public List<FlowCounts> flows(QueueId id, int max) {
+    return queue(id).stream()
+        .flatMap(queue -> queue.flows(max).stream())
+        .map(Flow::counts)
+        .toList();
+  }
+
+  /**
+   * Returns why the messages of a queue wait, or empty if it does not exist.
+   *
+   * @param fairnessKey the only key to describe, or null for the first {@code max} keys
+   */
+  public Optional<DeliveryStatus> deliveryStatus(
+      QueueId id, @Nullable String fairnessKey, int max) {
+    return queue(id).map(queue -> DeliveryStatusReader.read(group, queue, fairnessKey, max));
+  }
+
+  /**
+   * Returns the same as {@link #deliveryStatus}, but with the {@code max} keys whose next messages
+   * have waited longest. Looks at all flows of the queue, so it must not be called often.
+   */
+  public Optional<DeliveryStatus> longestWaiting(QueueId id, int max) {
+    return queue(id).map(queue -> DeliveryStatusReader.longestWaiting(group, queue, max));
+  }
+
+  /**
+   * Returns a page of a queue's messages, or empty if the queue does not exist.
+   *
+   * @param onlyKey the only fairness key to read, or null for all
+   * @param max maximum number of messages, 1 or greater
+   */
+  public Optional<MessagePage> messages(
+      QueueId id, MessageState state, @Nullable String onlyKey, MessageCursor from, int max) {
+    return queue(id)
+        .map(queue -> parts.messageBrowser.read(queue, state, onlyKey, from, Long.MAX_VALUE, max));
+  }
+
+  /** Returns the message with a name, or an empty page; empty if the queue does not exist. */
+  public Optional<MessagePage> message(QueueId id, String name) {
+    return queue(id).map(queue -> parts.messageBrowser.named(queue, name));
+  }
+
+  /**
+   * Returns the flows that wait longest, as far as this and earlier calls have found them. Looks at
+   * a limited number of flows.
+   */
+  public LongestWaits longestWaits() {
+    return waitSampler.sample();
+  }
+
+  /**
+   * Returns the next messages for which a rekey of the queue needs verdicts, or empty if it needs
+   * none.
+   *
+   * @param max maximum number of messages of each state, 1 or greater
+   */
+  public Optional<RekeyBatch> nextToRekey(QueueId id, int max) {
+    return queue(id)
+        .map(queue -> parts.messageBrowser.nextToRekey(queue, parts.catalogueIndex, max));
+  }
+
+  /** Returns the queues for which {@link #nextToRekey} is not empty. */
+  public List<QueueId> queuesToRekey() {
+    return group.queues().stream()
+        .map(queue -> queue.id)
+        .filter(id -> nextToRekey(id, 1).isPresent())
+        .toList();
+  }
+
+  /** Returns the progress or result of the last rekey of a queue. */
+  public Optional<Sweep> rekey(QueueId id) {
+    return queue(id).map(MessageQueue::lastRekey);
+  }
+
+  /**
+   * Returns the levels of the first {@code max} token buckets at the current log time, ordered by
+   * key.
+   */
+  public List<TokenBucketLevel> buckets(int max) {
+    return parts.limitTable.levels(max);
+  }
+
+  /** Returns the dead-letter queues with a redrive in progress. */
+  public List<QueueId> redrivesUnderWay() {
+    return group.queues().stream()
+        .filter(MessageQueue::isRedriving)
+        .map(queue -> queue.id)
+        .toList();
+  }
+
+  /** Returns the number of messages in a dead-letter queue that a redrive would move now. */
+  public long redrivable(QueueId id, @Nullable String fairnessKey) {
+    MessageQueue queue = group.queue(id);
+    if (queue == null) {
+      return 0;
+    }
+    if (fairnessKey == null) {
+      return queue.pending();
+    }
+    Flow flow = queue.flow(fairnessKey);
+    return flow == null ? 0 : flow.pending();
+  }
+
+  /** Whether a queue may have no further message in flight. */
+  public boolean isFull(QueueId id) {
+    MessageQueue queue = group.queue(id);
+    return queue != null && group.fairLimits.isFull(queue);
+  }
+
+  /**
+   * Whether a queue has no pending messages, and the end of its leases cannot enable a delivery
+   * from another queue.
+   */
+  public boolean isDrained(QueueId id) {
+    MessageQueue queue = group.queue(id);
+    return queue != null
+        && queue.pending() == 0
+        && !queue.occupiesSlots()
+        && !isFull(id)
+        && group.fairLimits.hasManyLeasesLeft();
+  }
+
+  /** Whether a consumer of the queue could receive a message now. */
+  public boolean hasCredit(QueueId id) {
+    MessageQueue queue = group.queue(id);
+    return queue != null && queue.hasCredit();
+  }
+
+  /** Whether this is the current lease of the message. */
+  public boolean isLeased(QueueId id, MessageId message, LeaseId lease) {
+    MessageQueue queue = group.queue(id);
+    Lease current = queue == null ? null : queue.lease(message);
+    return current != null && current.id.equals(lease);
+  }
+
+  /** Returns the current lease of a message, whichever consumer has it. */
+  public Optional<LeaseRecord> lease(QueueId id, MessageId message) {
+    return queue(id).map(queue -> queue.lease(message)).map(Lease::toRecord);
+  }
+
+  private Optional<MessageQueue> queue(QueueId id) {
+    return Optional.ofNullable(group.queue(id));
+  }
+}

@@ -1,0 +1,149 @@
+package dev.vez.domain.queue.flow;
+
+import dev.vez.domain.effect.Deliver;
+import dev.vez.domain.message.WorkReport;
+import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.MessageRecord;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and ends leases. Every lease ends here, whatever the reason. */
+public final class LeaseRegistry {
+
+  private final GroupState group;
+  private final Backlog backlog;
+  private final Throttler throttler;
+  private final WorkerTime workerTime;
+  private final LeaseDeadlines deadlines = LeaseDeadlines.ofExpiry();
+
+  public LeaseRegistry(
+      GroupState group, Backlog backlog, Throttler throttler, WorkerTime workerTime) {
+    this.group = group;
+    this.backlog = backlog;
+    this.throttler = throttler;
+    this.workerTime = workerTime;
+  }
+
+  /**
+   * Leases the first pending message of a flow to the consumer whose turn it is. The queue must be
+   * able to deliver.
+   */
+  public void deliverFirst(Flow flow) {
+    MessageQueue queue = flow.queue;
+    AttachedConsumer consumer = Objects.requireNonNull(queue.readyConsumers.peekFirst());
+    MessageRecord record = backlog.takeFirst(flow);
+    flow.addLease();
+    Lease lease =
+        new Lease(
+            group.entry.nextLeaseId(),
+            flow,
+            record.position(),
+            record.message(),
+            consumer.id,
+            group.logTimeMicros + queue.visibilityTimeoutMicros);
+    workerTime.start(lease);
+    lease.write();
+    add(lease);
+    group.entry.effect(
+        new Deliver(
+            queue.id,
+            consumer.id,
+            consumer.deliver(lease),
+            lease.id,
+            flow.key,
+            lease.message,
+            lease.deadlineMicros,
+            lease.startMicros != 0));
+    flow.restIfEmpty();
+  }
+
+  void restore(Flow flow, LeaseRecord record) {
+    Lease lease = new Lease(flow, record, group.changes.hashOf(record));
+    add(lease);
+    throttler.restoreSlots(lease);
+    workerTime.schedule(lease);
+    AttachedConsumer holder = flow.queue.consumer(lease.consumer);
+    if (holder != null) {
+      holder.hold(lease);
+    }
+  }
+
+  private void add(Lease lease) {
+    if (lease.flow.queue.leases.put(lease.message.id(), lease) != null) {
+      throw new IllegalStateException("Message " + lease.message.id() + " already has a lease");
+    }
+    deadlines.add(lease);
+    group.fairLimits.add(lease);
+  }
+
+  /**
+   * Changes the state of a lease whose consumer may no longer be working on the message.
+   *
+   * @param state any other than {@link LeaseRecord.State#ACTIVE}
+   * @param deadlineMicros log time at which something else happens, depending on the state
+   */
+  public void await(Lease lease, LeaseRecord.State state, long deadlineMicros) {
+    workerTime.stop(lease);
+    change(lease, state, deadlineMicros);
+  }
+
+  /**
+   * Changes the deadline of a lease whose attempt has not failed.
+   *
+   * @param isExact whether the new deadline may be earlier. Otherwise, a later one remains.
+   */
+  public void extend(Lease lease, long deadlineMicros, boolean isExact) {
+    if (isExact || !lease.isActive() || deadlineMicros > lease.deadlineMicros) {
+      change(lease, LeaseRecord.State.ACTIVE, deadlineMicros);
+    }
+  }
+
+  private void change(Lease lease, LeaseRecord.State state, long deadlineMicros) {
+    lease.setState(state);
+    deadlines.set(lease, deadlineMicros);
+    workerTime.schedule(lease);
+    lease.write();
+  }
+
+  /** Ends a lease, and charges the worker time that its consumer reports, or else its duration. */
+  public void end(Lease lease, WorkReport report) {
+    long millis = report.workedMillis();
+    remove(
+        lease,
+        millis == WorkReport.UNKNOWN
+            ? Long.MAX_VALUE
+            : Math.max(1, Math.min(millis, Integer.MAX_VALUE) * 1_000));
+  }
+
+  /** Ends a lease that has cost no worker time. */
+  public void endUnused(Lease lease) {
+    remove(lease, 0);
+  }
+
+  private void remove(Lease lease, long workedMicros) {
+    lease.end();
+    lease.flow.queue.leases.remove(lease.message.id());
+    deadlines.remove(lease);
+    group.fairLimits.remove(lease);
+    workerTime.end(lease, workedMicros);
+    throttler.release(lease);
+    lease.flow.removeLease();
+  }
+
+  /** Returns the lease whose deadline has passed first, or null if none has. */
+  public @Nullable Lease firstOverdue() {
+    return deadlines.firstDue(group.logTimeMicros);
+  }
+
+  /**
+   * Returns a log time at or before the first deadline, {@link Long#MAX_VALUE} if there is none.
+   */
+  public long nextMicros() {
+    return deadlines.nextMicros();
+  }
+
+  /** Removes a deleted queue. */
+  public void forget(MessageQueue queue) {
+    deadlines.forget(queue);
+  }
+}

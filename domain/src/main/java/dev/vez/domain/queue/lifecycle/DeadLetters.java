@@ -1,0 +1,147 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.effect.DeadLetterQueueMissing;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.FailureHistory;
+import dev.vez.domain.message.Lifetime;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.record.FailureHistoryRecord;
+import dev.vez.domain.record.PayloadRecord;
+import java.util.TreeMap;
+
+/**
+ * Moves messages to the dead-letter queue of their queue, together with their failure history, and
+ * back. Payloads move too, because they are stored under the ID of the queue. The number of bytes
+ * that one entry moves is limited.
+ */
+public final class DeadLetters {
+
+  /** Maximum number of bytes that a part of an entry moves. The last message may exceed it. */
+  static final long BYTES_PER_ENTRY_MAX = 8 << 20;
+
+  /** Bytes that are counted for a message in addition to its payload. */
+  private static final long BYTES_PER_MESSAGE = 512;
+
+  private final GroupState group;
+  private final WaitingMessages waiting;
+  private final MessageNames names;
+  private final EndedMessages ended;
+
+  /** Number of dead letters in this entry whose queue has no dead-letter queue, by queue. */
+  private final TreeMap<QueueId, Integer> missing = new TreeMap<>();
+
+  private long bytes;
+
+  public DeadLetters(
+      GroupState group, WaitingMessages waiting, MessageNames names, EndedMessages ended) {
+    this.group = group;
+    this.waiting = waiting;
+    this.names = names;
+    this.ended = ended;
+  }
+
+  /** Starts a new entry, or another part of it with a limit of its own. */
+  public void resetLimit() {
+    bytes = 0;
+  }
+
+  /** Whether the entry may move another message. */
+  public boolean hasRoom() {
+    return bytes < BYTES_PER_ENTRY_MAX;
+  }
+
+  /** Returns the failed attempts of a message. */
+  FailureHistory historyOf(MessageQueue queue, MessageMetadata message) {
+    return message.failuresHash() == 0
+        ? FailureHistory.NONE
+        : group
+            .reader
+            .readFailures(queue.id, message.enqueued())
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "Failure history not found in queue "
+                            + queue.id
+                            + " at "
+                            + message.enqueued()));
+  }
+
+  /**
+   * Moves a message that has no place and no lease any more to a dead-letter queue.
+   *
+   * @param stored the message as it was when its stored failure history was written
+   * @param history the new failure history
+   */
+  void add(
+      Flow flow,
+      MessageQueue target,
+      MessageMetadata stored,
+      MessageMetadata message,
+      FailureHistory history) {
+    ended.end(flow.queue, stored, Ending.DEAD_LETTERED);
+    group.changes.addFailures(
+        target.sum,
+        new FailureHistoryRecord(target.id, message.enqueued(), history),
+        message.failuresHash());
+    copy(flow, target, withoutLifetime(message));
+  }
+
+  /** Leaves the move to a later entry, because this one has no room. */
+  void addLater(Flow flow, MessagePosition position, MessageMetadata message) {
+    names.remove(flow.queue, message);
+    Place place = new Place.Delayed(group.logTimeMicros(), /* isDeadLetter= */ true);
+    waiting.put(flow, place, position, withoutLifetime(message));
+  }
+
+  /** Moves a dead letter back to its queue, with no attempts. */
+  public void redrive(WaitingMessage letter, MessageQueue parent) {
+    waiting.end(letter, Ending.REDRIVEN);
+    copy(letter.flow(), parent, withoutLifetime(letter.message()).withoutAttempts());
+  }
+
+  /** Dead letters have neither a name nor an expiry, also after a redrive. */
+  private static MessageMetadata withoutLifetime(MessageMetadata message) {
+    return message.with(Lifetime.NONE, message.enqueuedAtMillis());
+  }
+
+  /**
+   * Appends a message of an earlier entry to the flow of its fairness key in another queue. It
+   * keeps its enqueue position. Its weight is used only if the flow there is new.
+   */
+  private void copy(Flow from, MessageQueue to, MessageMetadata message) {
+    QueueId queue = from.queue.id;
+    Bytes payload =
+        group
+            .reader
+            .readPayload(queue, message.enqueued())
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "Payload not found in queue " + queue + " at " + message.enqueued()));
+    bytes += BYTES_PER_MESSAGE + payload.size();
+    group.changes.putPayload(
+        to.sum, new PayloadRecord(to.id, message.enqueued(), payload), message.payloadHash());
+    Flow flow = to.flowFor(from.key);
+    if (flow.isGone()) {
+      flow.setWeight(message.weight());
+    }
+    waiting.put(flow, Place.PENDING, group.entry.nextPosition(), message);
+  }
+
+  /** Counts a message that is retried because its queue has no dead-letter queue. */
+  void noteMissing(MessageQueue queue) {
+    missing.merge(queue.id, 1, Integer::sum);
+  }
+
+  /** Ends the entry and reports the counted messages. */
+  public void finish() {
+    missing.forEach((queue, count) -> group.entry.effect(new DeadLetterQueueMissing(queue, count)));
+    missing.clear();
+  }
+}

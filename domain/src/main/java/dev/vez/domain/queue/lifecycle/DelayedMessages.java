@@ -1,0 +1,135 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.queue.flow.Backlog;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.statemachine.EntryContext;
+import java.util.List;
+
+/**
+ * Messages that wait for the end of a delay, which their producer has chosen, or for the end of a
+ * retry delay (backoff). They are only in the store, by fairness key and time. Each flow has a
+ * timer in memory. So if many messages of one key are due at the same time, those of other keys do
+ * not wait for them.
+ *
+ * <p>The same timer removes pending messages that have expired, as long as they are the first of
+ * their flow. One that waits behind a message without an expiry is removed when its turn comes.
+ */
+public final class DelayedMessages {
+
+  /** Maximum number of messages that an entry returns. Its commands wait for them. */
+  private static final int RETURNS_MAX = 128;
+
+  /**
+   * A flow with as many pending messages keeps all workers busy for some time. Then its due
+   * messages return at a lower rate, which costs others little: {@link #SLOW_MOVES} per {@link
+   * #PAUSE_MICROS}.
+   */
+  private static final int PENDING_ENOUGH = 4_096;
+
+  private static final int SLOW_MOVES = 64;
+  private static final long PAUSE_MICROS = 10_000;
+
+  private final GroupState group;
+  private final WaitingMessages waiting;
+  private final Backlog backlog;
+  private final DeadLetters deadLetters;
+
+  public DelayedMessages(
+      GroupState group, Backlog backlog, WaitingMessages waiting, DeadLetters deadLetters) {
+    this.group = group;
+    this.backlog = backlog;
+    this.waiting = waiting;
+    this.deadLetters = deadLetters;
+  }
+
+  /**
+   * Moves messages whose delay has ended to the end of their flows, and removes expired ones. Due
+   * queues have equal shares of the entry's limit, and so have the due flows of each queue.
+   *
+   * @return whether a limit was reached
+   */
+  public boolean wakeFlows(EntryContext.Start start) {
+    int moves = Math.min(group.settings().movesPerEntryMax(), RETURNS_MAX);
+    List<MessageQueue> queues = group.wakes.dueQueues(group.logTimeMicros(), moves);
+    for (MessageQueue queue : queues) {
+      int ofQueue = moves / queues.size();
+      List<Flow> flows = group.wakes.due(queue, group.logTimeMicros(), ofQueue);
+      for (Flow flow : flows) {
+        wake(flow, ofQueue / flows.size());
+      }
+    }
+    return group.wakes.nextMicros() <= group.logTimeMicros();
+  }
+
+  /** Moves and removes up to {@code max} messages of a flow, and sets its timer again. */
+  private void wake(Flow flow, int max) {
+    boolean hasEnough = flow.pending() >= PENDING_ENOUGH;
+    int left =
+        flow.delayed() == 0
+            ? max
+            : max - returnDue(flow, hasEnough ? Math.min(max, SLOW_MOVES) : max);
+    while (left > 0 && waiting.expireFirst(flow, /* isInTurn= */ false)) {
+      left--;
+    }
+    long next = flow.delayedFromMicros();
+    long expiry = backlog.firstExpiryMicros(flow);
+    if (expiry != 0 && (next == 0 || expiry < next)) {
+      next = expiry;
+    }
+    // A flow that has more to do lets others go first that are also due.
+    long earliest = group.logTimeMicros() + (hasEnough ? PAUSE_MICROS : 0);
+    group.wakes.set(flow, next == 0 ? 0 : Math.max(next, earliest));
+  }
+
+  private int returnDue(Flow flow, int max) {
+    // The page must contain the next message that remains. The reader still returns those that this
+    // entry has removed.
+    int removed = flow.removedCount();
+    List<DelayedMessageRecord> page =
+        group.reader.readDelayed(
+            flow.queue.id,
+            flow.key,
+            flow.delayedFromMicros(),
+            MessagePosition.NONE,
+            removed == 0 ? group.logTimeMicros() : Long.MAX_VALUE,
+            max + 1 + removed);
+    int returned = 0;
+    flow.setDelayedFromMicros(0);
+    for (DelayedMessageRecord record : page) {
+      if (flow.hasRemoved(record.position())) {
+        continue;
+      }
+      if (returned == max
+          || record.dueMicros() > group.logTimeMicros()
+          || (record.isDeadLetter() && !deadLetters.hasRoom())) {
+        flow.setDelayedFromMicros(record.dueMicros());
+        break;
+      }
+      waiting.remove(WaitingMessage.of(flow, record));
+      bringBack(flow, record);
+      returned++;
+    }
+    return returned;
+  }
+
+  private void bringBack(Flow flow, DelayedMessageRecord record) {
+    MessageQueue queue = flow.queue;
+    MessageMetadata message = record.message();
+    if (record.isDeadLetter()) {
+      MessageQueue target = queue.deadLetterQueue();
+      if (target != null) {
+        deadLetters.add(flow, target, message, message, deadLetters.historyOf(queue, message));
+        return;
+      }
+      deadLetters.noteMissing(queue);
+    }
+    // A purge recognizes by its position that the message is older than itself.
+    MessagePosition position = record.position();
+    waiting.putBack(flow, position.index(), queue.isPurged(position) ? position : null, message);
+  }
+}

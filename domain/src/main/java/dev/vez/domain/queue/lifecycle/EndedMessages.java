@@ -1,0 +1,54 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.effect.MessagesDropped;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.MessageQueue;
+import java.util.TreeMap;
+
+/** Every message ends here, whatever the {@link Ending}. */
+public final class EndedMessages {
+
+  private final GroupState group;
+  private final MessageNames names;
+
+  /** Number of messages that the current entry has dropped. */
+  private final TreeMap<QueueId, TreeMap<MessagesDropped.Reason, Integer>> dropped =
+      new TreeMap<>();
+
+  public EndedMessages(GroupState group, MessageNames names) {
+    this.group = group;
+    this.names = names;
+  }
+
+  /**
+   * Removes the payload, the failure history and the name of a message that has no place and no
+   * lease any more.
+   */
+  void end(MessageQueue queue, MessageMetadata message, Ending ending) {
+    group.changes.removePayload(queue.sum, queue.id, message);
+    group.changes.removeFailures(queue.sum, queue.id, message);
+    names.remove(queue, message);
+    if (ending.reported != null) {
+      dropped
+          .computeIfAbsent(queue.id, _ -> new TreeMap<>())
+          .merge(ending.reported, 1, Integer::sum);
+    }
+  }
+
+  /** Ends a message that was replaced or cancelled while a consumer had it. */
+  void endSuperseded(MessageQueue queue, MessageMetadata message) {
+    boolean isReplaced = names.find(queue, message.lifetime().name()) != null;
+    end(queue, message, isReplaced ? Ending.REPLACED : Ending.CANCELLED);
+  }
+
+  /** Ends the entry and reports the dropped messages. */
+  public void finish() {
+    dropped.forEach(
+        (queue, reasons) ->
+            reasons.forEach(
+                (reason, count) -> group.entry.effect(new MessagesDropped(queue, reason, count))));
+    dropped.clear();
+  }
+}

@@ -1,0 +1,140 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.message.Lifetime;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Schedule;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.record.NameRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enqueues messages that have a {@link Schedule}, and cancels messages by name. A new message
+ * replaces the one that has its name, as long as that waits in the queue.
+ */
+public final class Schedules {
+
+  private final GroupState group;
+  private final EndedMessages ended;
+  private final WaitingMessages waiting;
+  private final MessageNames names;
+
+  public Schedules(
+      GroupState group, WaitingMessages waiting, MessageNames names, EndedMessages ended) {
+    this.group = group;
+    this.waiting = waiting;
+    this.names = names;
+    this.ended = ended;
+  }
+
+  /** Enqueues a message whose payload is already written. */
+  public void enqueue(Flow flow, MessageMetadata message, Schedule schedule) {
+    MessageQueue queue = flow.queue;
+    WaitingMessage earlier = schedule.name().isEmpty() ? null : supersede(queue, schedule.name());
+    long now = group.logTimeMicros();
+    boolean isUpdate = earlier != null && !earlier.message().lifetime().isOver(now);
+    long sinceMicros =
+        earlier != null && isUpdate && earlier.message().attempts() == 0
+            ? earlier.message().lifetime().sinceMicros()
+            : now;
+    long dueMicros = now + schedule.delayMillis() * 1_000;
+    if (schedule.maxDelayMillis() > 0) {
+      long latestMicros = sinceMicros + schedule.maxDelayMillis() * 1_000;
+      dueMicros = Math.max(now, Math.min(dueMicros, latestMicros));
+    }
+    MessageMetadata scheduled =
+        message.with(
+            new Lifetime(
+                schedule.name(),
+                schedule.name().isEmpty() ? 0 : sinceMicros,
+                schedule.ttlMillis() == 0 ? 0 : dueMicros + schedule.ttlMillis() * 1_000),
+            message.enqueuedAtMillis() + (dueMicros - now) / 1_000);
+
+    Place place = dueMicros > now ? new Place.Delayed(dueMicros, false) : Place.PENDING;
+
+    if (earlier != null && earlier.flow() != flow) {
+      waiting.remove(earlier);
+    }
+    flow.setWeight(message.weight());
+    if (earlier == null || earlier.flow() != flow) {
+      waiting.put(flow, place, message.enqueued(), scheduled);
+    } else if (isUpdate
+        && earlier.place() instanceof Place.Pending
+        && place instanceof Place.Pending
+        && !queue.isPurged(earlier.position())) {
+      // Otherwise, a message that is updated often would never be delivered. A purge must not find
+      // the new message, so it cannot have a position before the start of the purge.
+      waiting.replaceInPlace(earlier, scheduled);
+    } else {
+      waiting.remove(earlier);
+      waiting.put(flow, place, message.enqueued(), scheduled);
+    }
+    if (earlier != null) {
+      ended.end(queue, earlier.message(), isUpdate ? Ending.REPLACED : Ending.EXPIRED);
+    }
+  }
+
+  /** Whether a message with this name waits in the flow, so that a new one would replace it. */
+  public boolean isWaiting(MessageQueue queue, String name, String fairnessKey) {
+    MessageNames.Named named = name.isEmpty() ? null : names.find(queue, name);
+    return named != null
+        && named.record().fairnessKey().equals(fairnessKey)
+        && queue.lease(named.record().message()) == null;
+  }
+
+  public CancelMessages.Outcome cancel(CancelMessages command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    List<CancelMessages.Result> results = new ArrayList<>(command.names().size());
+    for (String name : command.names()) {
+      results.add(cancel(queue, name));
+    }
+    return new CancelMessages.PerName(results);
+  }
+
+  private CancelMessages.Result cancel(MessageQueue queue, String name) {
+    if (names.find(queue, name) == null) {
+      return CancelMessages.Result.NOT_FOUND;
+    }
+    WaitingMessage found = supersede(queue, name);
+    if (found == null) {
+      return CancelMessages.Result.IN_FLIGHT;
+    }
+    boolean isExpired = found.message().lifetime().isOver(group.logTimeMicros());
+    waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);
+    return isExpired ? CancelMessages.Result.NOT_FOUND : CancelMessages.Result.CANCELLED;
+  }
+
+  /**
+   * Returns the message with a name. If a consumer has the message, ends it after this delivery and
+   * returns null. Also returns null if there is none.
+   */
+  private @Nullable WaitingMessage supersede(MessageQueue queue, String name) {
+    MessageNames.Named named = names.find(queue, name);
+    if (named == null) {
+      return null;
+    }
+    NameRecord at = named.record();
+    Lease lease = queue.lease(at.message());
+    if (lease != null) {
+      lease.supersede();
+      names.remove(queue, lease.message);
+      return null;
+    }
+    Flow flow = Objects.requireNonNull(queue.flow(at.fairnessKey()));
+    MessageMetadata message = named.message();
+    return message == null
+        ? Objects.requireNonNull(waiting.find(flow, at.place(), at.position()))
+        : new WaitingMessage(flow, at.place(), at.position(), message);
+  }
+}

@@ -1,0 +1,168 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.command.AckMessages;
+import dev.vez.domain.command.AckReturnedMessage;
+import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.command.ExtendLease;
+import dev.vez.domain.command.KeepLeases;
+import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.ReleaseLeases;
+import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.message.WorkReport;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.LeaseRegistry;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.flow.Throttler;
+import dev.vez.domain.record.LeaseRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Executes what consumers do with their leases: acks, nacks, extensions and releases. */
+public final class Settlements {
+
+  private final GroupState group;
+  private final LeaseRegistry leases;
+  private final Throttler throttler;
+  private final WaitingMessages waiting;
+  private final FailedDeliveries failedDeliveries;
+  private final EndedMessages ended;
+
+  public Settlements(
+      GroupState group,
+      LeaseRegistry leases,
+      Throttler throttler,
+      WaitingMessages waiting,
+      FailedDeliveries failedDeliveries,
+      EndedMessages ended) {
+    this.group = group;
+    this.leases = leases;
+    this.throttler = throttler;
+    this.waiting = waiting;
+    this.failedDeliveries = failedDeliveries;
+    this.ended = ended;
+  }
+
+  public AckMessages.Outcome ack(AckMessages command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    List<AckMessages.MessageOutcome> outcomes = new ArrayList<>(command.messages().size());
+    for (int i = 0; i < command.messages().size(); i++) {
+      outcomes.add(ack(queue, command.messages().get(i), command.report(i)));
+    }
+    return new AckMessages.PerMessage(outcomes);
+  }
+
+  private AckMessages.MessageOutcome ack(
+      MessageQueue queue, LeasedMessage message, WorkReport report) {
+    Lease lease = queue.lease(message.id());
+    if (lease == null) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    if (!lease.matches(message.lease())) {
+      return new CommandOutcome.LeaseLost(lease.id);
+    }
+    leases.end(lease, report);
+    ended.end(queue, lease.message, Ending.ACKED);
+    throttler.correct(lease, report.used());
+    return new AckMessages.Acked();
+  }
+
+  public CommandOutcome ackReturned(AckReturnedMessage command) {
+    MessageQueue queue = group.queue(command.queue());
+    Flow flow = queue == null ? null : queue.flow(command.fairnessKey());
+    WaitingMessage found = waiting.find(flow, command.place(), command.position());
+    if (found == null
+        || (found.place() instanceof Place.Pending
+            && !found.message().id().equals(command.message()))) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    waiting.end(found, Ending.ACKED);
+    return new CommandOutcome.Applied();
+  }
+
+  public NackMessage.Outcome nack(NackMessage command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    Lease lease = queue.lease(command.message());
+    if (lease == null) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    if (!lease.matches(command.lease())) {
+      return new CommandOutcome.LeaseLost(lease.id);
+    }
+    NackMessage.Outcome outcome = failedDeliveries.nacked(lease, command);
+    throttler.correct(lease, command.report().used());
+    return outcome;
+  }
+
+  public ExtendLease.Outcome extend(ExtendLease command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    Lease lease = queue.lease(command.message());
+    if (lease == null || lease.hasFailed()) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    if (!lease.matches(command.lease())) {
+      return new CommandOutcome.LeaseLost(lease.id);
+    }
+    leases.extend(
+        lease, group.logTimeMicros() + command.durationMillis() * 1_000, command.isExact());
+    return new ExtendLease.Extended(lease.id, lease.deadlineMicros());
+  }
+
+  public CommandOutcome keep(KeepLeases command) {
+    MessageQueue queue = group.queue(command.queue());
+    long deadlineMicros = group.logTimeMicros() + command.durationMillis() * 1_000;
+    for (LeasedMessage each : command.messages()) {
+      Lease lease = running(queue, each);
+      if (lease == null) {
+        continue;
+      }
+      if (command.isDisconnected()) {
+        leases.await(
+            lease,
+            LeaseRecord.State.DISCONNECTED,
+            Math.max(deadlineMicros, lease.deadlineMicros()));
+      } else {
+        leases.extend(lease, deadlineMicros, /* isExact= */ false);
+      }
+    }
+    return new CommandOutcome.Applied();
+  }
+
+  public ReleaseLeases.Outcome release(ReleaseLeases command) {
+    MessageQueue queue = group.queue(command.queue());
+    int released = 0;
+    // In reverse order, so that each message is inserted before the one returned previously.
+    for (LeasedMessage each : command.messages().reversed()) {
+      Lease lease = running(queue, each);
+      if (lease != null && !(command.areExpired() && lease.isActive())) {
+        release(lease);
+        released++;
+      }
+    }
+    return new ReleaseLeases.Released(released);
+  }
+
+  /** Returns an unused message to its old position, with no attempt counted. */
+  public void release(Lease lease) {
+    leases.endUnused(lease);
+    waiting.putBack(lease, lease.message);
+  }
+
+  /** Returns the lease if it still exists and its attempt has not failed; otherwise null. */
+  private static @Nullable Lease running(@Nullable MessageQueue queue, LeasedMessage message) {
+    Lease lease = queue == null ? null : queue.lease(message.id());
+    return lease != null && lease.id.equals(message.lease()) && !lease.hasFailed() ? lease : null;
+  }
+}

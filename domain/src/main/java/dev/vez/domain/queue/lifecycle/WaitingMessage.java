@@ -1,0 +1,39 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UnkeyedMessageRecord;
+
+/**
+ * A message that has no lease.
+ *
+ * @param position its position in the flow; if it is delayed, the position that orders it among the
+ *     messages that are due at the same time
+ */
+public record WaitingMessage(
+    Flow flow, Place place, MessagePosition position, MessageMetadata message) {
+
+  StateRecord toRecord() {
+    QueueId queue = flow.queue.id;
+    return switch (place) {
+      case Place.Pending _ -> new MessageRecord(queue, flow.key, position, message);
+      case Place.Delayed(long dueMicros, boolean isDeadLetter) ->
+          new DelayedMessageRecord(queue, flow.key, dueMicros, position, message, isDeadLetter);
+      case Place.Unkeyed _ -> new UnkeyedMessageRecord(queue, position, flow.key, message);
+    };
+  }
+
+  static WaitingMessage of(Flow flow, DelayedMessageRecord record) {
+    return new WaitingMessage(
+        flow,
+        new Place.Delayed(record.dueMicros(), record.isDeadLetter()),
+        record.position(),
+        record.message());
+  }
+}

@@ -1,0 +1,172 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.effect.KeysNeeded;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.Place;
+import dev.vez.domain.queue.flow.Backlog;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.StateReader;
+import dev.vez.domain.record.StateRecord;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Puts, reads and removes messages in each {@link Place}, and keeps their names up to date. */
+public final class WaitingMessages {
+
+  private final GroupState group;
+  private final Backlog backlog;
+  private final MessageNames names;
+  private final EndedMessages ended;
+
+  /** Queues for which the current entry has asked the leader for keys. */
+  private final SequencedSet<QueueId> needingKeys = new LinkedHashSet<>();
+
+  public WaitingMessages(
+      GroupState group, Backlog backlog, MessageNames names, EndedMessages ended) {
+    this.group = group;
+    this.backlog = backlog;
+    this.names = names;
+    this.ended = ended;
+  }
+
+  /**
+   * Adds a message.
+   *
+   * @param position a position that no other message has. If the script of the queue was replaced
+   *     after it, a delayed message gets new keys when its delay ends
+   */
+  public void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
+    MessageQueue queue = flow.queue;
+    if (place instanceof Place.Pending) {
+      backlog.put(flow, position, message);
+    } else {
+      group.changes.put(queue.sum, new WaitingMessage(flow, place, position, message).toRecord());
+      flow.addDelayed(place);
+    }
+    names.put(flow, place, position, message);
+    if (place instanceof Place.Unkeyed && needingKeys.add(queue.id)) {
+      group.entry.effect(new KeysNeeded(queue.id));
+    }
+  }
+
+  /**
+   * Returns the message at a position if an earlier entry has put it there and it still is;
+   * otherwise null.
+   */
+  public @Nullable WaitingMessage find(@Nullable Flow flow, Place place, MessagePosition position) {
+    if (flow == null
+        || flow.hasRemoved(position)
+        || (place instanceof Place.Pending
+            ? !backlog.mayContainStored(flow, position)
+            : flow.delayed() == 0)) {
+      return null;
+    }
+    StateReader reader = group.reader;
+    QueueId queue = flow.queue.id;
+    Stream<WaitingMessage> next =
+        switch (place) {
+          case Place.Pending _ ->
+              reader.readMessages(queue, flow.key, position, 1).stream()
+                  .map(it -> new WaitingMessage(flow, place, it.position(), it.message()));
+          case Place.Delayed(long due, _) ->
+              reader.readDelayed(queue, flow.key, due, position, due, 1).stream()
+                  .map(it -> WaitingMessage.of(flow, it));
+          case Place.Unkeyed _ ->
+              reader.readUnkeyed(queue, position, 1).stream()
+                  .map(it -> new WaitingMessage(flow, place, it.position(), it.message()));
+        };
+    return next.filter(it -> it.position().equals(position)).findFirst().orElse(null);
+  }
+
+  /**
+   * Makes a message pending in a flow of the same queue, at the same position and with new
+   * metadata.
+   */
+  public void move(WaitingMessage waiting, Flow target, MessageMetadata message) {
+    remove(waiting);
+    put(target, Place.PENDING, waiting.position(), message);
+  }
+
+  /**
+   * Replaces a pending message by another one, which gets its position. The flow keeps its turn.
+   */
+  void replaceInPlace(WaitingMessage earlier, MessageMetadata message) {
+    backlog.replace(earlier.flow(), (MessageRecord) earlier.toRecord(), message);
+    names.put(earlier.flow(), Place.PENDING, earlier.position(), message);
+  }
+
+  /** Removes a message from its queue. */
+  public void end(WaitingMessage waiting, Ending ending) {
+    remove(waiting);
+    ended.end(waiting.flow().queue, waiting.message(), ending);
+  }
+
+  /**
+   * Ends the first pending message of a flow if it has expired. Returns whether it has.
+   *
+   * @param isInTurn whether that costs the flow as much as a delivery
+   */
+  public boolean expireFirst(Flow flow, boolean isInTurn) {
+    MessageMetadata message = backlog.removeExpired(flow, isInTurn);
+    if (message != null) {
+      ended.end(flow.queue, message, Ending.EXPIRED);
+    }
+    return message != null;
+  }
+
+  void remove(WaitingMessage waiting) {
+    StateRecord record = waiting.toRecord();
+    if (record instanceof MessageRecord pending) {
+      backlog.remove(waiting.flow(), pending);
+    } else {
+      group.changes.remove(waiting.flow().queue.sum, record);
+      waiting.flow().removeDelayed(waiting.position());
+    }
+  }
+
+  /**
+   * Returns a message to its flow, unless it has expired. If the script of the queue was replaced
+   * meanwhile, the message first waits for its new keys.
+   *
+   * @param sinceIndex log index at which its lease or delay began
+   * @param position its old position, or null for the end of the flow
+   */
+  void putBack(
+      Flow flow, long sinceIndex, @Nullable MessagePosition position, MessageMetadata message) {
+    if (message.lifetime().isOver(group.logTimeMicros())) {
+      ended.end(flow.queue, message, Ending.EXPIRED);
+    } else {
+      put(
+          flow,
+          flow.queue.hasOldKeys(sinceIndex) ? Place.UNKEYED : Place.PENDING,
+          position == null ? group.entry.nextPosition() : position,
+          message);
+    }
+  }
+
+  /**
+   * Returns the message of a lease that has ended to its old position, unless it was replaced or
+   * cancelled.
+   */
+  void putBack(Lease lease, MessageMetadata message) {
+    if (lease.isLast()) {
+      ended.endSuperseded(lease.flow.queue, message);
+    } else {
+      putBack(lease.flow, lease.id.index(), lease.position, message);
+    }
+  }
+
+  /** Ends the entry. */
+  public void flush() {
+    needingKeys.clear();
+    names.flush();
+  }
+}

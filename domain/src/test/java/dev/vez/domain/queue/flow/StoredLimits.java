@@ -1,0 +1,21 @@
+package dev.vez.domain.queue.flow;
+
+import dev.vez.domain.hash.Digest;
+import dev.vez.domain.queue.MapStore;
+import dev.vez.domain.record.TokenBucketRecord;
+
+/** Evaluates the records of limits, for tests of other packages. */
+public final class StoredLimits {
+
+  private StoredLimits() {}
+
+  /**
+   * Whether a limit allows another delivery at a log time, if its leases occupy that many slots.
+   */
+  public static boolean hasCapacity(TokenBucketRecord record, long nowMicros, long occupied) {
+    Limit limit = new Limit(new GroupState(new MapStore()).limitMonitor, record, Digest.ZERO);
+    limit.advance(nowMicros);
+    limit.occupied = occupied;
+    return limit.hasCapacity();
+  }
+}
