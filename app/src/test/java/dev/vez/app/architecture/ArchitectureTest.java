@@ -24,7 +24,9 @@ class ArchitectureTest {
           .importPackages("dev.vez");
 
   static Stream<ArchRule> rules() {
-    return Stream.concat(ModuleRules.all(), DeterminismRules.all().values().stream());
+    return Stream.of(
+            ModuleRules.all(), DeterminismRules.all().values().stream(), StateMachineRules.all())
+        .flatMap(rules -> rules);
   }
 
   @ParameterizedTest

@@ -1,0 +1,63 @@
+package dev.vez.app.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.lang.ArchRule;
+import dev.vez.domain.queue.flow.Backlog;
+import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.lifecycle.EndedMessages;
+import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.statemachine.MutationBatch;
+import java.util.Collection;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Rules that leave one way to make each change of the state, so that no step can be forgotten. */
+final class StateMachineRules {
+
+  private StateMachineRules() {}
+
+  static Stream<ArchRule> all() {
+    return Stream.of(
+        fields()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage("dev.vez.domain.queue..")
+            .and()
+            .arePublic()
+            .should()
+            .beFinal()
+            .andShould()
+            .notHaveRawType(
+                assignableTo(Collection.class)
+                    .or(assignableTo(Map.class))
+                    .or(DescribedPredicate.describe("an array", JavaClass::isArray)))
+            .as("No field of the state machine is both public and mutable"),
+        fields()
+            .that()
+            .areDeclaredIn(Flow.class)
+            .and()
+            .areNotFinal()
+            .should()
+            .bePrivate()
+            .as("Only a flow changes its fields, because it must mark itself as dirty"),
+        onlyCalledBy(WaitingMessages.class, Backlog.class, "put|replace|remove|removeExpired"),
+        onlyCalledBy(WaitingMessages.class, Flow.class, "addDelayed|removeDelayed"),
+        onlyCalledBy(EndedMessages.class, MutationBatch.class, "removePayload|removeFailures"));
+  }
+
+  private static ArchRule onlyCalledBy(Class<?> caller, Class<?> owner, String methods) {
+    return methods()
+        .that()
+        .areDeclaredIn(owner)
+        .and()
+        .haveNameMatching(methods)
+        .should()
+        .onlyBeCalled()
+        .byClassesThat(assignableTo(caller));
+  }
+}
