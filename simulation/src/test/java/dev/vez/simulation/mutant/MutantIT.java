@@ -7,15 +7,13 @@ import dev.vez.simulation.Simulation;
 import dev.vez.simulation.SimulationIT;
 import dev.vez.simulation.audit.Violation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,23 +21,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every mutant must be detected. The list in {@code docs/simulation.md} has a seed for each of
- * them, which runs first. {@code -Dvez.simulation.docs=true} updates the list, so that the next run
- * does not have to search for other seeds.
+ * Every mutant must be detected. The resource {@code seeds.txt} has a seed for each of them, which
+ * runs first. If it no longer detects its mutant, the test searches for another one. {@code
+ * -Dvez.simulation.renew=true} saves the seeds that worked, and renews the table in {@code
+ * docs/simulation.md}.
  */
 @Tag("simulation")
 class MutantIT {
 
   private static final int MUTANTS_MIN = 30;
   private static final int SEEDS_MAX = 1_000;
+  private static final Path SEEDS =
+      Path.of("src/test/resources/dev/vez/simulation/mutant/seeds.txt");
   private static final Path DOCUMENT = Path.of("..", "docs", "simulation.md");
   private static final String BEGIN = "<!-- mutants: written by MutantIT -->";
   private static final String END = "<!-- end of mutants -->";
-  private static final Pattern ROW =
-      Pattern.compile("\\| `(?<name>[^`]+)` \\|.*\\| (?<seeds>\\d+) \\|");
 
   /** How a mutant was detected. */
-  private record Caught(Mutant mutant, int seeds, Optional<Violation> violation) {
+  private record Caught(Mutant mutant, int seed, Optional<Violation> violation) {
 
     String row() {
       return "| `"
@@ -50,15 +49,13 @@ class MutantIT {
           + mutant.seenIn()
           + " | "
           + violation.map(it -> it.invariant().label()).orElse("none")
-          + " | "
-          + seeds
           + " |";
     }
   }
 
   @Test
   void shouldFindOutEveryMutant() throws IOException {
-    Map<String, Integer> known = listed();
+    Map<String, Integer> known = knownSeeds();
 
     List<Caught> caught =
         Mutants.all().parallelStream()
@@ -70,8 +67,16 @@ class MutantIT {
         .extracting(Mutant::name)
         .as("mutants that no seed up to %s detects", SEEDS_MAX)
         .isEmpty();
-    if (Boolean.getBoolean("vez.simulation.docs")) {
+    if (Boolean.getBoolean("vez.simulation.renew")) {
+      Files.write(SEEDS, caught.stream().map(it -> it.mutant().name() + " " + it.seed()).toList());
       write(caught);
+    } else {
+      List<String> names = caught.stream().map(it -> it.mutant().name()).toList();
+      assertThat(known.keySet())
+          .as("mutants in %s", SEEDS)
+          .containsExactlyInAnyOrderElementsOf(names);
+      assertThat(Files.readString(DOCUMENT))
+          .contains(names.stream().map(name -> "| `" + name + "` |").toList());
     }
   }
 
@@ -82,19 +87,13 @@ class MutantIT {
   @Test
   void shouldFindNoneOfTheseDefectsInTheBroker() throws IOException {
     List<Integer> violating =
-        listed().values().parallelStream()
+        knownSeeds().values().parallelStream()
             .distinct()
             .filter(seed -> seed > SimulationIT.GATE_SEEDS)
             .filter(seed -> Simulation.run(seed).violation().isPresent())
             .toList();
 
     assertThat(violating).as("seeds that violate an invariant").isEmpty();
-  }
-
-  @Test
-  void shouldListEveryMutantInTheDocument() throws IOException {
-    assertThat(listed().keySet())
-        .containsExactlyElementsOf(Mutants.all().stream().map(Mutant::name).toList());
   }
 
   @Test
@@ -110,20 +109,14 @@ class MutantIT {
         .orElseGet(() -> new Caught(mutant, SEEDS_MAX, Optional.empty()));
   }
 
-  /** Returns the mutants in the document, each with the seed that detected it. */
-  private static Map<String, Integer> listed() throws IOException {
-    String document = Files.readString(DOCUMENT, StandardCharsets.UTF_8);
-    return document
-        .substring(document.indexOf(BEGIN), document.indexOf(END))
-        .lines()
-        .map(ROW::matcher)
-        .filter(Matcher::matches)
-        .collect(
-            Collectors.toMap(
-                row -> row.group("name"),
-                row -> Integer.parseInt(row.group("seeds")),
-                (one, another) -> one,
-                LinkedHashMap::new));
+  /** Returns the seed that last detected each mutant, by its name. */
+  private static Map<String, Integer> knownSeeds() throws IOException {
+    try (InputStream resource = MutantIT.class.getResourceAsStream("seeds.txt")) {
+      return new String(resource.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .map(line -> line.split(" ", 2))
+          .collect(Collectors.toMap(it -> it[0], it -> Integer.parseInt(it[1])));
+    }
   }
 
   private static void write(List<Caught> caught) throws IOException {
@@ -132,8 +125,8 @@ class MutantIT {
         Stream.concat(
                 Stream.of(
                     BEGIN,
-                    "| mutant | defect | seen in | violated invariant | seed |",
-                    "|---|---|---|---|---:|"),
+                    "| mutant | defect | seen in | violated invariant |",
+                    "|---|---|---|---|"),
                 caught.stream().map(Caught::row))
             .collect(Collectors.joining("\n", "", "\n"));
     Files.writeString(
