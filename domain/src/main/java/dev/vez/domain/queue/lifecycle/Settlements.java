@@ -8,7 +8,6 @@ import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.message.Place;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
@@ -77,9 +76,7 @@ public final class Settlements {
     MessageQueue queue = group.queue(command.queue());
     Flow flow = queue == null ? null : queue.flow(command.fairnessKey());
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
-    if (found == null
-        || (found.place() instanceof Place.Pending
-            && !found.message().id().equals(command.message()))) {
+    if (found == null || !found.message().id().equals(command.message())) {
       return new CommandOutcome.LeaseNotFound();
     }
     waiting.end(found, Ending.ACKED);

@@ -66,7 +66,7 @@ public final class Rekeys {
     Place place = isPending ? Place.PENDING : Place.UNKEYED;
     WaitingMessage found =
         waiting.find(queue.flow(rekeyed.earlierKey()), place, rekeyed.position());
-    if (found == null || (isPending && !found.message().id().equals(rekeyed.message()))) {
+    if (found == null || !found.message().id().equals(rekeyed.message())) {
       return false;
     }
     MessageMetadata message =

@@ -5,6 +5,7 @@ import static dev.vez.domain.queue.GroupFixture.SECOND;
 import static dev.vez.domain.queue.GroupFixture.nack;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackVerdict;
@@ -15,8 +16,12 @@ import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.KeysNeeded;
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyBatch;
@@ -121,6 +126,45 @@ class RekeysTest {
 
     assertThat(keys()).containsExactlyInAnyOrder("even4", "odd1", "even2", "odd3");
     assertThat(group.counts().delayed()).isZero();
+  }
+
+  /** A message that replaces a pending one gets its position, so a position is not enough. */
+  @Test
+  void shouldNotMistakeAnotherMessageAtTheSamePosition() {
+    group.apply(group.enqueue("a"));
+    group.attach(1);
+    Deliver leased = group.takeDelivered().getFirst();
+    group.apply(START);
+    group.apply(nack(leased));
+    MessagePosition position =
+        group
+            .machine
+            .queries()
+            .nextToRekey(QUEUE, 9)
+            .orElseThrow()
+            .messages()
+            .getFirst()
+            .position();
+    MessageId replaced = new MessageId(9, 9);
+
+    CommandOutcome lateAck =
+        group.outcome(new AckReturnedMessage(QUEUE, replaced, "a", position, Place.UNKEYED));
+    RekeyBatch batch = group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow();
+    var verdict =
+        new RekeyMessages.Rekeyed(
+            MessageState.DELAYED, "a", position, replaced, "b", 1, List.of(), List.of());
+    group.apply(
+        new RekeyMessages(
+            QUEUE,
+            batch.sweep(),
+            List.of(verdict),
+            batch.next(),
+            true,
+            0,
+            EnqueueMessages.UNLIMITED));
+
+    assertThat(lateAck).isEqualTo(new CommandOutcome.LeaseNotFound());
+    assertThat(group.counts().delayed()).as("still waits for its own verdict").isEqualTo(1);
   }
 
   @Test
