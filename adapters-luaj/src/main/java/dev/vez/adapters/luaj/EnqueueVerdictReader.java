@@ -1,7 +1,7 @@
 package dev.vez.adapters.luaj;
 
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.lua.vm.Execution;
 import dev.vez.lua.vm.NumberValue;
 import dev.vez.lua.vm.ScriptException;
@@ -54,24 +54,24 @@ final class EnqueueVerdictReader {
             fairnessKey(execution.index(table, FAIRNESS_KEY)),
             weight(execution.index(table, WEIGHT)),
             execution.index(table, THROTTLE_KEYS))
-        .with(schedule(table));
+        .with(timing(table));
   }
 
   /** Durations are read like the delay of an {@code on_failure} script, but may be longer. */
-  private Schedule schedule(TableValue table) {
+  private Timing timing(TableValue table) {
     Value name = execution.index(table, NAME);
-    Schedule schedule =
-        new Schedule(
+    Timing timing =
+        new Timing(
             millis(execution.index(table, DELAY_MS)),
             millis(execution.index(table, TTL_MS)),
             KeyReader.isKey(name) ? keys.read(name) : "",
             millis(execution.index(table, MAX_DELAY_MS)));
-    return schedule.equals(Schedule.NONE) ? Schedule.NONE : schedule;
+    return timing.equals(Timing.NONE) ? Timing.NONE : timing;
   }
 
   private long millis(Value value) {
     double millis = execution.toNumber(value);
-    return millis > 0 ? (long) Math.min(millis, Schedule.MILLIS_MAX) : 0; // NaN is not > 0
+    return millis > 0 ? (long) Math.min(millis, Timing.MILLIS_MAX) : 0; // NaN is not > 0
   }
 
   private String fairnessKey(Value value) {

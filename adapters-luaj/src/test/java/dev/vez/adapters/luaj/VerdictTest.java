@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
@@ -208,7 +208,7 @@ class VerdictTest {
         "{ delay_ms = 'soon', ttl_ms = {}, name = true } | 0        | 0    | ``  | 0",
       })
   void shouldReadTheSchedule(String value, long delay, long ttl, String name, long maxDelay) {
-    assertThat(verdict(value).schedule()).isEqualTo(new Schedule(delay, ttl, name, maxDelay));
+    assertThat(verdict(value).timing()).isEqualTo(new Timing(delay, ttl, name, maxDelay));
   }
 
   /** The script must pay for hashing long keys. */

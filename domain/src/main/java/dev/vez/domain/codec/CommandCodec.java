@@ -49,8 +49,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.QueueRecord;
 import java.nio.ByteBuffer;
@@ -394,9 +394,9 @@ public final class CommandCodec {
     MessageCodec.write(message.metadata(), MessagePosition.NONE, out);
     out.end(metadata);
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
-    Schedule schedule = message.schedule();
-    out.number(6, schedule.delayMillis()).number(8, schedule.ttlMillis());
-    out.text(10, schedule.name()).number(12, schedule.maxDelayMillis());
+    Timing timing = message.timing();
+    out.number(6, timing.delayMillis()).number(8, timing.ttlMillis());
+    out.text(10, timing.name()).number(12, timing.maxDelayMillis());
   }
 
   private static NewMessage readMessage(FieldReader in, PayloadReader payloads) {
@@ -405,7 +405,7 @@ public final class CommandCodec {
         in.message(2, metadata -> MessageCodec.read(MessagePosition.NONE, metadata)),
         payloads.next(in.integer(3)),
         in.text(4),
-        new Schedule(in.number(6), in.number(8), in.text(10), in.number(12)));
+        new Timing(in.number(6), in.number(8), in.text(10), in.number(12)));
   }
 
   private static void write(WorkReport report, FieldWriter out) {

@@ -1,7 +1,7 @@
 package dev.vez.domain.message;
 
 /**
- * What remains of the {@link Schedule} of an accepted message. Times are log times in microseconds.
+ * What remains of the {@link Timing} of an accepted message. Times are log times in microseconds.
  *
  * @param name its name; empty for none
  * @param sinceMicros with a name: when the first of the messages was accepted that have replaced

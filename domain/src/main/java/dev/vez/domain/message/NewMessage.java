@@ -12,14 +12,14 @@ import java.util.List;
  *     when the message is enqueued
  * @param payload what the producer has sent, encoded; not interpreted here
  * @param idempotencyKey detects duplicates; empty for none
- * @param schedule when it is delivered, and which earlier message it replaces
+ * @param timing when it is delivered, and which earlier message it replaces
  */
 public record NewMessage(
     String fairnessKey,
     MessageMetadata metadata,
     Bytes payload,
     String idempotencyKey,
-    Schedule schedule) {
+    Timing timing) {
 
   /** Creates a message. {@link MessageMetadata} describes the parameters. */
   public NewMessage(
@@ -46,7 +46,7 @@ public record NewMessage(
             Lifetime.NONE),
         payload,
         idempotencyKey,
-        Schedule.NONE);
+        Timing.NONE);
   }
 
   /** Creates a message that takes 1 from each of its limits. */
@@ -80,8 +80,8 @@ public record NewMessage(
     this(id, fairnessKey, weight, throttleKeys, enqueuedAtMillis, payload, "");
   }
 
-  /** Returns a copy with another schedule. */
-  public NewMessage with(Schedule newSchedule) {
+  /** Returns a copy with another timing. */
+  public NewMessage with(Timing newSchedule) {
     return new NewMessage(fairnessKey, metadata, payload, idempotencyKey, newSchedule);
   }
 

@@ -8,11 +8,11 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.lifecycle.Schedules;
+import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.record.PayloadRecord;
 import java.util.ArrayList;
@@ -25,17 +25,17 @@ final class Enqueues {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final Schedules schedules;
+  private final TimedMessages timedMessages;
   private final IdempotencyKeys idempotencyKeys;
 
   Enqueues(
       GroupState group,
       WaitingMessages waiting,
-      Schedules schedules,
+      TimedMessages timedMessages,
       IdempotencyKeys idempotencyKeys) {
     this.group = group;
     this.waiting = waiting;
-    this.schedules = schedules;
+    this.timedMessages = timedMessages;
     this.idempotencyKeys = idempotencyKeys;
   }
 
@@ -86,7 +86,7 @@ final class Enqueues {
     long backlog = flow == null ? 0 : flow.pending() + flow.delayed();
     return backlog < max
             || (backlog == max
-                && schedules.isWaiting(queue, message.schedule().name(), fairnessKey))
+                && timedMessages.isWaiting(queue, message.timing().name(), fairnessKey))
         ? null
         : new MessageOutcome.BacklogFull(max);
   }
@@ -98,11 +98,11 @@ final class Enqueues {
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, message.payload()), info.payloadHash());
 
-    if (message.schedule().equals(Schedule.NONE)) {
+    if (message.timing().equals(Timing.NONE)) {
       flow.setWeight(info.weight());
       waiting.put(flow, Place.PENDING, position, info);
     } else {
-      schedules.enqueue(flow, info, message.schedule());
+      timedMessages.enqueue(flow, info, message.timing());
     }
     if (!message.idempotencyKey().isEmpty()) {
       idempotencyKeys.add(queue, message, position);

@@ -208,7 +208,7 @@ public class QueueStateMachine implements StateMachine {
       case StartSweep c -> parts.sweeps.start(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
       case RekeyMessages c -> parts.rekeys.apply(c);
-      case CancelMessages c -> parts.schedules.cancel(c);
+      case CancelMessages c -> parts.timedMessages.cancel(c);
     };
   }
 }

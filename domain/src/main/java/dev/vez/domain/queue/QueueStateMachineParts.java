@@ -20,8 +20,8 @@ import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.FailedDeliveries;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageNames;
-import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
+import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.scheduling.ConsumerRegistry;
 import dev.vez.domain.queue.scheduling.DeficitRoundRobin;
@@ -48,7 +48,7 @@ final class QueueStateMachineParts {
   final WaitingMessages waiting;
   final DeadLetters deadLetters;
   final DelayedMessages delayedMessages;
-  final Schedules schedules;
+  final TimedMessages timedMessages;
   final FailedDeliveries failedDeliveries;
   final LeaseExpiry leaseExpiry;
   final Settlements settlements;
@@ -79,14 +79,14 @@ final class QueueStateMachineParts {
     waiting = new WaitingMessages(group, backlog, names, endedMessages);
     deadLetters = new DeadLetters(group, waiting, names, endedMessages);
     delayedMessages = new DelayedMessages(group, backlog, waiting, deadLetters);
-    schedules = new Schedules(group, waiting, names, endedMessages);
+    timedMessages = new TimedMessages(group, waiting, names, endedMessages);
     failedDeliveries =
         new FailedDeliveries(group, leases, limitTable, waiting, deadLetters, endedMessages);
     leaseExpiry = new LeaseExpiry(group, leases, failedDeliveries);
     settlements =
         new Settlements(group, leases, throttler, waiting, failedDeliveries, endedMessages);
     idempotencyKeys = new IdempotencyKeys(group);
-    enqueues = new Enqueues(group, waiting, schedules, idempotencyKeys);
+    enqueues = new Enqueues(group, waiting, timedMessages, idempotencyKeys);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin = new DeficitRoundRobin(group, backlog, waiting, leases, throttler, workerTime);
     messageBrowser = new MessageBrowser(group);

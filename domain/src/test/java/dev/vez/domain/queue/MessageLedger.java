@@ -195,7 +195,7 @@ final class MessageLedger {
         superseded.addAll(cancel.names());
       } else if (command instanceof EnqueueMessages enqueue) {
         for (NewMessage message : enqueue.messages()) {
-          String name = message.schedule().name();
+          String name = message.timing().name();
           if (!name.isEmpty()) {
             superseded.add(name);
             named.put(message.id(), name);

@@ -33,8 +33,8 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyBatch;
@@ -418,18 +418,18 @@ final class RandomWorkload {
                   nowMicros / 1_000,
                   Bytes.wrap(payload),
                   random.nextInt(3) == 0 ? "key" + random.nextInt(60) : "")
-              .with(schedule()));
+              .with(timing()));
     }
     return new EnqueueMessages(queue, batch, keyBytesMax());
   }
 
-  private Schedule schedule() {
+  private Timing timing() {
     if (random.nextInt(3) > 0) {
-      return Schedule.NONE;
+      return Timing.NONE;
     }
     long delayMillis = (long) random.nextInt(2) * random.nextInt(3_000);
     String name = random.nextBoolean() ? anyName() : "";
-    return new Schedule(
+    return new Timing(
         delayMillis,
         random.nextInt(3) == 0 ? 1 + random.nextInt(3_000) : 0,
         name,

@@ -4,7 +4,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
@@ -55,7 +55,7 @@ final class MessagePeeker {
       problem = checks.fairnessKey(peek.fairnessKey());
     }
     if (problem == null) {
-      problem = RequestValidator.size("name", peek.name(), Schedule.NAME_BYTES_MAX);
+      problem = RequestValidator.size("name", peek.name(), Timing.NAME_BYTES_MAX);
     }
     if (problem == null && (peek.limit() < 0 || peek.limit() > Peek.LIMIT_MAX)) {
       problem =

@@ -3,7 +3,7 @@ package dev.vez.engine.admission;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.QueueConfig;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.EnqueueBatch;
@@ -102,40 +102,40 @@ public final class RequestValidator {
     }
     InvalidArgument problem =
         size("idempotency_key", message.idempotencyKey(), EnqueueBatch.IDEMPOTENCY_KEY_BYTES_MAX);
-    return problem == null ? schedule(message.schedule()) : problem;
+    return problem == null ? timing(message.timing()) : problem;
   }
 
-  private static @Nullable InvalidArgument schedule(Schedule schedule) {
-    if (schedule.equals(Schedule.NONE)) {
+  private static @Nullable InvalidArgument timing(Timing timing) {
+    if (timing.equals(Timing.NONE)) {
       return null;
     }
-    InvalidArgument problem = duration("delay_ms", schedule.delayMillis(), 0);
+    InvalidArgument problem = duration("delay_ms", timing.delayMillis(), 0);
     if (problem == null) {
-      problem = duration("ttl_ms", schedule.ttlMillis(), 0);
+      problem = duration("ttl_ms", timing.ttlMillis(), 0);
     }
-    if (problem == null && schedule.maxDelayMillis() != 0) {
+    if (problem == null && timing.maxDelayMillis() != 0) {
       problem =
-          schedule.name().isEmpty()
+          timing.name().isEmpty()
               ? new InvalidArgument(
                   "max_delay_ms", "Expected a name for a message with a maximum delay")
-              : schedule.maxDelayMillis() < schedule.delayMillis()
+              : timing.maxDelayMillis() < timing.delayMillis()
                   ? new InvalidArgument(
                       "max_delay_ms",
                       "Expected at least delay_ms (%d), but got %d"
-                          .formatted(schedule.delayMillis(), schedule.maxDelayMillis()))
-                  : duration("max_delay_ms", schedule.maxDelayMillis(), 0);
+                          .formatted(timing.delayMillis(), timing.maxDelayMillis()))
+                  : duration("max_delay_ms", timing.maxDelayMillis(), 0);
     }
-    return problem == null ? size("name", schedule.name(), Schedule.NAME_BYTES_MAX) : problem;
+    return problem == null ? size("name", timing.name(), Timing.NAME_BYTES_MAX) : problem;
   }
 
   private static @Nullable InvalidArgument duration(String field, long millis, long min) {
-    if (millis >= min && millis <= Schedule.MILLIS_MAX) {
+    if (millis >= min && millis <= Timing.MILLIS_MAX) {
       return null;
     }
     return new InvalidArgument(
         field,
         "Expected a duration of %d to %d milliseconds (ten years), but got %d"
-            .formatted(min, Schedule.MILLIS_MAX, millis));
+            .formatted(min, Timing.MILLIS_MAX, millis));
   }
 
   /** Checks the names of messages to cancel. */
@@ -147,7 +147,7 @@ public final class RequestValidator {
       return exceeded(field, "names", CancelRequest.NAMES_MAX, names.size());
     }
     for (String name : names) {
-      InvalidArgument problem = size(field, name, Schedule.NAME_BYTES_MAX);
+      InvalidArgument problem = size(field, name, Timing.NAME_BYTES_MAX);
       if (problem != null) {
         return problem;
       }
@@ -182,7 +182,7 @@ public final class RequestValidator {
         return problem;
       }
     }
-    return size("name", verdict.schedule().name(), Schedule.NAME_BYTES_MAX);
+    return size("name", verdict.timing().name(), Timing.NAME_BYTES_MAX);
   }
 
   /** Checks the source of a script. */

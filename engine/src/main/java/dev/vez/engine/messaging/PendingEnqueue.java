@@ -5,7 +5,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -125,7 +125,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
       }
       keyBytes += keys;
     }
-    Schedule schedule = next().schedule().orElse(verdict.schedule());
+    Timing timing = next().timing().orElse(verdict.timing());
     NewMessage message =
         new NewMessage(
                 id,
@@ -136,12 +136,12 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
                 nowMillis,
                 next().content().encoded(),
                 next().idempotencyKey())
-            .with(schedule);
+            .with(timing);
     int size =
         COMMAND_BYTES
             + message.payload().size()
             + (int) Utf8.sizeOf(message.idempotencyKey())
-            + (int) Utf8.sizeOf(schedule.name())
+            + (int) Utf8.sizeOf(timing.name())
             + keys;
     if (bytes + size > bytesMax && !messages.isEmpty()) {
       rejectNext(

@@ -51,8 +51,8 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.MemberRecord;
@@ -99,7 +99,7 @@ public final class SampleCommands {
                 25,
                 Bytes.wrap(new byte[] {0, 1, 2, 3}, 1, 2),
                 "order-1")
-            .with(new Schedule(70, 71, "invoice-3", 72));
+            .with(new Timing(70, 71, "invoice-3", 72));
     NewMessage empty = new NewMessage(new MessageId(0, 0), "", 1, List.of(), 0, Bytes.EMPTY);
     NewMessage large = new NewMessage(MESSAGE, "a", 1, List.of(), 0, Bytes.wrap(new byte[300]));
     return List.of(

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.EnqueueBatch;
 import java.time.Duration;
@@ -86,6 +86,6 @@ class ClockJumpWarningsTest {
     return new EnqueueBatch.Message(
         TestNode.message(Map.of(), TestNode.bytes("a")).content(),
         "",
-        new Schedule(0, ttl.toMillis(), "", 0));
+        new Timing(0, ttl.toMillis(), "", 0));
   }
 }

@@ -154,7 +154,7 @@ public final class FakeHookCompiler implements HookCompiler {
                 verdict.weight(),
                 verdict.throttleKeys().stream().map(FakeHookCompiler::usable).toList(),
                 verdict.amounts(),
-                verdict.schedule()));
+                verdict.timing()));
   }
 
   private static String usable(String key) {

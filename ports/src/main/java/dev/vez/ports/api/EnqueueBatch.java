@@ -1,6 +1,6 @@
 package dev.vez.ports.api;
 
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.delivery.MessageContent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +33,13 @@ public record EnqueueBatch(
    * @param content headers, payload, and fields that the broker does not know
    * @param idempotencyKey detects duplicates; at most {@link #IDEMPOTENCY_KEY_BYTES_MAX} bytes,
    *     empty for none
-   * @param schedule when it is delivered, and which earlier message it replaces
+   * @param timing when it is delivered, and which earlier message it replaces
    */
-  public record Message(MessageContent content, String idempotencyKey, Schedule schedule) {
+  public record Message(MessageContent content, String idempotencyKey, Timing timing) {
 
     /** Creates a message that can be delivered at once and for ever. */
     public Message(MessageContent content, String idempotencyKey) {
-      this(content, idempotencyKey, Schedule.NONE);
+      this(content, idempotencyKey, Timing.NONE);
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.vez.ports.hooks;
 
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import java.util.List;
 
 /**
@@ -13,14 +13,14 @@ import java.util.List;
  *     #THROTTLE_KEYS_MAX}, each at most {@link #KEY_BYTES_MAX} bytes
  * @param amounts how much the message takes from each of these limits, 1 to {@link
  *     ThrottleAmount#MAX}; empty if it takes 1 from each
- * @param schedule used for what the producer has not set
+ * @param timing used for what the producer has not set
  */
 public record EnqueueVerdict(
     String fairnessKey,
     int weight,
     List<String> throttleKeys,
     List<Integer> amounts,
-    Schedule schedule) {
+    Timing timing) {
 
   /** The fairness key if no script chooses one. */
   public static final String DEFAULT_FAIRNESS_KEY = "default";
@@ -43,14 +43,14 @@ public record EnqueueVerdict(
     this(fairnessKey, weight, throttleKeys, List.of());
   }
 
-  /** A message without a schedule. */
+  /** A message without a delay, an expiry or a name. */
   public EnqueueVerdict(
       String fairnessKey, int weight, List<String> throttleKeys, List<Integer> amounts) {
-    this(fairnessKey, weight, throttleKeys, amounts, Schedule.NONE);
+    this(fairnessKey, weight, throttleKeys, amounts, Timing.NONE);
   }
 
-  /** Returns a copy with another schedule. */
-  public EnqueueVerdict with(Schedule newSchedule) {
+  /** Returns a copy with another timing. */
+  public EnqueueVerdict with(Timing newSchedule) {
     return new EnqueueVerdict(fairnessKey, weight, throttleKeys, amounts, newSchedule);
   }
 

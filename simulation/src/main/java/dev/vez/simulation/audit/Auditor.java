@@ -54,7 +54,7 @@ public final class Auditor {
   private final PauseAudit pauses;
   private final SchedulingCostAudit cost;
   private final IdempotencyAudit keys;
-  private final ScheduleAudit schedules;
+  private final TimingAudit schedules;
   private final JobAudit jobs;
 
   /**
@@ -101,7 +101,7 @@ public final class Auditor {
     cost = new SchedulingCostAudit(findings);
     keys =
         new IdempotencyAudit(facts.idempotencyWindowMillis(), facts.idempotencyKeysMax(), findings);
-    schedules = new ScheduleAudit(queues, findings);
+    schedules = new TimingAudit(queues, findings);
     jobs = new JobAudit(findings);
     config = new ConfigAudit(isReplicated, throttles, findings);
   }
@@ -213,7 +213,7 @@ public final class Auditor {
         messages.put(call.call(), new MessageStory(call, at, log.lastMicros()));
         fairness.sent(call);
         keys.sent(call);
-        schedules.called(call, call.schedule().name(), at);
+        schedules.called(call, call.timing().name(), at);
       }
       case CancelCalled call -> call.names().forEach(name -> schedules.called(call, name, at));
       case SubscribeCalled call ->
@@ -258,7 +258,7 @@ public final class Auditor {
           message.answer = isRepeat ? AuditedAnswer.REFUSED : answer;
           message.answeredAt = at;
           message.answeredMicros = log.lastMicros();
-          schedules.over(call, call.schedule().name(), message.answer, at, log.lastIndex());
+          schedules.over(call, call.timing().name(), message.answer, at, log.lastIndex());
         }
         if (answer == AuditedAnswer.ACCEPTED
             && !isRepeat

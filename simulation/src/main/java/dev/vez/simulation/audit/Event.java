@@ -7,8 +7,8 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,7 +60,7 @@ public sealed interface Event {
    * @param failure the script's decision on failed attempts; null if the queue has no such script
    * @param isPoison whether the queue's script fails on this message
    * @param idempotencyKey identifies duplicates, empty for none
-   * @param schedule when it should be delivered, and which earlier message it replaces
+   * @param timing when it should be delivered, and which earlier message it replaces
    */
   record EnqueueCalled(
       long call,
@@ -73,7 +73,7 @@ public sealed interface Event {
       @Nullable FailurePlan failure,
       boolean isPoison,
       String idempotencyKey,
-      Schedule schedule)
+      Timing timing)
       implements Called {}
 
   /** Cancels messages by name. */

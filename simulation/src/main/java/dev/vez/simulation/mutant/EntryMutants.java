@@ -127,7 +127,7 @@ final class EntryMutants {
                                 1, message.metadata().throttleKeys(), message.metadata().amounts()),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.schedule()))),
+                        message.timing()))),
         new Mutant(
             "verdict-lost",
             "A message is not stored under the key that its script chose.",
@@ -139,7 +139,7 @@ final class EntryMutants {
                         message.metadata(),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.schedule()))),
+                        message.timing()))),
         new Mutant(
             "enqueue-applied-twice",
             "An enqueue is applied twice.",

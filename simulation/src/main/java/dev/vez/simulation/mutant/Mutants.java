@@ -22,7 +22,7 @@ public final class Mutants {
             FailureMutants.all(),
             FairnessMutants.all(),
             IdempotencyMutants.all(),
-            ScheduleMutants.all(),
+            TimingMutants.all(),
             AccessMutants.all(),
             MaintenanceMutants.all(),
             FastPathMutants.all())

@@ -175,7 +175,7 @@ final class ThrottleMutants {
                             .withKeys(message.metadata().weight(), List.of(), List.of()),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.schedule()))),
+                        message.timing()))),
         new Mutant(
             "blocked-flow-not-woken",
             "A throttled flow is never resumed.",

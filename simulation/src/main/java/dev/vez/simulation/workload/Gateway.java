@@ -62,7 +62,7 @@ final class Gateway {
             message.chosenFailure(),
             message.isPoison() && message.queue().hasScript(),
             message.idempotencyKey(),
-            message.schedule());
+            message.timing());
     connection.toNode(
         () ->
             call(
@@ -77,7 +77,7 @@ final class Gateway {
                                     new EnqueueBatch.Message(
                                         MessageContent.of(message.headers(), message.body()),
                                         message.idempotencyKey(),
-                                        message.schedule())),
+                                        message.timing())),
                                 connection.number(),
                                 stream))
                         .thenApply(Result::single),

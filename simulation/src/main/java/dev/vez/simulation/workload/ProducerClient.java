@@ -1,7 +1,7 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.Purge;
 import dev.vez.simulation.audit.AuditedAnswer;
@@ -45,7 +45,7 @@ final class ProducerClient {
   private static final long PAUSE_MILLIS_MAX = 10_000;
   private static final int AMOUNT_MAX = 40;
 
-  /** Share of messages with a schedule, in runs that have them. */
+  /** Share of messages with a delay, an expiry or a name, in runs that have them. */
   private static final int SCHEDULED_PERCENT = 40;
 
   private static final long SCHEDULE_MILLIS_MAX = 20_000;
@@ -125,13 +125,13 @@ final class ProducerClient {
             chance().percent(scenario.keyedPercent()) ? "key-" + number : "",
             scenario.hasSchedules() && chance().percent(SCHEDULED_PERCENT)
                 ? drawSchedule()
-                : Schedule.NONE));
+                : Timing.NONE));
   }
 
-  private Schedule drawSchedule() {
+  private Timing drawSchedule() {
     long delayMillis = chance().percent(60) ? chance().skewed(1L, SCHEDULE_MILLIS_MAX) : 0;
     String name = chance().percent(60) ? anyName() : "";
-    return new Schedule(
+    return new Timing(
         delayMillis,
         chance().percent(30) ? chance().skewed(1L, SCHEDULE_MILLIS_MAX) : 0,
         name,

@@ -1,8 +1,8 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Schedule;
 import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.simulation.audit.FailurePlan;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param isEndless whether they fail by an endless loop
  * @param size of the body in bytes, {@link #SIZE_MIN} or greater
  * @param idempotencyKey identifies duplicates, empty for none
- * @param schedule when it should be delivered, and which earlier message it replaces
+ * @param timing when it should be delivered, and which earlier message it replaces
  */
 record SentMessage(
     long number,
@@ -39,7 +39,7 @@ record SentMessage(
     boolean isEndless,
     int size,
     String idempotencyKey,
-    Schedule schedule) {
+    Timing timing) {
 
   /** The body contains at least the number and the size. */
   static final int SIZE_MIN = 12;
@@ -68,16 +68,7 @@ record SentMessage(
   /** Returns the same message with a new number. */
   SentMessage again(long newNumber) {
     return new SentMessage(
-        newNumber,
-        queue,
-        key,
-        amounts,
-        failure,
-        isPoison,
-        isEndless,
-        size,
-        idempotencyKey,
-        schedule);
+        newNumber, queue, key, amounts, failure, isPoison, isEndless, size, idempotencyKey, timing);
   }
 
   Map<String, String> headers() {

@@ -49,8 +49,8 @@ final class EnqueueReading {
           // Each payload contains the number of its message.
           if (payloads.contains(message.payload())) {
             accepted.put(message.id(), message);
-            if (!message.schedule().name().isEmpty()) {
-              names.put(new NameOf(enqueue.queue(), message.schedule().name()), message.id());
+            if (!message.timing().name().isEmpty()) {
+              names.put(new NameOf(enqueue.queue(), message.timing().name()), message.id());
             }
           }
         }
@@ -65,6 +65,6 @@ final class EnqueueReading {
 
   /** Whether the entry has replaced or cancelled a message that it has accepted. */
   boolean isOver(NewMessage message) {
-    return !message.schedule().name().isEmpty() && !names.containsValue(message.id());
+    return !message.timing().name().isEmpty() && !names.containsValue(message.id());
   }
 }

@@ -17,7 +17,7 @@ import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -561,11 +561,11 @@ final class MessageLedger {
       misstep(Invariant.ATTEMPTS_ONLY_GROW, "a new message has the state " + now);
     }
     NewMessage sent = enqueued.accepted.get(now.message().id());
-    Schedule schedule = sent == null ? Schedule.NONE : sent.schedule();
-    long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(schedule.delayMillis());
-    if (schedule.maxDelayMillis() > 0) {
+    Timing timing = sent == null ? Timing.NONE : sent.timing();
+    long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(timing.delayMillis());
+    if (timing.maxDelayMillis() > 0) {
       long latestMicros =
-          firstMicros(now) + TimeUnit.MILLISECONDS.toMicros(schedule.maxDelayMillis());
+          firstMicros(now) + TimeUnit.MILLISECONDS.toMicros(timing.maxDelayMillis());
       dueMicros = Math.max(nowMicros, Math.min(dueMicros, latestMicros));
     }
     if (dueMicros != (now.state() == State.DELAYED ? now.untilMicros() : nowMicros)) {
@@ -574,15 +574,15 @@ final class MessageLedger {
           "a new message should wait until " + dueMicros + " us, but has the state " + now);
     }
     long expiresMicros =
-        schedule.ttlMillis() == 0
+        timing.ttlMillis() == 0
             ? 0
-            : dueMicros + TimeUnit.MILLISECONDS.toMicros(schedule.ttlMillis());
+            : dueMicros + TimeUnit.MILLISECONDS.toMicros(timing.ttlMillis());
     if (now.lifetime().expiresMicros() != expiresMicros) {
       misstep(
           Invariant.EXPIRED_NOT_DELIVERED,
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
     }
-    if (!now.lifetime().name().equals(schedule.name())) {
+    if (!now.lifetime().name().equals(timing.name())) {
       misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
     }
   }

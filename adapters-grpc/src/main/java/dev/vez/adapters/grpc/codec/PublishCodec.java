@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.EnqueuedMessage;
@@ -47,7 +47,7 @@ public final class PublishCodec {
             new EnqueueBatch.Message(
                 MessageContent.ofRequest(nextMessage(encoded, arrived.encoded())),
                 message.getIdempotencyKey(),
-                schedule(message)));
+                timing(message)));
       }
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible); // The request was already parsed.
@@ -55,14 +55,14 @@ public final class PublishCodec {
     return new EnqueueBatch(request.getQueue(), messages, origin, stream);
   }
 
-  private static Schedule schedule(NewMessage message) {
-    Schedule schedule =
-        new Schedule(
+  private static Timing timing(NewMessage message) {
+    Timing timing =
+        new Timing(
             WireTypes.count(message.getDelayMs()),
             WireTypes.count(message.getTtlMs()),
             message.getName(),
             WireTypes.count(message.getMaxDelayMs()));
-    return schedule.equals(Schedule.NONE) ? Schedule.NONE : schedule;
+    return timing.equals(Timing.NONE) ? Timing.NONE : timing;
   }
 
   /** Finds the next message in an encoded request, without copying it. */

@@ -5,7 +5,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
@@ -17,17 +17,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enqueues messages that have a {@link Schedule}, and cancels messages by name. A new message
+ * Enqueues messages that have a {@link Timing}, and cancels messages by name. A new message
  * replaces the one that has its name, as long as that waits in the queue.
  */
-public final class Schedules {
+public final class TimedMessages {
 
   private final GroupState group;
   private final EndedMessages ended;
   private final WaitingMessages waiting;
   private final MessageNames names;
 
-  public Schedules(
+  public TimedMessages(
       GroupState group, WaitingMessages waiting, MessageNames names, EndedMessages ended) {
     this.group = group;
     this.waiting = waiting;
@@ -36,26 +36,26 @@ public final class Schedules {
   }
 
   /** Enqueues a message whose payload is already written. */
-  public void enqueue(Flow flow, MessageMetadata message, Schedule schedule) {
+  public void enqueue(Flow flow, MessageMetadata message, Timing timing) {
     MessageQueue queue = flow.queue;
-    WaitingMessage earlier = schedule.name().isEmpty() ? null : supersede(queue, schedule.name());
+    WaitingMessage earlier = timing.name().isEmpty() ? null : supersede(queue, timing.name());
     long now = group.logTimeMicros();
     boolean isUpdate = earlier != null && !earlier.message().lifetime().isOver(now);
     long sinceMicros =
         earlier != null && isUpdate && earlier.message().attempts() == 0
             ? earlier.message().lifetime().sinceMicros()
             : now;
-    long dueMicros = now + schedule.delayMillis() * 1_000;
-    if (schedule.maxDelayMillis() > 0) {
-      long latestMicros = sinceMicros + schedule.maxDelayMillis() * 1_000;
+    long dueMicros = now + timing.delayMillis() * 1_000;
+    if (timing.maxDelayMillis() > 0) {
+      long latestMicros = sinceMicros + timing.maxDelayMillis() * 1_000;
       dueMicros = Math.max(now, Math.min(dueMicros, latestMicros));
     }
     MessageMetadata scheduled =
         message.with(
             new Lifetime(
-                schedule.name(),
-                schedule.name().isEmpty() ? 0 : sinceMicros,
-                schedule.ttlMillis() == 0 ? 0 : dueMicros + schedule.ttlMillis() * 1_000),
+                timing.name(),
+                timing.name().isEmpty() ? 0 : sinceMicros,
+                timing.ttlMillis() == 0 ? 0 : dueMicros + timing.ttlMillis() * 1_000),
             message.enqueuedAtMillis() + (dueMicros - now) / 1_000);
 
     Place place = dueMicros > now ? new Place.Delayed(dueMicros, false) : Place.PENDING;

@@ -12,7 +12,7 @@ package dev.vez.domain.message;
  *     each other the delay ends at the latest, {@code delayMillis} to {@link #MILLIS_MAX}; 0 for no
  *     limit
  */
-public record Schedule(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
+public record Timing(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
 
   /** Maximum of all durations in milliseconds: ten years. */
   public static final long MILLIS_MAX = 315_360_000_000L;
@@ -21,20 +21,20 @@ public record Schedule(long delayMillis, long ttlMillis, String name, long maxDe
   public static final int NAME_BYTES_MAX = 128;
 
   /** The message can be delivered at once and for ever, and has no name. */
-  public static final Schedule NONE = new Schedule(0, 0, "", 0);
+  public static final Timing NONE = new Timing(0, 0, "", 0);
 
   /**
-   * Returns a copy that takes what is not set from another schedule. The maximum delay is at least
+   * Returns a copy that takes what is not set from another timing. The maximum delay is at least
    * the delay, and only exists with a name.
    */
-  public Schedule orElse(Schedule other) {
+  public Timing orElse(Timing other) {
     if (other.equals(NONE)) {
       return this;
     }
     long delay = delayMillis == 0 ? other.delayMillis : delayMillis;
     String chosenName = name.isEmpty() ? other.name : name;
     long maxDelay = maxDelayMillis == 0 ? other.maxDelayMillis : maxDelayMillis;
-    return new Schedule(
+    return new Timing(
         delay,
         ttlMillis == 0 ? other.ttlMillis : ttlMillis,
         chosenName,

@@ -26,7 +26,7 @@ import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.SweepTask;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages with a delay, an expiry or a name. The state machine is recovered after every entry. */
-class SchedulesTest {
+class TimedMessagesTest {
 
   private final GroupFixture group = GroupFixture.withDeadLetters();
 
@@ -66,7 +66,7 @@ class SchedulesTest {
 
   @Test
   void shouldJoinTheEndOfItsKeyAfterItsDelay() {
-    group.apply(enqueue("a", delayed(1_000)), enqueue("a", Schedule.NONE));
+    group.apply(enqueue("a", delayed(1_000)), enqueue("a", Timing.NONE));
     group.advance(SECOND);
     group.apply(new Tick());
 
@@ -108,7 +108,7 @@ class SchedulesTest {
 
   @Test
   void shouldRemoveAMessageThatHasExpired() {
-    group.apply(enqueue("a", expiring(2_000)), enqueue("b", Schedule.NONE));
+    group.apply(enqueue("a", expiring(2_000)), enqueue("b", Timing.NONE));
     group.advance(2 * SECOND);
     ApplyResult applied = group.apply(new Tick());
 
@@ -119,7 +119,7 @@ class SchedulesTest {
 
   @Test
   void shouldLetTheTimeToLiveBeginAfterTheDelay() {
-    group.apply(enqueue("a", new Schedule(3_000, 2_000, "", 0)));
+    group.apply(enqueue("a", new Timing(3_000, 2_000, "", 0)));
     group.advance(3 * SECOND);
     group.apply(new Tick());
     group.advance(2 * SECOND - 1);
@@ -130,7 +130,7 @@ class SchedulesTest {
   @Test
   void shouldRemoveAnExpiredMessageBehindAnotherWhenItsTurnComes() {
     group.apply(
-        enqueue("a", Schedule.NONE), enqueue("a", expiring(1_000)), enqueue("a", Schedule.NONE));
+        enqueue("a", Timing.NONE), enqueue("a", expiring(1_000)), enqueue("a", Timing.NONE));
     group.advance(5 * SECOND);
     group.apply(new Tick());
     assertThat(group.counts().pending()).isEqualTo(3);
@@ -167,7 +167,7 @@ class SchedulesTest {
 
   @Test
   void shouldReplaceAWaitingMessageAndKeepItsPlace() {
-    group.apply(enqueue("a", named("n")), enqueue("a", Schedule.NONE));
+    group.apply(enqueue("a", named("n")), enqueue("a", Timing.NONE));
     ApplyResult applied = group.apply(enqueue("a", named("n")));
 
     assertThat(applied.effects()).contains(new MessagesDropped(QUEUE, Reason.REPLACED, 1));
@@ -207,7 +207,7 @@ class SchedulesTest {
 
   @Test
   void shouldDelayAnUpdatedMessageAgainButNotLongerThanAllowed() {
-    Schedule debounce = new Schedule(2_000, 0, "n", 5_000);
+    Timing debounce = new Timing(2_000, 0, "n", 5_000);
     group.attach(9);
     long accepted = group.nowMicros;
     while (group.delivered.isEmpty()) {
@@ -262,8 +262,8 @@ class SchedulesTest {
   void shouldCancelMessagesByName() {
     group.apply(
         enqueue("a", named("ready")),
-        enqueue("a", new Schedule(9_000, 0, "delayed", 0)),
-        enqueue("a", new Schedule(0, 1_000, "expired", 0)));
+        enqueue("a", new Timing(9_000, 0, "delayed", 0)),
+        enqueue("a", new Timing(0, 1_000, "expired", 0)));
     group.advance(SECOND);
 
     assertThat(cancel("ready", "delayed", "expired", "unknown", "ready"))
@@ -291,7 +291,7 @@ class SchedulesTest {
 
   @Test
   void shouldForgetNameAndExpiryOfADeadLetter() {
-    group.apply(enqueue("a", new Schedule(0, 60_000, "n", 0)));
+    group.apply(enqueue("a", new Timing(0, 60_000, "n", 0)));
     group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
 
@@ -308,9 +308,9 @@ class SchedulesTest {
         new CatalogueChange.SetKeySettings(
             QUEUE,
             List.of(new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.BACKLOG, 2))));
-    group.apply(enqueue("a", new Schedule(9_000, 0, "n", 0)), enqueue("a", Schedule.NONE));
+    group.apply(enqueue("a", new Timing(9_000, 0, "n", 0)), enqueue("a", Timing.NONE));
 
-    assertThat(group.outcome(enqueue("a", Schedule.NONE)))
+    assertThat(group.outcome(enqueue("a", Timing.NONE)))
         .as("delayed messages count, too")
         .isInstanceOf(EnqueueMessages.PerMessage.class);
     assertThat(group.outcome(enqueue("a", named("n")))).isEqualTo(new EnqueueMessages.Enqueued());
@@ -340,7 +340,7 @@ class SchedulesTest {
 
   @Test
   void shouldNotLetOtherKeysWaitForExpiredMessages() {
-    group.apply(enqueue("noisy", Schedule.NONE)); // So that the timer finds nothing to remove.
+    group.apply(enqueue("noisy", Timing.NONE)); // So that the timer finds nothing to remove.
     for (int i = 0; i < 20; i++) {
       group.apply(
           new EnqueueMessages(
@@ -357,20 +357,20 @@ class SchedulesTest {
     assertThat(group.takeDeliveredKeys()).containsExactly("noisy", "quiet", "quiet", "quiet");
   }
 
-  private static Schedule delayed(long millis) {
-    return new Schedule(millis, 0, "", 0);
+  private static Timing delayed(long millis) {
+    return new Timing(millis, 0, "", 0);
   }
 
-  private static Schedule expiring(long millis) {
-    return new Schedule(0, millis, "", 0);
+  private static Timing expiring(long millis) {
+    return new Timing(0, millis, "", 0);
   }
 
-  private static Schedule named(String name) {
-    return new Schedule(0, 0, name, 0);
+  private static Timing named(String name) {
+    return new Timing(0, 0, name, 0);
   }
 
-  private EnqueueMessages enqueue(String key, Schedule schedule) {
-    return new EnqueueMessages(QUEUE, List.of(group.message(key, 1).with(schedule)));
+  private EnqueueMessages enqueue(String key, Timing timing) {
+    return new EnqueueMessages(QUEUE, List.of(group.message(key, 1).with(timing)));
   }
 
   private List<Result> cancel(String... names) {

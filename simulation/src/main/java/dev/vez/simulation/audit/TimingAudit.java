@@ -1,6 +1,6 @@
 package dev.vez.simulation.audit;
 
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Checks messages that have a delay, an expiry or a name, as far as their producers can know what
  * must happen to them.
  */
-final class ScheduleAudit {
+final class TimingAudit {
 
   private record NameOf(String queue, String name) {}
 
@@ -36,7 +36,7 @@ final class ScheduleAudit {
   private final Findings findings;
   private final Map<NameOf, List<Change>> changes = new HashMap<>();
 
-  ScheduleAudit(QueueStories queues, Findings findings) {
+  TimingAudit(QueueStories queues, Findings findings) {
     this.queues = queues;
     this.findings = findings;
   }
@@ -68,12 +68,12 @@ final class ScheduleAudit {
 
   /** A message was delivered under a new lease. */
   void delivered(MessageStory message, LeaseStory lease) {
-    Schedule schedule = message.call.schedule();
-    if (schedule.equals(Schedule.NONE) || !lease.queue.equals(message.call.queue())) {
+    Timing timing = message.call.timing();
+    if (timing.equals(Timing.NONE) || !lease.queue.equals(message.call.queue())) {
       return;
     }
-    long delayMicros = TimeUnit.MILLISECONDS.toMicros(schedule.delayMillis());
-    if (schedule.maxDelayMillis() == 0 && lease.beginMicros < message.calledMicros + delayMicros) {
+    long delayMicros = TimeUnit.MILLISECONDS.toMicros(timing.delayMillis());
+    if (timing.maxDelayMillis() == 0 && lease.beginMicros < message.calledMicros + delayMicros) {
       findings.breach(
           Invariant.DELAY_KEPT,
           "%s was leased as %s, %d us before the end of its delay"
@@ -86,14 +86,14 @@ final class ScheduleAudit {
       return;
     }
     long expiresMicros =
-        message.answeredMicros + delayMicros + TimeUnit.MILLISECONDS.toMicros(schedule.ttlMillis());
-    if (schedule.ttlMillis() > 0 && lease.beginMicros >= expiresMicros) {
+        message.answeredMicros + delayMicros + TimeUnit.MILLISECONDS.toMicros(timing.ttlMillis());
+    if (timing.ttlMillis() > 0 && lease.beginMicros >= expiresMicros) {
       findings.breach(
           Invariant.EXPIRED_NOT_DELIVERED,
           "%s was leased as %s, %d us after its time to live had ended"
               .formatted(message, lease.id, lease.beginMicros - expiresMicros));
     }
-    for (Change each : of(message.call.queue(), schedule.name())) {
+    for (Change each : of(message.call.queue(), timing.name())) {
       if (each.calledAt > message.answeredAt && lease.id.index() > each.lastIndex) {
         findings.breach(
             Invariant.NAME_OF_NEWEST,
@@ -105,8 +105,8 @@ final class ScheduleAudit {
 
   /** Whether a message may have expired, or may have been replaced or cancelled. */
   boolean mayHaveEnded(MessageStory message) {
-    return message.call.schedule().ttlMillis() > 0
-        || of(message.call.queue(), message.call.schedule().name()).stream()
+    return message.call.timing().ttlMillis() > 0
+        || of(message.call.queue(), message.call.timing().name()).stream()
             .anyMatch(each -> each.call != message.call.call() && each.overAt > message.calledAt);
   }
 

@@ -4,7 +4,7 @@ import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.simulation.audit.Invariant;
 import java.lang.classfile.Opcode;
 import java.lang.constant.ClassDesc;
@@ -12,14 +12,14 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /** Defects in how messages are delayed, expire, replace each other and are cancelled. */
-final class ScheduleMutants {
+final class TimingMutants {
 
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
   private static final ClassDesc NAMES = ClassPatch.domain("queue.lifecycle.MessageNames");
   private static final ClassDesc POSITION = ClassPatch.domain("id.MessagePosition");
   private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
 
-  private ScheduleMutants() {}
+  private TimingMutants() {}
 
   static List<Mutant> all() {
     return List.of(
@@ -51,12 +51,14 @@ final class ScheduleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.before(
-                        "queue.lifecycle.Schedules",
+                        "queue.lifecycle.TimedMessages",
                         "supersede",
                         code ->
                             code.aload(0)
                                 .getfield(
-                                    ClassPatch.domain("queue.lifecycle.Schedules"), "names", NAMES)
+                                    ClassPatch.domain("queue.lifecycle.TimedMessages"),
+                                    "names",
+                                    NAMES)
                                 .aload(1)
                                 .aload(2)
                                 .invokestatic(
@@ -87,10 +89,9 @@ final class ScheduleMutants {
                 "graphile/worker#583",
                 EntryMutants.enqueuing(
                     message -> {
-                      Schedule schedule = message.schedule();
+                      Timing timing = message.timing();
                       return message.with(
-                          new Schedule(
-                              schedule.delayMillis(), schedule.ttlMillis(), schedule.name(), 0));
+                          new Timing(timing.delayMillis(), timing.ttlMillis(), timing.name(), 0));
                     }))
             .foundBy(Invariant.DELAY_KEPT));
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.Schedule;
+import dev.vez.domain.message.Timing;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Delayed, expiring and named messages, with the whole engine. */
-class SchedulesTest {
+class TimedMessagesTest {
 
   private static final String QUEUE = "mail";
 
@@ -30,7 +30,7 @@ class SchedulesTest {
 
   @Test
   void shouldDeliverAfterTheDelayAlsoAfterACrash() {
-    send("reminder", new Schedule(5_000, 0, "", 0));
+    send("reminder", new Timing(5_000, 0, "", 0));
     node.scheduler.advanceMillis(2_000);
     node.crashAndRestart();
     RecordingSink sink = node.consume(QUEUE, 10);
@@ -53,8 +53,8 @@ class SchedulesTest {
 
   @Test
   void shouldCancelAndReportWhatWasDropped() {
-    send("first", new Schedule(60_000, 0, "n", 0));
-    send("second", new Schedule(60_000, 0, "n", 0));
+    send("first", new Timing(60_000, 0, "n", 0));
+    send("second", new Timing(60_000, 0, "n", 0));
 
     assertThat(cancel("n", "n", "other"))
         .containsExactly(
@@ -69,8 +69,8 @@ class SchedulesTest {
 
   @Test
   void shouldFindAMessageByNameWhereverItIs() {
-    send("other", Schedule.NONE);
-    send("named", new Schedule(60_000, 30_000, "delayed", 0));
+    send("other", Timing.NONE);
+    send("named", new Timing(60_000, 30_000, "delayed", 0));
     assertThat(named("delayed"))
         .satisfies(
             it -> {
@@ -79,7 +79,7 @@ class SchedulesTest {
               assertThat(it.expiresInMillis()).isBetween(89_000L, 90_000L);
             });
 
-    send("named", new Schedule(0, 0, "ready", 0));
+    send("named", new Timing(0, 0, "ready", 0));
     assertThat(named("ready").state()).isEqualTo(MessageState.READY);
     node.consume(QUEUE, 10);
     node.scheduler.runReady();
@@ -91,13 +91,11 @@ class SchedulesTest {
   void shouldUseTheScheduleOfTheScriptOnlyForWhatTheProducerHasNotSet() {
     node.hooks.deciding(
         "script",
-        _ ->
-            new EnqueueVerdict("a", 1, List.of())
-                .with(new Schedule(60_000, 1_000, "of script", 0)));
+        _ -> new EnqueueVerdict("a", 1, List.of()).with(new Timing(60_000, 1_000, "of script", 0)));
     node.createQueue("scripted", "script");
 
-    send("scripted", "m1", Schedule.NONE);
-    send("scripted", "m2", new Schedule(0, 0, "of producer", 0));
+    send("scripted", "m1", Timing.NONE);
+    send("scripted", "m2", new Timing(0, 0, "of producer", 0));
 
     assertThat(
             node.accepted(
@@ -164,21 +162,17 @@ class SchedulesTest {
     return new EnqueueBatch.Message(
         TestNode.message(Map.of(), TestNode.bytes(body)).content(),
         "",
-        new Schedule(delay, ttl, name, maxDelay));
+        new Timing(delay, ttl, name, maxDelay));
   }
 
-  private void send(String body, Schedule schedule) {
-    send(QUEUE, body, schedule);
+  private void send(String body, Timing timing) {
+    send(QUEUE, body, timing);
   }
 
-  private void send(String queue, String body, Schedule schedule) {
+  private void send(String queue, String body, Timing timing) {
     EnqueueBatch.Message message =
         message(
-            body,
-            schedule.delayMillis(),
-            schedule.ttlMillis(),
-            schedule.name(),
-            schedule.maxDelayMillis());
+            body, timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
     assertThat(node.accepted(node.enqueue(queue, message, 1))).isNotNull();
   }
 
