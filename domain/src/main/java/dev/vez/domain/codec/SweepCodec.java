@@ -84,7 +84,7 @@ final class SweepCodec {
 
   static int numberOf(MessageState state) {
     return switch (state) {
-      case READY -> 0;
+      case PENDING -> 0;
       case LEASED -> 1;
       case DELAYED -> 2;
     };

@@ -16,7 +16,7 @@ import java.util.List;
  * @param sweep the rekey; the command has no effect if another one has replaced it
  * @param messages the messages
  * @param next where the rekey continues
- * @param isLast whether it has no more ready messages to examine
+ * @param isLast whether it has no more pending messages to examine
  * @param failed number of messages for which the script has failed, and which keep their keys
  * @param fairnessKeyBytesMax see {@link EnqueueMessages}; messages whose new fairness key needs
  *     more memory keep their present one
@@ -38,7 +38,7 @@ public record RekeyMessages(
   /**
    * A message with its new keys.
    *
-   * @param state {@link MessageState#READY}, or {@link MessageState#DELAYED} if it waits for its
+   * @param state {@link MessageState#PENDING}, or {@link MessageState#DELAYED} if it waits for its
    *     key
    * @param earlierKey its present fairness key
    * @param position its position

@@ -4,13 +4,13 @@ import dev.vez.domain.id.MessagePosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to continue reading the messages of a queue that have the same state. Ready messages are
+ * Where to continue reading the messages of a queue that have the same state. Pending messages are
  * ordered by fairness key and position, leased ones by the deadline of the lease, and delayed ones
  * by fairness key and the end of their delay.
  *
  * @param fairnessKey key of the next message, null at the beginning, for leased messages, and for
  *     those that wait for their keys
- * @param micros deadline of the next message's lease, or end of its delay; 0 if it is ready
+ * @param micros deadline of the next message's lease, or end of its delay; 0 if it is pending
  * @param position the next message has this position or lease ID, or a later one
  */
 public record MessageCursor(@Nullable String fairnessKey, long micros, MessagePosition position) {

@@ -17,7 +17,7 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Removes the ready and delayed messages that have arrived before. Leased messages remain.
+   * Removes the pending and delayed messages that have arrived before. Leased messages remain.
    *
    * @param fairnessKey only removes messages with this key; null for all
    * @param enqueuedBeforeMillis only removes messages that were enqueued before this wall-clock
@@ -39,9 +39,9 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Moves the ready messages of a dead-letter queue back to its parent queue, if they have arrived
-   * before: one fairness key after another, the oldest message of each key first. A moved message
-   * loses its failed attempts and keeps everything else.
+   * Moves the pending messages of a dead-letter queue back to its parent queue, if they have
+   * arrived before: one fairness key after another, the oldest message of each key first. A moved
+   * message loses its failed attempts and keeps everything else.
    *
    * @param parent the queue that receives the messages; if it does not exist, none are moved
    * @param count maximum number of messages to move, 0 for all

@@ -87,7 +87,7 @@ final class MessagePeeker {
     }
     PageToken token = PageToken.decode(peek.pageToken());
     if (token == null) {
-      MessageState first = peek.state() == null ? MessageState.READY : peek.state();
+      MessageState first = peek.state() == null ? MessageState.PENDING : peek.state();
       token = new PageToken(first, MessageCursor.START);
     }
     new Reading(peek, queue.id(), group, answer).readFrom(token);
@@ -153,7 +153,7 @@ final class MessagePeeker {
       }
       MessageState following =
           switch (state) {
-            case READY -> MessageState.LEASED;
+            case PENDING -> MessageState.LEASED;
             case LEASED -> MessageState.DELAYED;
             case DELAYED -> null;
           };
@@ -228,7 +228,7 @@ final class MessagePeeker {
 
     private PeekedMessage shown(MessageView view, StoredMessage stored, @Nullable Holder holder) {
       // Messages that wait for a new key have no end of their delay.
-      boolean hasEnd = view.state() != MessageState.READY && view.untilMicros() != Long.MAX_VALUE;
+      boolean hasEnd = view.state() != MessageState.PENDING && view.untilMicros() != Long.MAX_VALUE;
       return new PeekedMessage(
           view.state(),
           view.fairnessKey(),

@@ -118,7 +118,7 @@ final class RekeyService {
                     queries
                         .messages(
                             queue,
-                            MessageState.READY,
+                            MessageState.PENDING,
                             flow.fairnessKey(),
                             MessageCursor.START,
                             ofEach)

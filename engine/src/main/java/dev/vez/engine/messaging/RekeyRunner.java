@@ -354,7 +354,7 @@ public final class RekeyRunner {
 
     private MessageCursor firstUnread() {
       MessageView first = batch.messages().get(at);
-      return first.state() == MessageState.READY ? first.cursor() : batch.from();
+      return first.state() == MessageState.PENDING ? first.cursor() : batch.from();
     }
   }
 

@@ -53,10 +53,10 @@ class PeekTest {
     assertThat(all)
         .extracting(PeekedMessage::state)
         .containsExactly(
-            MessageState.READY,
-            MessageState.READY,
-            MessageState.READY,
-            MessageState.READY,
+            MessageState.PENDING,
+            MessageState.PENDING,
+            MessageState.PENDING,
+            MessageState.PENDING,
             MessageState.LEASED);
     assertThat(all)
         .allSatisfy(
@@ -65,7 +65,8 @@ class PeekTest {
               assertThat(each.content().payload())
                   .isEqualTo(TestNode.bytes(each.content().headers().getOrDefault("header", "")));
               assertThat(each.payloadBytes()).isEqualTo(2);
-              assertThat(each.remainingMillis() > 0).isEqualTo(each.state() != MessageState.READY);
+              assertThat(each.remainingMillis() > 0)
+                  .isEqualTo(each.state() != MessageState.PENDING);
             });
     assertThat(all)
         .filteredOn(each -> each.message().attempts() == 1)
@@ -81,7 +82,7 @@ class PeekTest {
   void shouldShowBodiesOnlyOnRequest() {
     node.enqueued(QUEUE, "secret");
 
-    assertThat(peekAll(MessageState.READY, 0, false))
+    assertThat(peekAll(MessageState.PENDING, 0, false))
         .singleElement()
         .satisfies(
             each -> {
@@ -162,7 +163,7 @@ class PeekTest {
     assertThat(messages)
         .extracting(PeekedMessage::state, PeekedMessage::holder)
         .containsExactly(
-            tuple(MessageState.READY, null),
+            tuple(MessageState.PENDING, null),
             tuple(MessageState.LEASED, new Holder(RecordingSink.CONSUMER, 5_000)));
     node.crashAndRestart();
     assertThat(peekAll(MessageState.LEASED, 100, false))
@@ -178,7 +179,7 @@ class PeekTest {
             Rejection.InvalidArgument.class,
             problem -> assertThat(problem.field()).isEqualTo("limit"));
     for (String token :
-        List.of("x", "READY.0.0", "LOST.0.0.0", "READY.0.-1.0", "READY.0.1.99999999999")) {
+        List.of("x", "PENDING.0.0", "LOST.0.0.0", "PENDING.0.-1.0", "PENDING.0.1.99999999999")) {
       assertThat(node.rejected(peek(null, token, 1, false)))
           .as(token)
           .isInstanceOfSatisfying(

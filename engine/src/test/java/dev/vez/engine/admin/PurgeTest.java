@@ -134,7 +134,8 @@ class PurgeTest {
                 "fairness_key", "Expected at most 1024 bytes, but got 1025"));
     assertThat(
             node.rejected(
-                maintenance.peek(new Peek(QUEUE, null, null, "", "READY.0.1.1." + key, 1, false))))
+                maintenance.peek(
+                    new Peek(QUEUE, null, null, "", "PENDING.0.1.1." + key, 1, false))))
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 

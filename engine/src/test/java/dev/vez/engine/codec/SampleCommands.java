@@ -146,7 +146,8 @@ public final class SampleCommands {
                 45,
                 List.of("a", "b"),
                 List.of(46, 1)),
-            new Rekeyed(MessageState.READY, "", POSITION, MESSAGE, "", 1, List.of("a"), List.of()));
+            new Rekeyed(
+                MessageState.PENDING, "", POSITION, MESSAGE, "", 1, List.of("a"), List.of()));
     return List.of(
         new StartSweep(
             QUEUE, new SweepTask.Redrive(new QueueId(47, 48), 49, "tenant", "error", 50)),

@@ -80,7 +80,7 @@ class TimedMessagesTest {
             });
 
     send("named", new Timing(0, 0, "ready", 0));
-    assertThat(named("ready").state()).isEqualTo(MessageState.READY);
+    assertThat(named("ready").state()).isEqualTo(MessageState.PENDING);
     node.consume(QUEUE, 10);
     node.scheduler.runReady();
     assertThat(named("ready").state()).isEqualTo(MessageState.LEASED);

@@ -38,7 +38,7 @@ public final class MaintenanceTypes {
 
   private static dev.vez.domain.message.@Nullable MessageState state(MessageState state) {
     return switch (state) {
-      case MESSAGE_STATE_READY -> dev.vez.domain.message.MessageState.READY;
+      case MESSAGE_STATE_READY -> dev.vez.domain.message.MessageState.PENDING;
       case MESSAGE_STATE_LEASED -> dev.vez.domain.message.MessageState.LEASED;
       case MESSAGE_STATE_DELAYED -> dev.vez.domain.message.MessageState.DELAYED;
       case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> null;
@@ -81,11 +81,11 @@ public final class MaintenanceTypes {
                             .setEnqueuedAt(WireTypes.timestamp(message.enqueuedAtMillis()))))
             .setPayloadBytes(peeked.payloadBytes());
     switch (peeked.state()) {
-      case READY -> encoded.setState(MessageState.MESSAGE_STATE_READY);
+      case PENDING -> encoded.setState(MessageState.MESSAGE_STATE_READY);
       case LEASED -> encoded.setState(MessageState.MESSAGE_STATE_LEASED);
       case DELAYED -> encoded.setState(MessageState.MESSAGE_STATE_DELAYED);
     }
-    if (peeked.state() != dev.vez.domain.message.MessageState.READY) {
+    if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     encoded.setName(message.lifetime().name());

@@ -30,7 +30,7 @@ public record MessageView(
   public static MessageView of(
       String fairnessKey, Place place, MessagePosition position, MessageMetadata message) {
     return new MessageView(
-        place instanceof Place.Pending ? MessageState.READY : MessageState.DELAYED,
+        place instanceof Place.Pending ? MessageState.PENDING : MessageState.DELAYED,
         new MessageCursor(
             place instanceof Place.Unkeyed ? null : fairnessKey, place.micros(), position),
         fairnessKey,

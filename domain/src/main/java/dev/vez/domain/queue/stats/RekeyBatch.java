@@ -10,10 +10,10 @@ import java.util.List;
  * @param catalogueIndex log index of the last entry that changed the catalogue; a node must know
  *     this change before it runs the script, which may be new
  * @param sweep the rekey
- * @param messages first those that wait for their key, then ready ones
- * @param from where the ready messages begin
+ * @param messages first those that wait for their key, then pending ones
+ * @param from where the pending messages begin
  * @param next where the rekey continues afterwards
- * @param isLast whether there are no more ready messages to examine
+ * @param isLast whether there are no more pending messages to examine
  */
 public record RekeyBatch(
     long catalogueIndex,

@@ -62,7 +62,7 @@ public final class MessageBrowser {
    * Returns messages of one state.
    *
    * @param onlyKey only returns messages of this fairness key; null for all
-   * @param untilIndex only returns ready messages with positions below this log index
+   * @param untilIndex only returns pending messages with positions below this log index
    * @param max maximum number of messages to read, and of flows to inspect, 1 or greater
    */
   public MessagePage read(
@@ -73,7 +73,7 @@ public final class MessageBrowser {
       long untilIndex,
       int max) {
     return switch (state) {
-      case READY -> byFlow(queue, state, onlyKey, from, untilIndex, max);
+      case PENDING -> byFlow(queue, state, onlyKey, from, untilIndex, max);
       case LEASED -> leased(queue, onlyKey, from, max);
       case DELAYED ->
           from.micros() == Place.UNKEYED.micros()
@@ -93,7 +93,7 @@ public final class MessageBrowser {
       return new MessagePage(List.of(viewOf(lease)), null);
     }
     MessageState state =
-        at.place() instanceof Place.Pending ? MessageState.READY : MessageState.DELAYED;
+        at.place() instanceof Place.Pending ? MessageState.PENDING : MessageState.DELAYED;
     MessageCursor from = new MessageCursor(at.fairnessKey(), at.place().micros(), at.position());
     return new MessagePage(
         read(queue, state, at.fairnessKey(), from, Long.MAX_VALUE, 1).messages(), null);
@@ -116,15 +116,15 @@ public final class MessageBrowser {
           ? null
           : new RekeyBatch(catalogueIndex, rekey.id(), messages, rekey.next(), rekey.next(), false);
     }
-    MessagePage ready = read(queue, rekey, max);
-    messages.addAll(ready.messages());
+    MessagePage pending = read(queue, rekey, max);
+    messages.addAll(pending.messages());
     return new RekeyBatch(
         catalogueIndex,
         rekey.id(),
         messages,
         rekey.next(),
-        ready.next() == null ? rekey.next() : ready.next(),
-        ready.next() == null);
+        pending.next() == null ? rekey.next() : pending.next(),
+        pending.next() == null);
   }
 
   /** Returns messages that wait for their keys, which count as delayed. */
@@ -149,7 +149,7 @@ public final class MessageBrowser {
     return new MessageCursor(null, Place.UNKEYED.micros(), position);
   }
 
-  /** Returns ready or delayed messages, one flow after the other. */
+  /** Returns pending or delayed messages, one flow after the other. */
   private MessagePage byFlow(
       MessageQueue queue,
       MessageState state,
@@ -157,7 +157,7 @@ public final class MessageBrowser {
       MessageCursor from,
       long untilIndex,
       int max) {
-    if ((state == MessageState.READY ? queue.pending() : queue.delayed()) == 0) {
+    if ((state == MessageState.PENDING ? queue.pending() : queue.delayed()) == 0) {
       // Reading the flows could take long: the store may still contain many deleted rows.
       return NO_MESSAGES;
     }
@@ -204,15 +204,15 @@ public final class MessageBrowser {
       int max,
       List<MessageView> found) {
     Flow flow = queue.flow(key);
-    if (flow == null || (state == MessageState.READY ? flow.pending() : flow.delayed()) == 0) {
+    if (flow == null || (state == MessageState.PENDING ? flow.pending() : flow.delayed()) == 0) {
       return null;
     }
-    return state == MessageState.READY
-        ? readReady(flow, from.position(), untilIndex, max, found)
+    return state == MessageState.PENDING
+        ? readPending(flow, from.position(), untilIndex, max, found)
         : readDelayed(flow, from, max, found);
   }
 
-  private @Nullable MessageCursor readReady(
+  private @Nullable MessageCursor readPending(
       Flow flow, MessagePosition from, long untilIndex, int max, List<MessageView> found) {
     // Does not read the deleted rows before the first message.
     MessagePosition start = from.compareTo(flow.first()) < 0 ? flow.first() : from;

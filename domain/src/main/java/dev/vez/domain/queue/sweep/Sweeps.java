@@ -32,8 +32,8 @@ import java.util.function.Predicate;
  *
  * <p>A sweep only concerns messages whose positions are older than its ID. All messages that arrive
  * later have newer ones, also dead letters and redriven messages. A purge goes through the delayed
- * messages first, and then through the ready ones. A message whose delay ends in the meantime keeps
- * its position, so that the purge finds it among the ready ones.
+ * messages first, and then through the pending ones. A message whose delay ends in the meantime
+ * keeps its position, so that the purge finds it among the pending ones.
  */
 public final class Sweeps {
 
@@ -61,7 +61,7 @@ public final class Sweeps {
     if (queue == null) {
       return new CommandOutcome.QueueNotFound();
     }
-    MessageState first = MessageState.READY;
+    MessageState first = MessageState.PENDING;
     switch (command.task()) {
       case SweepTask.Purge _ -> {
         if (queue.isPurging()) {
@@ -190,7 +190,7 @@ public final class Sweeps {
     }
     Sweep after = sweep.advanced(sweep.next(), changed, 0);
     return after.state() == MessageState.DELAYED
-        ? after.continuedWith(MessageState.READY)
+        ? after.continuedWith(MessageState.PENDING)
         : after.finished(group.entry.index());
   }
 

@@ -26,11 +26,11 @@ class MessageBrowserTest {
     group.apply(group.enqueue("b", "a", "b", "c", "a", "b"));
 
     for (int max = 1; max < 9; max++) {
-      assertThat(read(MessageState.READY, null, max))
+      assertThat(read(MessageState.PENDING, null, max))
           .as("in pages of %d", max)
           .containsExactly("a2", "a5", "b1", "b3", "b6", "c4");
-      assertThat(read(MessageState.READY, "b", max)).containsExactly("b1", "b3", "b6");
-      assertThat(read(MessageState.READY, "missing", max)).isEmpty();
+      assertThat(read(MessageState.PENDING, "b", max)).containsExactly("b1", "b3", "b6");
+      assertThat(read(MessageState.PENDING, "missing", max)).isEmpty();
     }
   }
 
@@ -47,7 +47,7 @@ class MessageBrowserTest {
       assertThat(read(MessageState.LEASED, null, max)).containsExactlyElementsOf(leased);
       assertThat(read(MessageState.LEASED, "b", max)).hasSize(2);
     }
-    assertThat(read(MessageState.READY, null, 9)).hasSize(1);
+    assertThat(read(MessageState.PENDING, null, 9)).hasSize(1);
   }
 
   @Test
@@ -72,11 +72,11 @@ class MessageBrowserTest {
     group.attach(100);
     group.apply(group.enqueue("last"));
 
-    MessagePage page = page(MessageState.READY, null, MessageCursor.START, 10);
+    MessagePage page = page(MessageState.PENDING, null, MessageCursor.START, 10);
 
     assertThat(page.messages()).isEmpty();
     assertThat(page.next()).isNotNull();
-    assertThat(read(MessageState.READY, null, 10)).containsExactly("last101");
+    assertThat(read(MessageState.PENDING, null, 10)).containsExactly("last101");
   }
 
   @Test
@@ -97,7 +97,7 @@ class MessageBrowserTest {
             group
                 .machine
                 .queries()
-                .messages(new QueueId(9, 9), MessageState.READY, null, MessageCursor.START, 1))
+                .messages(new QueueId(9, 9), MessageState.PENDING, null, MessageCursor.START, 1))
         .isEmpty();
   }
 
