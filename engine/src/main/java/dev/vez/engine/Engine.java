@@ -10,9 +10,9 @@ import dev.vez.engine.access.CheckedUseCases;
 import dev.vez.engine.access.ClientAccess;
 import dev.vez.engine.admin.QueueMonitor;
 import dev.vez.engine.admission.Admission;
-import dev.vez.engine.catalogue.Catalogue;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.engine.catalogue.MemberView;
+import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.cluster.ClusterNode;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.group.GroupStatus;
@@ -141,7 +141,7 @@ public final class Engine {
         () -> listener.accept(members.all().stream().map(MemberRecord::address).toList()));
   }
 
-  private Catalogue catalogue() {
+  private PublishedCatalogue catalogue() {
     return parts.group.catalogue();
   }
 

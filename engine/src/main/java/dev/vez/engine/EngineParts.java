@@ -8,7 +8,7 @@ import dev.vez.engine.admission.Admission;
 import dev.vez.engine.admission.DiskReclaimer;
 import dev.vez.engine.admission.DiskReserve;
 import dev.vez.engine.admission.DiskShares;
-import dev.vez.engine.catalogue.Catalogue;
+import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.cluster.ClusterNode;
 import dev.vez.engine.cluster.peer.ClusterSetup;
@@ -44,7 +44,7 @@ final class EngineParts {
   /** Null for a node that never calls other nodes. */
   final @Nullable ClusterNode cluster;
 
-  private final Catalogue catalogue;
+  private final PublishedCatalogue catalogue;
   private final RedrivePauses redrivePauses;
   private final EnginePorts ports;
   private final EngineOptions options;
@@ -70,7 +70,7 @@ final class EngineParts {
     this.options = options;
     this.admission = admission;
     this.onStatus = onStatus;
-    catalogue = new Catalogue(ports.hooks(), ports.config());
+    catalogue = new PublishedCatalogue(ports.hooks(), ports.config());
     group = queueGroup(groupPorts(setup == null ? List.of() : setup.initialMembers()));
     redrivePauses = new RedrivePauses(group);
     diskReserve = diskReserve(/* isStandalone= */ setup == null);

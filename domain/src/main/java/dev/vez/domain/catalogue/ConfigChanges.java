@@ -31,7 +31,7 @@ public final class ConfigChanges {
       case ParsedConfigEntry.NoBucket(var key) -> ofRate(LimitName.parse(key), null, queues);
       case ParsedConfigEntry.Concurrency(var key, var max) ->
           List.of(new CatalogueChange.SetConcurrency(key, max));
-      case ParsedConfigEntry.OfGroups(var setting, var value) ->
+      case ParsedConfigEntry.OfGroup(var setting, var value) ->
           List.of(new CatalogueChange.SetGroupSetting(setting, value));
       case ParsedConfigEntry.OfKey(var name, var fairnessKey, var setting, var value) ->
           ofKey(

@@ -17,10 +17,10 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.KeepLeases;
+import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseRedrive;
-import dev.vez.domain.command.QueueCommand;
 import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.RekeyMessages.Rekeyed;
@@ -121,12 +121,12 @@ public final class CommandCodec {
         out.number(3, machineVersion);
       }
       case RaiseMachineVersion(var version) -> out.number(1, 2).number(2, version);
-      case QueueCommand c -> write(c, out);
+      case MessageCommand c -> write(c, out);
       case CatalogueCommand c -> write(c, out);
     }
   }
 
-  private static void write(QueueCommand command, FieldWriter out) {
+  private static void write(MessageCommand command, FieldWriter out) {
     switch (command) {
       case Tick() -> out.number(1, 3);
       case EnqueueMessages c -> {
@@ -501,7 +501,7 @@ public final class CommandCodec {
               .text(3, fairnessKey)
               .number(4, setting.number())
               .number(5, value, KeySetting.UNSET);
-      case ParsedConfigEntry.OfGroups(var setting, var value) ->
+      case ParsedConfigEntry.OfGroup(var setting, var value) ->
           out.number(1, 7).number(2, setting.number()).number(3, value);
     }
   }
@@ -518,7 +518,7 @@ public final class CommandCodec {
       case 6 ->
           new ParsedConfigEntry.OfKey(
               in.text(2), in.text(3), KeySetting.of(in.integer(4)), in.number(5, KeySetting.UNSET));
-      case 7 -> new ParsedConfigEntry.OfGroups(DynamicGroupSetting.of(in.integer(2)), in.number(3));
+      case 7 -> new ParsedConfigEntry.OfGroup(DynamicGroupSetting.of(in.integer(2)), in.number(3));
       default -> throw unknown();
     };
   }

@@ -15,7 +15,7 @@ import java.util.List;
  * @param reports one report for each message, in order, or empty if no consumer reports anything
  */
 public record AckMessages(QueueId queue, List<LeasedMessage> messages, List<WorkReport> reports)
-    implements QueueCommand {
+    implements MessageCommand {
 
   /** Acknowledges messages without any report. */
   public AckMessages(QueueId queue, List<LeasedMessage> messages) {

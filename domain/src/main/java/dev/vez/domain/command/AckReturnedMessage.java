@@ -18,4 +18,4 @@ import dev.vez.domain.message.Place;
  */
 public record AckReturnedMessage(
     QueueId queue, MessageId message, String fairnessKey, MessagePosition position, Place place)
-    implements QueueCommand {}
+    implements MessageCommand {}

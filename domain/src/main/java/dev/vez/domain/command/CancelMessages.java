@@ -9,7 +9,7 @@ import java.util.List;
  * @param queue the queue
  * @param names one or more
  */
-public record CancelMessages(QueueId queue, List<String> names) implements QueueCommand {
+public record CancelMessages(QueueId queue, List<String> names) implements MessageCommand {
 
   public CancelMessages {
     names = List.copyOf(names);

@@ -16,7 +16,7 @@ import java.util.List;
  *     command, because a state machine cannot read a node's configuration file.
  */
 public record EnqueueMessages(QueueId queue, List<NewMessage> messages, long fairnessKeyBytesMax)
-    implements QueueCommand {
+    implements MessageCommand {
 
   /** No limit on the memory for fairness keys. */
   public static final long UNLIMITED = Long.MAX_VALUE;

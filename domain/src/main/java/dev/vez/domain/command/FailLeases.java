@@ -19,7 +19,7 @@ import java.util.List;
  */
 public record FailLeases(
     QueueId queue, List<LeasedMessage> messages, FailedAttempt.Kind kind, boolean awaitsVerdict)
-    implements QueueCommand {
+    implements MessageCommand {
   public FailLeases {
     messages = List.copyOf(messages);
   }

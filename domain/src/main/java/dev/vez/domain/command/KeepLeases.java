@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record KeepLeases(
     QueueId queue, List<LeasedMessage> messages, long durationMillis, boolean isDisconnected)
-    implements QueueCommand {
+    implements MessageCommand {
   public KeepLeases {
     messages = List.copyOf(messages);
   }

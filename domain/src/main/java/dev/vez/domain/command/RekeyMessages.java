@@ -29,7 +29,7 @@ public record RekeyMessages(
     boolean isLast,
     int failed,
     long fairnessKeyBytesMax)
-    implements QueueCommand {
+    implements MessageCommand {
 
   public RekeyMessages {
     messages = List.copyOf(messages);

@@ -15,7 +15,7 @@ import java.util.List;
  *     meanwhile are ignored, too.
  */
 public record ReleaseLeases(QueueId queue, List<LeasedMessage> messages, boolean areExpired)
-    implements QueueCommand {
+    implements MessageCommand {
 
   /** Returns messages whatever their leases are like. */
   public ReleaseLeases(QueueId queue, List<LeasedMessage> messages) {

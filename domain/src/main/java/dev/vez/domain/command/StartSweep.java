@@ -11,7 +11,7 @@ import dev.vez.domain.record.SweepTask;
  * @param queue the queue
  * @param task what to do with its messages
  */
-public record StartSweep(QueueId queue, SweepTask task) implements QueueCommand {
+public record StartSweep(QueueId queue, SweepTask task) implements MessageCommand {
 
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome

@@ -59,5 +59,5 @@ public sealed interface ParsedConfigEntry {
    *
    * @param value a valid value; the default if the entry was removed
    */
-  record OfGroups(DynamicGroupSetting setting, long value) implements ParsedConfigEntry {}
+  record OfGroup(DynamicGroupSetting setting, long value) implements ParsedConfigEntry {}
 }

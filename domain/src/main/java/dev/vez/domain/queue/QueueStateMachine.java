@@ -14,9 +14,9 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.KeepLeases;
+import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.PauseRedrive;
-import dev.vez.domain.command.QueueCommand;
 import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
@@ -168,7 +168,7 @@ public class QueueStateMachine implements StateMachine {
     return switch (command) {
       case BecomeLeader _ -> becomeLeader();
       case RaiseMachineVersion(var version) -> raiseMachineVersion(version);
-      case QueueCommand queueCommand -> run(queueCommand);
+      case MessageCommand messageCommand -> run(messageCommand);
       case CatalogueCommand catalogueCommand -> {
         parts.catalogueIndex = group.entry.index();
         yield parts.catalogue.run(catalogueCommand);
@@ -191,7 +191,7 @@ public class QueueStateMachine implements StateMachine {
     return new CommandOutcome.Applied();
   }
 
-  private CommandOutcome run(QueueCommand command) {
+  private CommandOutcome run(MessageCommand command) {
     return switch (command) {
       case Tick ignored -> new CommandOutcome.Applied();
       case EnqueueMessages c -> parts.enqueues.enqueue(c);

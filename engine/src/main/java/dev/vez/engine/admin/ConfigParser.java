@@ -211,12 +211,12 @@ final class ConfigParser {
 
   private static ConfigParseResult ofGroups(DynamicGroupSetting setting, String value) {
     if (value.isEmpty()) {
-      return new Valid(new ParsedConfigEntry.OfGroups(setting, setting.defaultValue()));
+      return new Valid(new ParsedConfigEntry.OfGroup(setting, setting.defaultValue()));
     }
     String trimmed = value.strip();
     long number = SETTING.matcher(trimmed).matches() ? Long.parseLong(trimmed) : -1;
     return number >= setting.min() && number <= setting.max()
-        ? new Valid(new ParsedConfigEntry.OfGroups(setting, number))
+        ? new Valid(new ParsedConfigEntry.OfGroup(setting, number))
         : new Invalid(
             new InvalidArgument(
                 "value",

@@ -22,8 +22,8 @@ import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
-import dev.vez.engine.catalogue.Catalogue;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
+import dev.vez.engine.catalogue.PublishedCatalogue;
 import dev.vez.engine.group.CommandRequest;
 import dev.vez.engine.group.GroupDefinition;
 import dev.vez.engine.group.GroupListener;
@@ -71,7 +71,7 @@ public final class QueueGroup {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueGroup.class);
 
-  private final Catalogue catalogue;
+  private final PublishedCatalogue catalogue;
   private final GroupSettings initialSettings;
   private final GroupReplica<QueueStateMachine> replica;
   private final SerialExecutor deliveryExecutor;
@@ -110,7 +110,7 @@ public final class QueueGroup {
       GroupPorts ports,
       GroupOptions groupOptions,
       long payloadCacheBytesMax,
-      Catalogue catalogue,
+      PublishedCatalogue catalogue,
       QueueMetrics meter,
       Runnable onServing,
       ToIntFunction<String> maxPerConsumer,
@@ -132,7 +132,7 @@ public final class QueueGroup {
   }
 
   /** The catalogue as this node knows it. */
-  public Catalogue catalogue() {
+  public PublishedCatalogue catalogue() {
     return catalogue;
   }
 

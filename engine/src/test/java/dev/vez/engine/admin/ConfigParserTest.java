@@ -291,6 +291,6 @@ class ConfigParserTest {
   }
 
   private static ConfigParseResult meaning(DynamicGroupSetting setting, long value) {
-    return new ConfigParseResult.Valid(new ParsedConfigEntry.OfGroups(setting, value));
+    return new ConfigParseResult.Valid(new ParsedConfigEntry.OfGroup(setting, value));
   }
 }

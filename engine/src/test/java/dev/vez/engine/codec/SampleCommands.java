@@ -191,7 +191,7 @@ public final class SampleCommands {
                 new ParsedConfigEntry.MaxAttempts("orders", QueueRecord.MAX_ATTEMPTS_OF_GROUP),
                 new ParsedConfigEntry.OfKey("orders", "tenant", KeySetting.WEIGHT, 67),
                 new ParsedConfigEntry.OfKey("orders", "*", KeySetting.BACKLOG, KeySetting.UNSET),
-                new ParsedConfigEntry.OfGroups(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, 68))
+                new ParsedConfigEntry.OfGroup(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, 68))
             .map(meaning -> new SetConfig("key", "value", meaning, new ConfigLimits(69, 70)))
             .toList();
     return List.of(

@@ -18,7 +18,8 @@ final class AccessMutants {
 
   private static final String ACCESS = "dev.vez.engine.access.AccessControl";
   private static final String GROUP = "dev.vez.engine.delivery.QueueGroup";
-  private static final ClassDesc CATALOGUE = ClassDesc.of("dev.vez.engine.catalogue.Catalogue");
+  private static final ClassDesc CATALOGUE =
+      ClassDesc.of("dev.vez.engine.catalogue.PublishedCatalogue");
   private static final ClassDesc RESULT = ClassDesc.of("dev.vez.ports.result.Result");
   private static final ClassDesc STAGE = ClassDesc.of(CompletionStage.class.getName());
   private static final ClassDesc SUPPLIER = ClassDesc.of(Supplier.class.getName());

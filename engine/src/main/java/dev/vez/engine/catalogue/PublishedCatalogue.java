@@ -10,7 +10,7 @@ import java.util.List;
  * readable by any thread. It contains only durable state. On the leader, it contains every change
  * whose caller has got an answer.
  */
-public final class Catalogue {
+public final class PublishedCatalogue {
 
   private final CatalogueView queues;
   private final ConfigView config;
@@ -21,7 +21,7 @@ public final class Catalogue {
   /**
    * @param config view to update with the runtime configuration
    */
-  public Catalogue(HookCompiler compiler, ConfigView config) {
+  public PublishedCatalogue(HookCompiler compiler, ConfigView config) {
     this.queues = new CatalogueView(compiler);
     this.config = config;
   }
