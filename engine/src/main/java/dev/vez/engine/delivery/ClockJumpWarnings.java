@@ -3,6 +3,7 @@ package dev.vez.engine.delivery;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.ScheduleTick;
+import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.ports.runtime.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ final class ClockJumpWarnings {
 
   private long jumpedToMicros;
   private long expired;
+  private boolean hadMessages;
 
   ClockJumpWarnings(Clock clock) {
     this.clock = clock;
@@ -48,11 +50,13 @@ final class ClockJumpWarnings {
   }
 
   /** Checks the log time of the first entry of this node's term, before {@link #count}. */
-  void tookOver(long logMicros) {
+  void tookOver(long logMicros, List<QueueCounts> queues) {
     if (lastMicros > 0 && logMicros - lastMicros >= JUMP_MICROS_MIN) {
       jumpMicros = logMicros - lastMicros;
       jumpedToMicros = logMicros;
       expired = 0;
+      hadMessages =
+          queues.stream().anyMatch(each -> each.pending() + each.delayed() + each.inFlight() > 0);
     }
     long behindMicros = logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis());
     if (behindMicros >= JUMP_MICROS_MIN) {
@@ -87,11 +91,11 @@ final class ClockJumpWarnings {
   /** Logs a jump whose expired messages are still being counted. */
   void flush() {
     if (jumpMicros > 0) {
-      LOG.atLevel(expired > 0 ? Level.WARN : Level.INFO)
+      LOG.atLevel(expired > 0 || hadMessages ? Level.WARN : Level.INFO)
           .log(
-              "{} have passed since the last log entry, and {} messages have expired so far. If the"
-                  + " broker was not down or idle for that long, correct this machine's clock,"
-                  + " which shows {}",
+              "{} have passed since the last log entry, and {} messages have expired so far; more"
+                  + " can follow. If the broker was not down or idle for that"
+                  + " long, correct this machine's clock, which shows {}",
               text(jumpMicros),
               expired,
               Instant.ofEpochSecond(TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis())));

@@ -53,7 +53,19 @@ class ClockJumpWarningsTest {
   }
 
   @Test
-  void shouldOnlyInformIfNothingHasExpired() {
+  void shouldWarnIfAnExpiredMessageWaitsBehindAnother() {
+    node.accepted(node.enqueue("mail", expiringAfter(Duration.ofDays(1)), 1));
+    node.accepted(node.enqueue("mail", expiringAfter(Duration.ofHours(1)), 1));
+
+    assertThat(restartWithClockAhead(Duration.ofHours(2)))
+        .singleElement()
+        .asString()
+        .startsWith("[WARN] 2 h 0 min have passed")
+        .contains("more can follow");
+  }
+
+  @Test
+  void shouldOnlyInformIfThereAreNoMessages() {
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
         .asString()
