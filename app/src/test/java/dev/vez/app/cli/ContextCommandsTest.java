@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
@@ -195,6 +197,23 @@ final class ContextCommandsTest {
         .isEqualTo("Warning: the API key is sent in clear text; use an https:// address\n");
     assertThat(vez("--addr", address, "queue", "list").err()).isEmpty();
     assertThat(vez("--context", "staging", "queue", "list").err()).isEmpty();
+  }
+
+  /** As with {@code --api-key-file <(vault read ...)}. A second read would wait for ever. */
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void shouldReadAnApiKeyFromAPipe() throws IOException, InterruptedException {
+    String pipe = home.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process writer = new ProcessBuilder("sh", "-c", "echo piped > \"$0\"", pipe).start();
+    try {
+      assertThat(vez("--addr", staging.address(), "--api-key-file", pipe, "queue", "list").code())
+          .isZero();
+    } finally {
+      writer.destroy();
+    }
+
+    assertThat(staging.tokens).containsOnly("Bearer piped");
   }
 
   private Invocation vez(String... arguments) {

@@ -1,6 +1,7 @@
 package dev.vez.app.cli.support;
 
 import com.google.protobuf.Message;
+import dev.vez.client.ClientOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,14 @@ public abstract class BrokerCommand extends BaseCommand {
     String sources = "";
     try {
       sources = options.sources();
-      if (options.exposesApiKey()) {
+      ClientOptions client = options.client();
+      if (options.exposesApiKey(client)) {
         err()
             .println(
                 "Warning: the API key is sent in clear text; use an https:// address" + sources);
         err().flush();
       }
-      return connectPatiently(options);
+      return connectPatiently(options, client);
     } catch (IllegalArgumentException notValid) {
       throw usageError(notValid.getMessage() + sources);
     } catch (CommandFailure failure) {
@@ -43,11 +45,11 @@ public abstract class BrokerCommand extends BaseCommand {
     }
   }
 
-  private BrokerSession connectPatiently(BrokerOptions options) {
+  private BrokerSession connectPatiently(BrokerOptions options, ClientOptions client) {
     long start = System.nanoTime();
     while (true) {
       try {
-        return BrokerSession.open(options);
+        return BrokerSession.open(options, client);
       } catch (CommandFailure failure) {
         if (!BrokerSession.isTemporary(failure)
             || System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(connectSeconds())) {

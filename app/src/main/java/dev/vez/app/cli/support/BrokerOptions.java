@@ -202,7 +202,7 @@ public final class BrokerOptions {
   }
 
   /**
-   * Client options for TLS and the API key.
+   * Client options for TLS and the API key. Call this only once: the key file can be a pipe.
    *
    * @throws IllegalArgumentException if options contradict each other, or the API key is invalid
    */
@@ -245,8 +245,8 @@ public final class BrokerOptions {
   }
 
   /** Whether an API key would be sent to another machine without TLS. */
-  boolean exposesApiKey() {
-    return !apiKey(withDefaults()).isEmpty()
+  boolean exposesApiKey(ClientOptions client) {
+    return !client.apiKey().isEmpty()
         && addresses().stream()
             .anyMatch(
                 each -> !each.secure() && !new HostAndPort(each.host(), each.port()).isLoopback());

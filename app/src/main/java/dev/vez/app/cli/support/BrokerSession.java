@@ -46,7 +46,7 @@ public final class BrokerSession implements AutoCloseable {
    * @throws CommandFailure if no broker answers within 5 seconds, or a file cannot be read
    * @throws IllegalArgumentException if an option is invalid
    */
-  static BrokerSession open(BrokerOptions options) {
+  static BrokerSession open(BrokerOptions options, ClientOptions client) {
     // Hide the log output of gRPC: this class reports the errors.
     Logger.getLogger("").setLevel(Level.OFF);
     List<BrokerAddress> addresses = options.addresses();
@@ -54,7 +54,7 @@ public final class BrokerSession implements AutoCloseable {
         new BrokerSession(
             addresses.stream().map(BrokerAddress::toString).collect(Collectors.joining(",")),
             options.context(),
-            client(addresses, options.client()));
+            client(addresses, client));
     try {
       session.connect();
       return session;
