@@ -26,7 +26,7 @@ final class MetricsHandler extends Handler.Abstract {
 
   /** Host names that nobody can register in the public DNS, and IP addresses. */
   private static final Pattern PRIVATE_HOST =
-      Pattern.compile("(?i)[^.]+|.+\\.(localhost|local|internal|svc)|[0-9.]+|\\[.*]");
+      Pattern.compile("(?i)[^.]+|.+\\.(localhost|local|internal|svc)\\.?|[0-9.]+|\\[.*]");
 
   private static final String SCRAPE_TIMEOUT = "X-Prometheus-Scrape-Timeout-Seconds";
 

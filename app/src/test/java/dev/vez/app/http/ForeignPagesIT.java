@@ -102,6 +102,9 @@ final class ForeignPagesIT {
     "[::1]:5580, Accept: */*, 200",
     "broker:5580, Accept: */*, 200",
     "vez.jobs.svc.cluster.local, Accept: */*, 200",
+    "vez.jobs.svc.cluster.local.:5580, Connection: keep-alive, 200",
+    "vez.local.example.com, Accept: */*, 403",
+    "example.com., Accept: */*, 403",
   })
   void shouldHideMetricsFromSitesWithTheAddressOfThisMachine(
       String host, String headers, int status) throws IOException {
