@@ -5,6 +5,7 @@ import dev.vez.adapters.http.broker.ApiKey;
 import dev.vez.adapters.http.broker.Broker;
 import dev.vez.adapters.http.broker.ConsoleSession;
 import dev.vez.adapters.http.broker.RequestReader;
+import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +79,7 @@ final class ConsoleHandler extends Handler.Abstract {
   private void logIn(Request request, Response response) throws IOException {
     String apiKey = ApiKey.inHeader(request);
     try {
-      broker.authenticate(request, apiKey);
+      broker.authenticate(request, apiKey, "ConsoleLogin", CallOptions.DEFAULT);
     } catch (StatusRuntimeException rejected) {
       ApiHandler.fail(rejected, response);
       return;

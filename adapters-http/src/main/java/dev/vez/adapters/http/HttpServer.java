@@ -62,14 +62,12 @@ public final class HttpServer implements AutoCloseable {
    * @param broker returns a channel to the broker for the client with a connection, which has the
    *     attributes of a gRPC connection: remote and local address, and the TLS session if there is
    *     one
-   * @param checks likewise, for calls that the broker only authenticates
    * @param isKeyRequired whether the broker requires API keys
    * @param metrics what {@code /metrics} shows
    */
   public HttpServer(
       HttpServerSettings settings,
       Function<Attributes, Channel> broker,
-      Function<Attributes, Channel> checks,
       BooleanSupplier isKeyRequired,
       PrometheusRegistry metrics) {
     QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 1);
@@ -85,7 +83,7 @@ public final class HttpServer implements AutoCloseable {
     server.addBean(new NetworkConnectionLimit(settings.connectionsMax() + SET_UP_MAX, connector));
     server.setStopTimeout(FLUSH_MILLIS);
 
-    Broker calls = new Broker(broker, checks, connections);
+    Broker calls = new Broker(broker, connections);
     RequestReader reader =
         new RequestReader(
             settings.requestBytesMax(), settings.memoryBytesMax(), settings.connectionsMax());

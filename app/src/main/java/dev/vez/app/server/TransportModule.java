@@ -158,7 +158,6 @@ final class TransportModule {
                         requestBytesMax,
                         config.get(ConfigKeys.REQUEST_BYTES)),
                     server::channelFor,
-                    server::checkingChannelFor,
                     access::isKeyRequired,
                     telemetry.prometheus()));
   }

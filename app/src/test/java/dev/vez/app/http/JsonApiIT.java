@@ -8,6 +8,7 @@ import static dev.vez.app.http.ApiClient.SETTLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
@@ -16,10 +17,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -224,6 +229,30 @@ final class JsonApiIT {
     }
     assertThat(Files.readString(audit))
         .containsPattern("\"event\":\"CreateQueue\",.*\"from\":\"/127.0.0.1:\\d+\"");
+  }
+
+  @Test
+  void shouldRecordWhereAnInvalidApiKeyWasUsed() throws IOException, InterruptedException {
+    Path audit = folder.resolve("audit.log");
+    try (VezServer server = start("auth.bootstrap_apikey=" + KEY, "audit.file=" + audit);
+        HttpClient http = HttpClient.newHttpClient()) {
+      for (String path : List.of("/api/" + CREATE_QUEUE, "/login", "/")) {
+        http.send(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.httpPort() + path))
+                .header(
+                    "Content-Type",
+                    path.equals("/") ? "application/x-amz-json-1.0" : "application/json")
+                .header("Authorization", "Bearer wrong")
+                .header("X-Amz-Security-Token", "wrong")
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build(),
+            HttpResponse.BodyHandlers.discarding());
+      }
+    }
+    assertThat(Files.readAllLines(audit))
+        .filteredOn(line -> line.contains("UNAUTHENTICATED"))
+        .map(line -> JsonParser.parseString(line).getAsJsonObject().get("event").getAsString())
+        .containsExactly("CreateQueue", "ConsoleLogin", "SqsRequest");
   }
 
   /** The second node is not the leader, and relays the calls. */

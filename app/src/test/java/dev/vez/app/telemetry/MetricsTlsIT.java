@@ -81,9 +81,6 @@ final class MetricsTlsIT {
             _ -> {
               throw new AssertionError("Expected no calls");
             },
-            _ -> {
-              throw new AssertionError("Expected no calls");
-            },
             () -> true,
             new PrometheusRegistry())) {
       server.start();

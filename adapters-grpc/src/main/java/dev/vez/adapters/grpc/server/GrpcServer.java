@@ -174,21 +174,15 @@ public final class GrpcServer implements AutoCloseable {
 
   /**
    * Returns a channel for a client of another server in this process. Its calls are treated like
-   * those of a client of this server.
+   * those of a client of this server. In addition, a unary call of {@code vez.Authenticate/EVENT}
+   * with empty messages only checks the client's API key. The audit log records an invalid key as
+   * {@code EVENT}.
    *
    * @param connection the client's connection: {@link Grpc#TRANSPORT_ATTR_REMOTE_ADDR}, {@link
    *     Grpc#TRANSPORT_ATTR_LOCAL_ADDR}, and {@link Grpc#TRANSPORT_ATTR_SSL_SESSION} if it uses TLS
    */
   public Channel channelFor(Attributes connection) {
     return inProcess.channelFor(connection);
-  }
-
-  /**
-   * Like {@link #channelFor}, but unary calls are only authenticated, not executed. They fail as
-   * real calls would before their request is read, or return an empty response.
-   */
-  public Channel checkingChannelFor(Attributes connection) {
-    return inProcess.channelFor(connection.toBuilder().set(InProcessServer.IS_CHECK, true).build());
   }
 
   /**

@@ -1,22 +1,27 @@
 package dev.vez.adapters.grpc.server;
 
+import com.google.protobuf.Empty;
 import dev.vez.adapters.grpc.connection.Connections;
 import io.grpc.Attributes;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,8 +41,8 @@ final class InProcessServer implements AutoCloseable {
   private static final Metadata.Key<Attributes> CLIENT =
       Metadata.Key.of("vez-client" + Metadata.BINARY_HEADER_SUFFIX, new ReferenceMarshaller());
 
-  /** Marks a connection whose calls are only authenticated. */
-  static final Attributes.Key<Boolean> IS_CHECK = Attributes.Key.create("dev.vez.is-check");
+  private static final MethodDescriptor.Marshaller<Empty> EMPTY =
+      ProtoUtils.marshaller(Empty.getDefaultInstance());
 
   private final Authenticator authenticator;
   private final Connections connections;
@@ -47,7 +52,7 @@ final class InProcessServer implements AutoCloseable {
 
   /**
    * @param interceptors interceptors for every call, outermost first
-   * @param authenticator the only interceptor for calls that are not executed
+   * @param authenticator the only interceptor for calls that only authenticate a client
    * @param connections numbers the connections of clients
    * @param certificates checks the certificates of clients; null if they need none
    */
@@ -66,8 +71,14 @@ final class InProcessServer implements AutoCloseable {
     // gRPC runs the interceptor that was added last first.
     interceptors.reversed().forEach(builder::intercept);
     builder.intercept(new Client());
+    builder.fallbackHandlerRegistry(new AuthenticationMethods());
     this.server = builder.build();
     this.channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+  }
+
+  /** Whether a method only authenticates its caller. No other server has such methods. */
+  static boolean isAuthentication(String fullMethodName) {
+    return fullMethodName.startsWith("vez.Authenticate/");
   }
 
   void start() {
@@ -115,16 +126,33 @@ final class InProcessServer implements AutoCloseable {
               return client;
             }
           };
-      return client.get(IS_CHECK) == null
-          ? next.startCall(ofClient, headers)
-          : authenticator.interceptCall(ofClient, headers, (accepted, _) -> answerEmpty(accepted));
+      return isAuthentication(call.getMethodDescriptor().getFullMethodName())
+          ? authenticator.interceptCall(ofClient, headers, InProcessServer::accept)
+          : next.startCall(ofClient, headers);
     }
+  }
 
-    private static <Q, A> ServerCall.Listener<Q> answerEmpty(ServerCall<Q, A> call) {
-      call.sendHeaders(new Metadata());
-      call.sendMessage(call.getMethodDescriptor().parseResponse(InputStream.nullInputStream()));
-      call.close(Status.OK, new Metadata());
-      return new ServerCall.Listener<>() {};
+  private static <Q, A> ServerCall.Listener<Q> accept(ServerCall<Q, A> call, Metadata headers) {
+    call.sendHeaders(new Metadata());
+    call.sendMessage(call.getMethodDescriptor().parseResponse(InputStream.nullInputStream()));
+    call.close(Status.OK, new Metadata());
+    return new ServerCall.Listener<>() {};
+  }
+
+  /** Has a method for every event that the audit log should name. */
+  private static final class AuthenticationMethods extends HandlerRegistry {
+
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+        String name, @Nullable String authority) {
+      return isAuthentication(name)
+          ? ServerMethodDefinition.create(
+              MethodDescriptor.newBuilder(EMPTY, EMPTY)
+                  .setType(MethodDescriptor.MethodType.UNARY)
+                  .setFullMethodName(name)
+                  .build(),
+              InProcessServer::accept)
+          : null;
     }
   }
 

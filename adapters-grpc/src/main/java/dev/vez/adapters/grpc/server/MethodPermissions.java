@@ -97,7 +97,9 @@ final class MethodPermissions {
 
   /** Returns what a method requires, null if the table does not contain it. */
   static @Nullable Requirement of(MethodDescriptor<?, ?> method) {
-    return BY_METHOD.get(method.getFullMethodName());
+    return InProcessServer.isAuthentication(method.getFullMethodName())
+        ? Requirement.KEY
+        : BY_METHOD.get(method.getFullMethodName());
   }
 
   private static Map.Entry<String, Requirement> entry(

@@ -136,7 +136,7 @@ public final class ApiHandler extends Handler.Abstract {
       throws IOException {
     String apiKey = ApiKey.of(request);
     CallOptions options = options(request);
-    broker.authenticate(request, apiKey, method, options);
+    broker.authenticate(request, apiKey, String.valueOf(method.getBareMethodName()), options);
     Message message = parse(method, reader.readJson(request));
     Channel channel = broker.channel(request, apiKey);
     if (message instanceof ReceiveRequest receive) {

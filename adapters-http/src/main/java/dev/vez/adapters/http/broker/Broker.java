@@ -1,6 +1,6 @@
 package dev.vez.adapters.http.broker;
 
-import dev.vez.protos.vez.v1.VezServiceGrpc;
+import com.google.protobuf.Empty;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -8,9 +8,9 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.io.InputStream;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
@@ -28,43 +28,37 @@ public final class Broker {
   private static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("x-user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final MethodDescriptor.Marshaller<Empty> EMPTY =
+      ProtoUtils.marshaller(Empty.getDefaultInstance());
+
   private final Function<Attributes, Channel> channels;
-  private final Function<Attributes, Channel> checks;
   private final Connections connections;
 
   /**
    * @param channels returns the channel for a client with certain connection attributes
-   * @param checks likewise, for calls that are only authenticated, not executed
    */
-  public Broker(
-      Function<Attributes, Channel> channels,
-      Function<Attributes, Channel> checks,
-      Connections connections) {
+  public Broker(Function<Attributes, Channel> channels, Connections connections) {
     this.channels = channels;
-    this.checks = checks;
     this.connections = connections;
   }
 
   /**
-   * Checks that the client of a request may call a method. Call this before the body is read, so
-   * that strangers use no memory.
+   * Authenticates the client of a request. Call this before the body is read, so that strangers use
+   * no memory.
    *
    * @param apiKey the client's API key; empty if it has none
-   * @throws io.grpc.StatusRuntimeException with the status with which the call would be rejected
+   * @param event how the audit log names the request if the key is invalid
+   * @throws io.grpc.StatusRuntimeException with the status with which every call would be rejected
    */
-  public <Q> void authenticate(
-      Request request, String apiKey, MethodDescriptor<Q, ?> method, CallOptions options) {
+  public void authenticate(Request request, String apiKey, String event, CallOptions options) {
+    MethodDescriptor<Empty, Empty> method =
+        MethodDescriptor.newBuilder(EMPTY, EMPTY)
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("vez.Authenticate/" + event)
+            .build();
     var _ =
         ClientCalls.blockingUnaryCall(
-            channel(checks, request, apiKey),
-            method,
-            options,
-            method.parseRequest(InputStream.nullInputStream()));
-  }
-
-  /** Likewise for a request whose method is not known yet: any valid API key is enough. */
-  public void authenticate(Request request, String apiKey) {
-    authenticate(request, apiKey, VezServiceGrpc.getPublishBatchMethod(), CallOptions.DEFAULT);
+            channelOf(request, apiKey), method, options, Empty.getDefaultInstance());
   }
 
   /**
@@ -76,11 +70,10 @@ public final class Broker {
     // The broker decides how long a call may take.
     request.addIdleTimeoutListener(_ -> false);
     connections.protect(request);
-    return channel(channels, request, apiKey);
+    return channelOf(request, apiKey);
   }
 
-  private static Channel channel(
-      Function<Attributes, Channel> channels, Request request, String apiKey) {
+  private Channel channelOf(Request request, String apiKey) {
     Metadata headers = new Metadata();
     if (!apiKey.isEmpty()) {
       headers.put(AUTHORIZATION, "Bearer " + apiKey);

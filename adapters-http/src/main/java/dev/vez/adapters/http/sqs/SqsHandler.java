@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import dev.vez.adapters.http.broker.Broker;
 import dev.vez.adapters.http.broker.RequestReader;
 import dev.vez.adapters.http.broker.WaitingClient;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class SqsHandler extends Handler.Abstract {
     }
     SqsProtocol protocol = isForm ? new QueryProtocol("") : new SqsProtocol.Json();
     try {
-      broker.authenticate(request, apiKey(request));
+      broker.authenticate(request, apiKey(request), "SqsRequest", CallOptions.DEFAULT);
       String operation;
       SqsRequest parameters;
       if (isForm) {
