@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
+import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.GetStatsRequest;
@@ -56,6 +57,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
@@ -1108,6 +1110,18 @@ final class BrokerCommandsTest {
     assertThat(run.out()).startsWith("id-a");
     assertThat(run.err()).isEqualTo("Error: no message arrived within 1 s\n");
     assertThat(broker.requests).contains(SettleRequest.newBuilder().addAcks(lease("id-a")).build());
+  }
+
+  @Test
+  void shouldNotReportAnEmptyQueueWhileTheBrokerIsDown() {
+    CompletableFuture<Invocation> run =
+        CompletableFuture.supplyAsync(
+            () -> vez("consume", "orders", "--timeout", "5"), Thread::startVirtualThread);
+    Conditions.await(() -> !broker.requests.isEmpty());
+    broker.close();
+
+    assertThat(run.join().code()).isEqualTo(1);
+    assertThat(run.join().err()).contains("was lost");
   }
 
   @Test

@@ -121,6 +121,7 @@ public final class ConsumeCommand extends BrokerCommand {
     removeHook(onInterrupt);
     // The last message may have arrived while the consumer was being closed.
     if (isLate && (count == null || printing.printed.get() < count)) {
+      session.await(session.client().connect()); // A broker that is down is not an empty queue.
       throw new CommandFailure(
           "no message arrived within " + timeoutSeconds + " s", NOTHING_ARRIVED);
     }
