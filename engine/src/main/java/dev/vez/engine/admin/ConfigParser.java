@@ -193,8 +193,8 @@ final class ConfigParser {
 
   private static ConfigParseResult idempotency(String key, String value) {
     return switch (key) {
-      case IDEMPOTENCY_WINDOW -> ofGroups(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, value);
-      case IDEMPOTENCY_KEYS_MAX -> ofGroups(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, value);
+      case IDEMPOTENCY_WINDOW -> ofGroup(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, value);
+      case IDEMPOTENCY_KEYS_MAX -> ofGroup(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, value);
       default ->
           new Invalid(
               new InvalidArgument(
@@ -209,7 +209,7 @@ final class ConfigParser {
     };
   }
 
-  private static ConfigParseResult ofGroups(DynamicGroupSetting setting, String value) {
+  private static ConfigParseResult ofGroup(DynamicGroupSetting setting, String value) {
     if (value.isEmpty()) {
       return new Valid(new ParsedConfigEntry.OfGroup(setting, setting.defaultValue()));
     }

@@ -69,7 +69,7 @@ final class Patches {
             });
   }
 
-  /** Replaces the consensus library of each group. */
+  /** Replaces the consensus library. */
   static NodeFactory consensus(BiFunction<ConsensusGroup, SeededRandom, ConsensusGroup> patch) {
     return ports(
         (ports, chance) ->
