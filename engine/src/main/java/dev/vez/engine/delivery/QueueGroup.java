@@ -469,7 +469,7 @@ public final class QueueGroup {
         return null;
       }
       if (current == null) {
-        clockJumps.tookOver(asked.logTimeMicros(), asked.counts());
+        clockJumps.tookOver(asked.logTimeMicros(), asked.queries().counts());
       }
       clockJumps.count(applied.effects(), asked.logTimeMicros());
       if (current == null) {
