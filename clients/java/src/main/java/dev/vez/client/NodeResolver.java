@@ -64,7 +64,9 @@ final class NodeResolver extends NameResolver {
               .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, node.authority())
               .build();
       try {
-        for (InetAddress address : InetAddress.getAllByName(node.host())) {
+        // Netty would connect to ::1, where a broker that listens on IPv4 does not answer.
+        String host = node.host().equals("0.0.0.0") ? "127.0.0.1" : node.host();
+        for (InetAddress address : InetAddress.getAllByName(host)) {
           found.add(new EquivalentAddressGroup(new InetSocketAddress(address, node.port()), name));
         }
       } catch (UnknownHostException e) {
