@@ -255,13 +255,17 @@ final class BackupIT extends ClusterProcesses {
       Files.setLastModifiedTime(left.getLast(), FileTime.from(Instant.EPOCH));
     }
     Path running = Files.createFile(backups.resolve("1790000000000000003-000014.sst"));
-    Path foreign = Files.createFile(backups.resolve("2026-photo.jpg"));
-    Files.setLastModifiedTime(foreign, FileTime.from(Instant.EPOCH));
+    List<Path> kept = new ArrayList<>(List.of(running));
+    for (String foreign :
+        List.of("2026-photo.jpg", "2026-12.log", "20261223-081500.log", "20261223081500-1.log")) {
+      kept.add(Files.createFile(backups.resolve(foreign)));
+      Files.setLastModifiedTime(kept.getLast(), FileTime.from(Instant.EPOCH));
+    }
     Invocation deleted =
         Invocation.of("backup", "delete", backups.toString(), list(backups).getFirst());
 
     assertThat(deleted.err()).isEmpty();
-    assertThat(filesIn(backups, "")).containsExactlyInAnyOrder(running, foreign);
+    assertThat(filesIn(backups, "")).containsExactlyInAnyOrderElementsOf(kept);
   }
 
   @Test

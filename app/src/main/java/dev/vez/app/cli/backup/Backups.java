@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +47,18 @@ final class Backups {
 
   /** No backup takes as long. */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
+
+  /**
+   * What an interrupted backup may leave. Revisions are times in milliseconds or nanoseconds, so
+   * this does not match other files in the target, such as {@code 2026-12.log}.
+   */
+  private static final Pattern LEFTOVER =
+      Pattern.compile(
+          "(?=\\d{13}-|\\d{19}-)"
+              + Backup.STORED_NAME
+              + "("
+              + Pattern.quote(FolderTarget.PART)
+              + ")?");
 
   private final BackupTarget target;
   private final Map<String, Item> items = new HashMap<>();
@@ -231,8 +244,7 @@ final class Backups {
       for (Item each : rest.items.values()) {
         String name = each.name();
         boolean isAbandoned =
-            Backup.STORED_NAME.matcher(name.replace(FolderTarget.PART, "")).matches()
-                && each.written().isBefore(abandoned);
+            LEFTOVER.matcher(name).matches() && each.written().isBefore(abandoned);
         if (!rest.files.containsKey(name) && (files.containsKey(name) || isAbandoned)) {
           target.delete(name);
         }
