@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code verify} and {@code restore} agree on damage, and a damaged backup blocks no other. */
 final class DamagedBackupIT {
@@ -204,6 +205,26 @@ final class DamagedBackupIT {
       }
       assertDoesNotStart(data);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "s3:/bucket/vez", "s3:bucket", "s3//bucket", "S3://bucket"})
+  void shouldNotTakeAMistakeForAFolder(String target) {
+    assertThat(errorOf(vez("backup", "list", target)))
+        .contains("expected a folder or s3://BUCKET/PREFIX, but got \"" + target + "\"");
+  }
+
+  @Test
+  void shouldWarnIfRestoreWouldPreferAnOlderBackup() throws Exception {
+    String future = "2999" + older.substring(4);
+    Path manifest = backups.resolve(future + ".manifest");
+    Files.move(backups.resolve(older + ".manifest"), manifest);
+    forge("name .*", "name " + future).apply(manifest);
+
+    Invocation created = createBackup(server, backups);
+
+    assertThat(created.code()).isZero();
+    assertThat(created.err()).contains("takes " + future + " for the latest backup", "clock");
   }
 
   private static Change edit(UnaryOperator<String> edit) {

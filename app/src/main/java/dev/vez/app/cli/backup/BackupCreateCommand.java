@@ -143,6 +143,19 @@ final class BackupCreateCommand extends BrokerCommand {
                         warning
                             + "If this broker has lost its data, restore that backup. Otherwise, give"
                             + " each broker its own target."));
+    backups.readable().stream()
+        .map(Backup::id)
+        .filter(id -> id.compareTo(backup.id()) > 0)
+        .max(String::compareTo)
+        .ifPresent(
+            later ->
+                err()
+                    .printf(
+                        """
+                        Warning: "vez backup restore" takes %s for the latest backup, although this one is newer.
+                        The broker's clock is or was wrong. Correct it, or delete the backups that are dated in the future.
+                        """,
+                        later));
     // For the metric and its alert.
     setConfig(
         session,

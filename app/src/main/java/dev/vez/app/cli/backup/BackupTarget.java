@@ -25,8 +25,9 @@ interface BackupTarget {
    * @throws CommandFailure if it is neither a folder nor a bucket, or if credentials are missing
    */
   static BackupTarget of(String address) {
-    // No folder: a misspelt address would become one without notice.
-    return address.contains("://") ? S3Target.of(address) : new FolderTarget(Path.of(address));
+    // An unset variable or a misspelt bucket must not become a folder without notice.
+    boolean isFolder = !address.isBlank() && !address.matches("(?is)s3(:|//).*|.*://.*");
+    return isFolder ? new FolderTarget(Path.of(address)) : S3Target.of(address);
   }
 
   /** Returns all files. Empty if the folder does not exist. */
