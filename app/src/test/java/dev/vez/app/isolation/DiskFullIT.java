@@ -63,7 +63,7 @@ final class DiskFullIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("soak")
   void shouldAcceptMessagesOfOrdinarySizeAgainOnceTheQueueIsDrained() {
     fillAndDrain(100_000, 288);
   }
