@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class MutantIT {
 
   private static final int MUTANTS_MIN = 30;
+  private static final int SAMPLE = 3;
   private static final int SEEDS_MAX = 1_000;
   private static final Path SEEDS =
       Path.of("src/test/resources/dev/vez/simulation/mutant/seeds.txt");
@@ -54,6 +55,18 @@ class MutantIT {
   }
 
   @Test
+  void shouldFindOutASampleOfTheMutants() throws IOException {
+    Map<String, Integer> known = knownSeeds();
+
+    assertThat(Mutants.all().subList(0, SAMPLE))
+        .allSatisfy(
+            mutant ->
+                assertThat(hunt(mutant, known.getOrDefault(mutant.name(), 1)).violation())
+                    .isPresent());
+  }
+
+  @Test
+  @Tag("long")
   void shouldFindOutEveryMutant() throws IOException {
     Map<String, Integer> known = knownSeeds();
 
