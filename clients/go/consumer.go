@@ -135,8 +135,11 @@ func (c *consumer) work(task *task, job *Job) {
 	if c.client.options.Extract != nil {
 		ctx = c.client.options.Extract(ctx, job.Headers)
 	}
-	err := c.handler(ctx, job)
-	result = reportOf(err, job.Used)
+	result = reportOf(c.handler(ctx, job))
+	var err error
+	if result.used, err = copyUsed(job.Used); err != nil {
+		c.warn("the usage of message %s is not reported: %v", task.id, err)
+	}
 }
 
 func (c *consumer) settle(task *task, result report) {

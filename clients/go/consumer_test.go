@@ -28,9 +28,6 @@ func TestFaultOfAHandlerFailsOnlyItsJob(t *testing.T) {
 		"empty text":   func(*vez.Job) error { return errors.New("") },
 		"invalid text": func(*vez.Job) error { return errors.New("Ann \xed\xa0\xbd") },
 		"huge text":    func(*vez.Job) error { return errors.New(strings.Repeat("€", 1_000_000)) },
-		"invalid key":  func(job *vez.Job) error { job.Used = map[string]uint64{"\xff": 1}; return nil },
-		"huge key":     func(job *vez.Job) error { job.Used = map[string]uint64{strings.Repeat("k", 100_000): 1}; return nil },
-		"huge amount":  func(job *vez.Job) error { job.Used = map[string]uint64{"tokens": 1 << 63}; return nil },
 	}
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	consume(t, client, queue, 1, func(_ context.Context, job *vez.Job) error {
@@ -47,6 +44,30 @@ func TestFaultOfAHandlerFailsOnlyItsJob(t *testing.T) {
 
 	awaitDepth(t, queue, 0)
 	awaitDepth(t, queue+".dlq", len(faults))
+}
+
+func TestFinishedJobWithAnInvalidReportIsAcked(t *testing.T) {
+	reports := map[string]map[string]uint64{
+		"empty key":   {"": 1},
+		"invalid key": {"\xff": 1},
+		"huge key":    {strings.Repeat("k", 100_000): 1},
+		"huge amount": {"tokens": 1 << 63},
+	}
+	queue, client := newQueue(t), newClient(t, vez.Options{})
+	for name := range reports {
+		publish(t, client, queue, name)
+		publish(t, client, queue, "reports nothing")
+	}
+	consume(t, client, queue, 10, func(_ context.Context, job *vez.Job) error {
+		job.Used = reports[string(job.Payload)]
+		return nil
+	})
+
+	awaitDepth(t, queue, 0)
+	awaitDepth(t, queue+".dlq", 0)
+	if count := warnings(queue, "is not reported"); count != len(reports) {
+		t.Errorf("Expected %d warnings, but got %d", len(reports), count)
+	}
 }
 
 func TestManyLongErrorsAtOnceFitIntoRequests(t *testing.T) {

@@ -40,7 +40,7 @@ type Job struct {
 
 	// Used contains amounts that the work has used, by throttle key, such as the tokens of a language model. Set it before
 	// the handler returns. The broker then corrects its limits by the difference to the estimated amounts. At most
-	// 100 keys, with amounts up to 1,000,000,000; otherwise, the attempt fails.
+	// 100 keys, with amounts up to 1,000,000,000. An invalid report is logged and not sent.
 	Used map[string]uint64
 }
 
@@ -75,29 +75,33 @@ func failed(text string) report {
 	return report{isFailed: true, failure: strings.ToValidUTF8(text, "?")}
 }
 
-// reportOf copies and checks what a handler has returned. The broker would reject the whole request for invalid amounts,
-// with the settlements of other jobs.
-func reportOf(err error, used map[string]uint64) report {
-	var result report
-	if err != nil {
-		// fmt recovers from a panic in Error, and prints <nil> if a nil pointer has caused it.
-		if result = failed(fmt.Sprint(err)); result.failure == "<nil>" {
-			result = failed(fmt.Sprintf("the handler returned a nil %T, which is not a nil error", err))
-		}
+// reportOf converts what a handler has returned.
+func reportOf(err error) report {
+	if err == nil {
+		return report{}
 	}
-	result.used = make(map[string]uint64, len(used))
+	// fmt recovers from a panic in Error, and prints <nil> if a nil pointer has caused it.
+	if text := fmt.Sprint(err); text != "<nil>" {
+		return failed(text)
+	}
+	return failed(fmt.Sprintf("the handler returned a nil %T, which is not a nil error", err))
+}
+
+// copyUsed checks and copies Job.Used. The broker would reject an invalid report together with the acks of other jobs.
+func copyUsed(used map[string]uint64) (map[string]uint64, error) {
+	copied := make(map[string]uint64, len(used))
 	keyBytes := 0
 	for key, amount := range used {
 		if err := checkText("Job.Used", key); err != nil {
-			return failed(err.Error())
+			return nil, err
 		}
-		if keyBytes += len(key); amount > amountMax || len(used) > usedKeysMax || keyBytes > usedKeyBytesMax {
-			return failed(fmt.Sprintf("Job.Used: expected at most %d keys of %d bytes together, with amounts up to %d, but got %v",
-				usedKeysMax, usedKeyBytesMax, amountMax, used))
+		if keyBytes += len(key); key == "" || amount > amountMax || len(used) > usedKeysMax || keyBytes > usedKeyBytesMax {
+			return nil, invalid("Job.Used: expected at most %d non-empty keys of %d bytes together, with amounts up to %d, but got %.200s",
+				usedKeysMax, usedKeyBytesMax, amountMax, fmt.Sprint(used))
 		}
-		result.used[key] = amount
+		copied[key] = amount
 	}
-	return result
+	return copied, nil
 }
 
 // task is what a consumer knows about a job. It is guarded by the mutex of the consumer.

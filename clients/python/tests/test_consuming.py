@@ -56,13 +56,6 @@ FAILING = {
     "exit": (lambda job: sys.exit(3), "SystemExit: 3"),
     "interrupt": (lambda job: throw(KeyboardInterrupt()), "KeyboardInterrupt"),
     "cancelled": (lambda job: throw(asyncio.CancelledError()), "CancelledError"),
-    "used float": (lambda job: job.used.update(tokens=1.5), "job.used['tokens']"),
-    "used negative": (lambda job: job.used.update(tokens=-1), "job.used['tokens']"),
-    "used none": (lambda job: setattr(job, "used", None), "job.used"),
-    "used surrogate": (lambda job: job.used.update({"\ud83d": 1}), "job.used"),
-    "used empty key": (lambda job: job.used.update({"": 1}), "job.used"),
-    "used huge key": (lambda job: job.used.update({"k" * 5_000_000: 1}), "job.used"),
-    "used many keys": (lambda job: job.used.update({str(each): 1 for each in range(101)}), "job.used"),
     "used and error": (lambda job: job.used.update(tokens="x") or throw(OSError("disk")), "disk"),
     "misspelled attribute": (lambda job: setattr(job, "uses", {}), "uses"),
     "changed id": (lambda job: setattr(job, "id", []) or throw(OSError("disk")), "disk"),
@@ -76,6 +69,19 @@ def test_fails_only_the_job(broker, client, queue, handler, error):
     assert error in broker.failure(queue)
     wait_until(lambda: broker.depth(queue) == 0)
     assert broker.depth(queue + ".dlq") == 0
+
+
+@pytest.mark.parametrize(
+    "used",
+    [None, {"a": 1.5}, {"a": -1}, {"\ud83d": 1}, {"": 1}, {"k" * 5_000_000: 1}, {str(each): 1 for each in range(101)}],
+)
+def test_acks_a_finished_job_and_logs_its_invalid_report(broker, client, queue, caplog, used):
+    client.publish(queue, b"")
+    client.consume(queue, lambda job: setattr(job, "used", used))
+    wait_until(lambda: broker.depth(queue) == 0)
+    assert broker.depth(queue + ".dlq") == 0
+    assert "is not reported" in caplog.text
+    assert "job.used" in caplog.text
 
 
 @pytest.mark.parametrize(("pool", "submit"), [(ThreadPoolExecutor, "submit"), (ThreadPool, "apply_async")])

@@ -45,7 +45,7 @@ class Job:
         enqueued_at: when the broker accepted the message.
         used: amounts that the work has used, by throttle key, such as the tokens of a language model: at most 100
             integers from 0 to 1,000,000,000. Set them before the handler ends. The broker then corrects its limits by
-            the difference to the estimated amounts. An invalid amount fails the attempt.
+            the difference to the estimated amounts. An invalid report is logged and not sent.
     """
 
     __slots__ = ("attempts", "enqueued_at", "fairness_key", "headers", "id", "payload", "queue", "used")
@@ -84,11 +84,10 @@ def validate(handler: Handler) -> None:
 def run(handler: Handler, job: Job) -> tuple[str | None, dict[str, int]]:
     """Returns the error if the attempt has failed, and the amounts that it has used. Never raises."""
     queue, message_id = job.queue, job.id
-    used: dict[str, int] = {}
+    error = None
     try:
         with _tracing.extracted(job.headers):
             _await(handler(job))
-        return None, _used(job)
     except BaseException as failure:  # Also SystemExit: one message must not end a worker.
         text = type(failure).__name__
         with suppress(BaseException):
@@ -102,9 +101,12 @@ def run(handler: Handler, job: Job) -> tuple[str | None, dict[str, int]]:
                 error,
                 exc_info=len(text) <= _LOGGED_CHARS_MAX,
             )
+    try:
+        return error, _used(job)
+    except BaseException as failure:  # The broker would reject it together with the acks of other jobs.
         with suppress(BaseException):
-            used = _used(job)
-        return error, used
+            _LOG.warning("Queue %s: the usage of message %s is not reported: %.1000s", queue, message_id, failure)
+        return error, {}
 
 
 def _await(result: object) -> None:

@@ -127,8 +127,8 @@ public final class Delivery {
    * of a language model. The broker corrects its limits by the difference to the amounts that the
    * {@code on_enqueue} script has estimated.
    *
-   * @param used amounts from 0 to 1,000,000,000, for at most 100 throttle keys of the message
-   * @throws IllegalArgumentException if there are more, or an amount is out of range
+   * @param used amounts from 0 to 1,000,000,000, for at most 100 throttle keys of the message. An
+   *     invalid report is logged and not sent
    */
   public CompletionStage<SettleResult> done(Map<String, Long> used) {
     return settle(Settling.Kind.DONE, "", used);
@@ -151,8 +151,8 @@ public final class Delivery {
    *
    * @param error what went wrong, for the queue's {@code on_failure} script; may be empty. Only its
    *     first 1,000 characters are sent
-   * @param used amounts from 0 to 1,000,000,000, for at most 100 throttle keys of the message
-   * @throws IllegalArgumentException if there are more, or an amount is out of range
+   * @param used amounts from 0 to 1,000,000,000, for at most 100 throttle keys of the message. An
+   *     invalid report is logged and not sent
    */
   public CompletionStage<SettleResult> nack(String error, Map<String, Long> used) {
     return settle(Settling.Kind.NACK, error, used);
@@ -161,24 +161,37 @@ public final class Delivery {
   private CompletionStage<SettleResult> settle(
       Settling.Kind kind, String error, Map<String, Long> used) {
     Objects.requireNonNull(error, "error");
-    int keyChars = 0;
-    for (Map.Entry<String, Long> each : Objects.requireNonNull(used, "used").entrySet()) {
-      keyChars += Arguments.text("used (a key)", each.getKey()).length();
-      Objects.requireNonNull(each.getValue(), "used[" + each.getKey() + "]");
-    }
-    if (keyChars > USED_KEY_CHARS_MAX) {
-      throw new IllegalArgumentException(
-          "used: expected keys of at most %d characters together, but got %d"
-              .formatted(USED_KEY_CHARS_MAX, keyChars));
-    }
-    if (used.size() > USED_KEYS_MAX
-        || used.values().stream().anyMatch(amount -> amount < 0 || amount > AMOUNT_MAX)) {
-      throw new IllegalArgumentException(
-          "Expected at most %d throttle keys, with amounts from 0 to %d, but got %s"
-              .formatted(USED_KEYS_MAX, AMOUNT_MAX, used));
+    Map<String, Long> report = Map.of();
+    try {
+      report = checked(used);
+    } catch (IllegalArgumentException | NullPointerException invalid) {
+      // An exception would fail the handler, and finished work would run again.
+      Warnings.log(
+          "Queue %s: the usage of message %s is not reported: %.1000s"
+              .formatted(message.queue(), message.id(), invalid.getMessage()));
     }
     settled.set(true);
-    return subscriber.settle(settling(kind, error, used));
+    return subscriber.settle(settling(kind, error, report));
+  }
+
+  /** Returns a copy. The broker would reject an invalid report with the acks of other messages. */
+  private static Map<String, Long> checked(Map<String, Long> used) {
+    int keyChars = 0;
+    for (Map.Entry<String, Long> each : Objects.requireNonNull(used, "used is null").entrySet()) {
+      keyChars += Arguments.text("used (a key)", each.getKey()).length();
+      Objects.requireNonNull(each.getValue(), "used[" + each.getKey() + "] is null");
+    }
+    Map<String, Long> copy = Map.copyOf(used);
+    if (copy.size() > USED_KEYS_MAX
+        || keyChars > USED_KEY_CHARS_MAX
+        || copy.containsKey("")
+        || copy.values().stream().anyMatch(amount -> amount < 0 || amount > AMOUNT_MAX)) {
+      throw new IllegalArgumentException(
+          ("used: expected at most %d non-empty keys of %d characters together, with amounts from 0"
+                  + " to %d, but got %s")
+              .formatted(USED_KEYS_MAX, USED_KEY_CHARS_MAX, AMOUNT_MAX, copy));
+    }
+    return copy;
   }
 
   /**

@@ -299,9 +299,6 @@ final class SubscriberTest {
     try (Consumer _ = client.subscribe("orders", later, held::add)) {
       broker.deliver("a");
       Delivery delivery = held.take();
-      assertThatThrownBy(() -> delivery.done(Map.of("llm:tokens", -1L)))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("llm:tokens");
       assertThat(delivery.done(Map.of("llm:tokens", 950L)).toCompletableFuture().join())
           .isEqualTo(SettleResult.SETTLED);
     }

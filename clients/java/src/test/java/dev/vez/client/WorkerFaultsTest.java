@@ -104,9 +104,26 @@ final class WorkerFaultsTest {
       assertThatThrownBy(() -> delivery.extend(duration)).hasMessageStartingWith("duration");
     }
     assertThatThrownBy(() -> delivery.nack(null)).hasMessage("error");
-    assertThatThrownBy(() -> delivery.done(Map.of("k".repeat(100_000), 1L)))
-        .hasMessageStartingWith("used");
     assertThat(delivery.ack().toCompletableFuture().join()).isEqualTo(SettleResult.SETTLED);
+  }
+
+  @Test
+  void shouldAckFinishedJobsAndLogTheirInvalidReports() {
+    List<Map<String, Long>> reports =
+        List.of(
+            Map.of("", 1L),
+            Map.of("k".repeat(100_000), 1L),
+            Map.of("\ud83d", 1L),
+            Map.of("llm:tokens", -1L));
+    subscribe(BY_HANDLER, held::add);
+    broker.deliver("a", "b", "c", "d");
+    until(() -> held.size() == reports.size());
+
+    reports.forEach(used -> held.remove().done(used));
+
+    until(() -> broker.done().size() == reports.size());
+    assertThat(broker.done()).allMatch(done -> done.getUsedCount() == 0);
+    assertThat(warnings.containing("is not reported: used")).hasSize(reports.size());
   }
 
   @Test
