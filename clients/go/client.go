@@ -58,9 +58,11 @@ type Client struct {
 func NewClient(options Options) (*Client, error) {
 	options.Address = first(options.Address, os.Getenv("VEZ_ADDR"), "http://localhost:5555")
 	options.APIKey = first(options.APIKey, os.Getenv("VEZ_API_KEY"))
-	if options.Timeout < 0 || options.ShutdownTimeout < 0 {
-		return nil, invalid("expected a Timeout and a ShutdownTimeout of 0 or more, but got %s and %s",
-			options.Timeout, options.ShutdownTimeout)
+	if err := checkUnit("Timeout", options.Timeout); err != nil {
+		return nil, err
+	}
+	if err := checkUnit("ShutdownTimeout", options.ShutdownTimeout); err != nil {
+		return nil, err
 	}
 	if options.Timeout == 0 {
 		options.Timeout = 30 * time.Second

@@ -77,7 +77,9 @@ func (m *Message) encode() (*proto.NewMessage, error) {
 		checkText("Name", m.Name),
 		checkDuration("Delay", m.Delay),
 		checkDuration("TTL", m.TTL),
+		checkUnit("TTL", m.TTL),
 		checkDuration("MaxDelay", m.MaxDelay),
+		checkUnit("MaxDelay", m.MaxDelay),
 	} {
 		if err != nil {
 			return nil, err
@@ -97,6 +99,14 @@ func (m *Message) encode() (*proto.NewMessage, error) {
 func checkDuration(field string, duration time.Duration) error {
 	if duration < 0 || duration > tenYears {
 		return invalid("%s: expected a duration from 0 to ten years, but got %s", field, duration)
+	}
+	return nil
+}
+
+// checkUnit rejects a number without a unit, such as 60, which Go takes for nanoseconds.
+func checkUnit(field string, duration time.Duration) error {
+	if duration < 0 || 0 < duration && duration < time.Millisecond {
+		return invalid("%s: expected 0 or at least 1ms, such as 30 * time.Second, but got %s", field, duration)
 	}
 	return nil
 }

@@ -52,12 +52,13 @@ func TestNegativeDelayIsDueNow(t *testing.T) {
 func TestInvalidMessageIsRejectedAtOnceByItsField(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	for field, message := range map[string]vez.Message{
-		"Headers":        {Headers: map[string]string{"name": "Ann \xff"}},
-		"IdempotencyKey": {IdempotencyKey: "\xff"},
-		"Name":           {Name: strings.Repeat("n", 100_000)},
-		"Delay":          {Delay: math.MaxInt64},
-		"TTL":            {TTL: -1},
-		"MaxDelay":       {MaxDelay: -time.Hour},
+		"Headers":            {Headers: map[string]string{"name": "Ann \xff"}},
+		"IdempotencyKey":     {IdempotencyKey: "\xff"},
+		"Name":               {Name: strings.Repeat("n", 100_000)},
+		"Delay":              {Delay: math.MaxInt64},
+		"TTL":                {TTL: -1},
+		"MaxDelay":           {MaxDelay: -time.Hour},
+		"TTL: expected 0 or": {TTL: 60},
 	} {
 		if _, err := client.Send(background, queue, message); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected an error about %s, but got %v", field, err)
@@ -72,6 +73,7 @@ func TestInvalidMessageIsRejectedAtOnceByItsField(t *testing.T) {
 func TestInvalidOptionsAreRejected(t *testing.T) {
 	for _, options := range []vez.Options{
 		{Timeout: -1}, {ShutdownTimeout: -1}, {APIKey: "key\n"}, {Address: "localhost:99999"}, {Address: "ftp://host"},
+		{Timeout: 30}, {ShutdownTimeout: 30_000},
 	} {
 		if _, err := vez.NewClient(options); err == nil {
 			t.Errorf("Expected an error for %+v", options)
