@@ -185,9 +185,10 @@ export class Client {
    * Calls a handler for each message of a queue, until the consumer is stopped.
    *
    * If the handler returns, the message is acked. The client first awaits a returned promise, or array of promises. If
-   * the handler throws, or returns an Error, a function or a generator, this is a failed attempt: the broker delivers
-   * the message again later, and after 20 attempts moves it to the dead-letter queue `QUEUE.dlq`. A message stays
-   * leased as long as its handler runs and the event loop is not blocked. Handlers with a callback are rejected.
+   * the handler throws, or returns an Error or unfinished work (a function, generator, timer, child process or writable
+   * stream), this is a failed attempt: the broker delivers the message again later, and after 20 attempts moves it to
+   * the dead-letter queue `QUEUE.dlq`. A message stays leased as long as its handler runs and the event loop is not
+   * blocked. Handlers with a callback are rejected.
    *
    * If the queue does not exist, the consumer logs a warning and waits for it.
    *

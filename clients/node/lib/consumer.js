@@ -2,6 +2,8 @@
 'use strict';
 
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { ChildProcess } = require('node:child_process');
+const { Stream } = require('node:stream');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { types } = require('node:util');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
@@ -48,18 +50,31 @@ const unlessCalledByJob = (consumers, stopped) => {
   return Promise.race([stopped, later.then(() => (work.isSettled ? stopped : undefined))]);
 };
 
+/** Whether a value is work that continues in the background, as `spawn`, `pipe` and `setTimeout` return it. */
+const isRunning = (value) =>
+  (value instanceof ChildProcess && value.exitCode === null && value.signalCode === null) ||
+  (value instanceof Stream && value.writableFinished === false && !value.destroyed) ||
+  ['Timeout', 'Immediate'].includes(value?.constructor?.name);
+
 /** Waits for what a handler has returned. Throws if that shows that the job has failed, or has not run. */
 const finished = async (returned) => {
   const result = await returned;
   if (typeof result === 'function' || types.isGeneratorObject(result)) {
     throw new TypeError('The handler returned a function or a generator instead of running the job');
   }
+  if (isRunning(result)) {
+    throw new TypeError(
+      `The handler returned a ${result.constructor.name} instead of awaiting its end. ` +
+        'Use promises, such as pipeline() of node:stream/promises',
+    );
+  }
   if (types.isNativeError(result)) {
     throw result;
   }
   if (Array.isArray(result)) {
-    await Promise.allSettled(result); // As from `items.map(async ...)`. The job ends with the last one.
-    await Promise.all(result);
+    const parts = result.flat(2); // As from `items.map(async ...)`, also nested.
+    await Promise.allSettled(parts); // The job ends with the last one.
+    await Promise.all(parts);
   }
 };
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -62,6 +64,10 @@ test('acks no job whose handler has not done it', async (t) => {
     asyncGenerator: async () => (async function* () {})(),
     error: () => new Error('returned'),
     promises: () => [sleep(1), sleep(20).then(() => assert.fail())],
+    nested: () => [[sleep(20).then(() => assert.fail())]],
+    child: () => spawn(process.execPath, ['--version']),
+    pipe: () => new PassThrough().pipe(new PassThrough()),
+    timer: () => setTimeout(() => {}, 20),
     thenable: () => ({ then: (resolve, reject) => setTimeout(reject, 20) }),
   };
   const failures = await failuresOf(t, { ...handlers, values: () => [1, null], false: () => false });

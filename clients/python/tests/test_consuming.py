@@ -1,5 +1,6 @@
 import asyncio
 import functools
+import subprocess
 import sys
 import threading
 import uuid
@@ -36,6 +37,12 @@ def throw(error):
     raise error
 
 
+def started(thread):
+    thread.daemon = True
+    thread.start()
+    return thread
+
+
 def completed(result):
     future = Future()
     future.set_result(result)
@@ -50,6 +57,12 @@ FAILING = {
     "function": (lambda job: throw, "function"),
     "partial": (lambda job: functools.partial(throw, job), "partial"),
     "future of a coroutine": (lambda job: completed(coroutine(job)), "coroutine"),
+    "list of coroutines": (lambda job: [coroutine(job), coroutine(job)], "coroutine"),
+    "list of futures": (lambda job: [completed(1), ThreadPoolExecutor().submit(throw, OSError("disk"))], "disk"),
+    "lazy map": (lambda job: map(print, job.payload), "map"),
+    "thread": (lambda job: started(threading.Timer(PATIENCE, print)), "running Timer"),
+    "process": (lambda job: subprocess.Popen([sys.executable, "-c", ""]), "running Popen"),
+    "returned exception": (lambda job: OSError("disk"), "disk"),
     "surrogate": (lambda job: throw(ValueError("Ann \ud83d")), "Ann \\ud83d"),
     "huge text": (lambda job: throw(ValueError("€" * 4_000_000)), "€€€"),
     "no text": (lambda job: throw(Unprintable()), "Unprintable"),

@@ -135,9 +135,9 @@ class Client:
 
         Args:
             queue: name of the queue. If it does not exist, the consumer logs a warning and waits for it.
-            handler: runs in a thread, and may block. If it returns the future of a thread or process pool, the job ends
-                with that future. If it returns a coroutine, generator or function, the attempt fails, because nothing
-                would run it. Other results are ignored.
+            handler: runs in a thread, and may block. If it returns futures of a thread or process pool, the job ends
+                with them. If it returns an exception or unfinished work, such as a coroutine, a generator or a running
+                thread, the attempt fails. Other results are ignored.
             concurrency: number of handlers that run in parallel, 1 to 1,000. If they take only a few milliseconds, use
                 10 or more, because each fetches its next message after it has finished the last one.
         """

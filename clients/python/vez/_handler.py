@@ -10,7 +10,10 @@ from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
-from multiprocessing.pool import AsyncResult
+from multiprocessing.pool import AsyncResult, IMapIterator
+from multiprocessing.process import BaseProcess
+from subprocess import Popen
+from threading import Thread
 from typing import Callable
 
 from . import _arguments, _tracing
@@ -110,16 +113,32 @@ def run(handler: Handler, job: Job) -> tuple[str | None, dict[str, int]]:
 
 
 def _await(result: object) -> None:
-    """Waits for work that a handler has passed to a pool. Raises TypeError if it has returned work that never runs."""
+    """Waits for work that a handler has passed to a pool. Raises an error if it has returned work that is not done."""
     if isinstance(result, Future):
         _await(result.result())
     elif isinstance(result, AsyncResult):
         _await(result.get())
+    elif isinstance(result, (list, tuple, set)):  # As from [pool.submit(...) for ...]. The job ends with the last one.
+        failures = []
+        for each in result:
+            try:
+                if isinstance(each, (Future, AsyncResult, Coroutine, Thread, BaseProcess, Popen)):
+                    _await(each)
+            except BaseException as failure:
+                failures.append(failure)
+        if failures:
+            raise failures[0]
+    elif isinstance(result, BaseException):
+        raise result
+    elif (isinstance(result, (Thread, BaseProcess)) and result.is_alive()) or (
+        isinstance(result, Popen) and result.returncode is None
+    ):
+        raise TypeError(f"The handler returned a running {type(result).__name__}. It must wait for its work to end.")
     elif (
         inspect.isawaitable(result)
         or inspect.isfunction(result)
         or inspect.ismethod(result)
-        or isinstance(result, (Generator, AsyncGenerator, functools.partial))
+        or isinstance(result, (Generator, AsyncGenerator, functools.partial, map, IMapIterator))
     ):
         if isinstance(result, Coroutine):
             result.close()  # Otherwise, Python adds a warning of its own.
