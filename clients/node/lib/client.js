@@ -17,6 +17,9 @@ const EXIT_MS = 5_000;
 
 const SIGNALS = ['SIGTERM', 'SIGINT'];
 
+// A signal to a process group arrives twice within this time if the parent, such as npm, also forwards it.
+const ECHO_MS = 500;
+
 /**
  * Publishes each message as soon as it is written, so that the caller may reuse its buffers. What the stream buffers
  * are the promises of the results.
@@ -138,15 +141,26 @@ class Client {
   }
 
   async #run() {
-    const signal = await new Promise((resolve) => {
+    let signal;
+    let signalledAt;
+    const onSignal = (name) => {
+      signal ??= name;
+      signalledAt ??= performance.now();
+      this.#endRun();
+      if (name === 'SIGINT' && performance.now() - signalledAt > ECHO_MS) {
+        this.#consumers.forEach((consumer) => consumer.abandon());
+        process.exit(130);
+      }
+    };
+    SIGNALS.forEach((each) => process.on(each, onSignal));
+    await new Promise((resolve) => {
       this.#endRun = resolve;
-      SIGNALS.forEach((each) => process.on(each, resolve));
       if (this.#closed || this.#failure) {
         resolve();
       }
     });
-    SIGNALS.forEach((each) => process.off(each, this.#endRun)); // A second signal ends the process at once.
     await this.close();
+    SIGNALS.forEach((each) => process.off(each, onSignal));
     if (signal && this.#hasAbandonedJobs) {
       setTimeout(() => {
         warn(`Ending the process after ${signal}, so that abandoned jobs do not run twice at the same time`);

@@ -181,6 +181,19 @@ class Consumer {
     return this.ended.catch(() => {});
   }
 
+  /** Gives up the jobs that still run, if any, so that they are never acked. */
+  abandon() {
+    const ids = this.#unfinished.map(({ id }) => id);
+    if (ids.length > 0) {
+      this.hasAbandonedJobs = true;
+      this.#running.clear();
+      this.#warn(
+        `abandoned the jobs that still run: ${ids.join(', ')}. The broker delivers them again, as after a crash. ` +
+          `A shutdown waits up to ${this.#shutdownTimeoutMs} ms for jobs (shutdownTimeoutMs)`,
+      );
+    }
+  }
+
   get #isStopping() {
     return this.#stopAt !== Infinity;
   }
@@ -377,19 +390,9 @@ class Consumer {
   /** Looks regularly for leases to extend, for settlements to repeat, and for the deadlines of a shutdown. */
   #look() {
     const now = performance.now();
-    if (this.#isStopping && this.#endAt === Infinity) {
-      const ids = this.#unfinished.map(({ id }) => id);
-      if (ids.length === 0 || this.#stopAt <= now) {
-        this.#endAt = now + END_MS;
-      }
-      if (ids.length > 0 && this.#stopAt <= now) {
-        this.hasAbandonedJobs = true;
-        this.#running.clear();
-        this.#warn(
-          `abandoned the jobs that still run after ${this.#shutdownTimeoutMs} ms of shutdown: ${ids.join(', ')}. ` +
-            'The broker delivers them again, as after a crash. Raise shutdownTimeoutMs to let such jobs finish',
-        );
-      }
+    if (this.#isStopping && this.#endAt === Infinity && (this.#stopAt <= now || this.#unfinished.length === 0)) {
+      this.#endAt = now + END_MS;
+      this.abandon();
     }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();

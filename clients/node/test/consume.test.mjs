@@ -197,6 +197,43 @@ test('abandons a job after the shutdown timeout, keeps its lease, and ends the p
   assert.equal(job.attempts, 1); // A release would not have counted.
 });
 
+/** Starts a worker whose job ends with the first input. It prints each signal after the client has seen it. */
+const signalledWorker = async (t, queue) => {
+  const worker = program(
+    t,
+    `const client = new Client();
+    client.consume('${queue}', async () => {
+      console.log('started');
+      for await (const line of process.stdin) break;
+    });
+    const running = client.run();
+    for (const name of ['SIGTERM', 'SIGINT']) process.once(name, () => setImmediate(console.log, name));
+    await running;`,
+  );
+  await until(() => worker.out.includes('started'));
+  return worker;
+};
+
+test('finishes its job if SIGTERM arrives twice', async (t) => {
+  const queue = await createQueue();
+  await clientOf(t).publish(queue, 'x');
+  const worker = await signalledWorker(t, queue);
+  worker.kill('SIGTERM');
+  await until(() => worker.out.includes('SIGTERM'));
+  worker.kill('SIGTERM');
+  worker.stdin.write('\n');
+  assert.deepEqual([await worker.status, await depth(queue)], [0, 0]);
+});
+
+test('logs its job as abandoned if Ctrl-C is pressed again', async (t) => {
+  const queue = await createQueue();
+  const { id } = await clientOf(t).publish(queue, 'x');
+  const worker = await signalledWorker(t, queue);
+  await until(() => !worker.kill('SIGINT'));
+  assert.equal(await worker.status, 130);
+  assert.match(worker.log, new RegExp(`abandoned.*${id}`));
+});
+
 /** Starts a worker whose job blocks the event loop until it gets input. */
 const blockedWorker = async (t, queue, env, afterwards = '') => {
   const worker = program(
