@@ -37,7 +37,10 @@ class Outgoing {
     this.message = message;
     this.bytes = NewMessage.encode(message).len;
     this.timer = setTimeout(onTimeout, timeoutMs, this);
-    this.result = new Promise((resolve, reject) => Object.assign(this, { resolve, reject }));
+    this.result = new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.reject = reject;
+    });
   }
 
   /** Takes `{ id, duplicate }`, or the reason why the message was not accepted. Only the first call counts. */
@@ -94,8 +97,9 @@ class Outbox {
 
   add(message) {
     const outgoing = new Outgoing(message, this.#timeoutMs, this.#timeOut);
-    this.#waiting.push(outgoing);
-    this.#wake();
+    if (this.#waiting.push(outgoing) === 1) {
+      this.#wake();
+    }
     return outgoing.result;
   }
 

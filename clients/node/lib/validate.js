@@ -51,12 +51,18 @@ const options = (field, value, defaults) => {
   if (!isObject(value)) {
     fail(field, 'an object', value);
   }
-  const known = Object.keys(defaults);
-  const unknown = Object.keys(value).find((key) => !known.includes(key));
+  const unknown = Object.keys(value).find((key) => !Object.hasOwn(defaults, key));
   if (unknown !== undefined) {
-    throw new TypeError(`Unknown property ${show(unknown)} in ${field}; expected one of ${known.join(', ')}`);
+    const known = Object.keys(defaults).join(', ');
+    throw new TypeError(`Unknown property ${show(unknown)} in ${field}; expected one of ${known}`);
   }
-  return Object.fromEntries(known.map((key) => [key, value[key] === undefined ? defaults[key] : value[key]]));
+  const result = { ...defaults };
+  for (const key in defaults) {
+    if (value[key] !== undefined) {
+      result[key] = value[key];
+    }
+  }
+  return result;
 };
 
 /** Rejects further arguments, which other libraries take and which would have no effect here. */
@@ -67,23 +73,28 @@ const noMore = (signature, rest) => {
   }
 };
 
-/** Copies a plain object. Object.entries would miss the content of a Map, and the getters of a class. */
+/** Copies a plain object. Object.keys would miss the content of a Map, and the getters of a class. */
 const record = (field, value, sizeMax, convert) => {
   if (!isObject(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null) {
     fail(field, 'a plain object', value);
   }
-  const entries = Object.entries(value);
-  if (entries.length > sizeMax) {
-    fail(`the number of entries in ${field}`, `at most ${sizeMax}`, entries.length, RangeError);
+  const keys = Object.keys(value);
+  if (keys.length > sizeMax) {
+    fail(`the number of entries in ${field}`, `at most ${sizeMax}`, keys.length, RangeError);
   }
-  return Object.fromEntries(
-    entries.map(([key, each]) => [unicode(`each key of ${field}`, key), convert(`${field}.${key.slice(0, 60)}`, each)]),
-  );
+  const copy = { ...value };
+  for (const key of keys) {
+    copy[unicode(`each key of ${field}`, key)] = convert(`${field}.${key.slice(0, 60)}`, copy[key]);
+  }
+  return copy;
 };
 
 const payload = (value) => {
   if (typeof value === 'string') {
     return Buffer.from(unicode('payload', value));
+  }
+  if (value instanceof Uint8Array) {
+    return Buffer.from(value);
   }
   if (!isBinary(value)) {
     fail('payload', 'a string or binary data (use JSON.stringify for other values)', value);

@@ -38,7 +38,7 @@ def queue_name(value: object) -> str:
 
 def mapping(field: str, value: object) -> dict[str, Any]:
     """Returns a copy of a mapping whose keys are strings."""
-    if not isinstance(value, Mapping):
+    if not isinstance(value, (dict, Mapping)):
         raise wrong_type(field, "a mapping such as dict", value)
     return {text(f"key in {field}", key): each for key, each in value.items()}
 

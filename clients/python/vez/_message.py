@@ -6,7 +6,6 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any
 
 from . import _arguments, _tracing
 from ._proto import service_pb2
@@ -42,25 +41,18 @@ class Message:
     max_delay: float | timedelta = 0
 
     def __post_init__(self) -> None:
-        if not isinstance(self.payload, (bytes, bytearray, memoryview)):
-            raise _arguments.wrong_type(
-                "payload", "bytes, such as text.encode() or json.dumps(x).encode()", self.payload
-            )
-        object.__setattr__(self, "payload", bytes(self.payload))
-        object.__setattr__(self, "headers", _arguments.mapping("headers", self.headers))
-        self._fields()
-
-    def _fields(self) -> dict[str, Any]:
-        """Returns the validated fields, as the protocol names them."""
-        return {
-            "payload": self.payload,
-            "headers": {key: _arguments.text(f"headers[{key!r}]", each) for key, each in self.headers.items()},
+        options = {
             "idempotency_key": _arguments.text("idempotency_key", self.idempotency_key, bytes_max=NAME_BYTES_MAX),
-            "delay_ms": _millis(max(0, _arguments.seconds("delay", self.delay, least=-math.inf))),
-            "ttl_ms": _millis(_arguments.seconds("ttl", self.ttl)),
+            "delay_ms": _millis("delay", self.delay, least=-math.inf),
+            "ttl_ms": _millis("ttl", self.ttl),
             "name": _arguments.text("name", self.name, bytes_max=NAME_BYTES_MAX),
-            "max_delay_ms": _millis(_arguments.seconds("max_delay", self.max_delay)),
+            "max_delay_ms": _millis("max_delay", self.max_delay),
         }
+        vars(self).update(  # The class is frozen.
+            payload=_payload(self.payload),
+            headers=_headers(self.headers),
+            _options={key: each for key, each in options.items() if each},  # As the protocol names them.
+        )
 
 
 @dataclass(frozen=True)
@@ -78,11 +70,30 @@ class Published:
 
 
 def encode(message: Message | bytes | bytearray | memoryview) -> service_pb2.NewMessage:
-    fields = (message if isinstance(message, Message) else Message(message))._fields()
-    _tracing.inject(fields["headers"])
-    return service_pb2.NewMessage(**fields)
+    if isinstance(message, Message):
+        # The headers are checked again, because the program can change them.
+        payload, headers, options = message.payload, _headers(message.headers), vars(message)["_options"]
+    else:
+        payload, headers, options = message, {}, {}
+    _tracing.inject(headers)
+    return service_pb2.NewMessage(payload=_payload(payload), headers=headers, **options)
 
 
-def _millis(seconds: float) -> int:
+def _payload(value: object) -> bytes:
+    if not isinstance(value, (bytes, bytearray, memoryview)):
+        raise _arguments.wrong_type("payload", "bytes, such as text.encode() or json.dumps(x).encode()", value)
+    return bytes(value)
+
+
+def _headers(value: object) -> dict[str, str]:
+    headers = _arguments.mapping("headers", value)
+    for key, each in headers.items():
+        _arguments.text(f"headers[{key!r}]", each)
+    return headers
+
+
+def _millis(name: str, value: object, least: float = 0) -> int:
     """Rounds up, so that a message is never early."""
-    return math.ceil(seconds * 1_000)
+    if type(value) is int and value == 0:  # The usual case, which is worth a shortcut.
+        return 0
+    return math.ceil(max(0, _arguments.seconds(name, value, least)) * 1_000)

@@ -47,7 +47,9 @@ class Outcome(Future[Published]):
         self._queue = queue
         self._unseen: BaseException | None = None
         super().__init__()
-        self.set_running_or_notify_cancel()  # It cannot be cancelled.
+
+    def cancel(self) -> bool:
+        return False  # The message may be on its way.
 
     def set_exception(self, exception: BaseException | None) -> None:
         self._unseen = exception
@@ -145,7 +147,7 @@ class Publisher:
                 outbox.messages[each] = None
                 self._unanswered.add(each)
                 self._unanswered_bytes += each.size + _MESSAGE_BYTES
-            if added and not self.is_in_callback:
+            if added and self._unanswered_bytes > _UNANSWERED_BYTES and not self.is_in_callback:
                 self._progress.wait_for(
                     lambda: self._unanswered_bytes <= _UNANSWERED_BYTES or added[-1] not in self._unanswered
                 )
