@@ -2,6 +2,7 @@
 
 import re
 import signal
+import time
 from pathlib import Path
 
 import pytest
@@ -143,15 +144,33 @@ def test_signal_lets_running_job_finish(python, broker, client, queue, tmp_path,
     assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (1, 0)
 
 
-@pytest.mark.parametrize(("shutdown_timeout", "signals"), [(0.1, [signal.SIGTERM]), (60, [signal.SIGINT] * 2)])
-def test_abandons_job_after_timeout_or_second_interrupt(python, client, queue, shutdown_timeout, signals):
+@pytest.mark.parametrize(("shutdown_timeout", "number"), [(0.1, signal.SIGTERM), (600, signal.SIGINT)])
+def test_abandons_job_after_timeout_or_second_interrupt(python, client, queue, shutdown_timeout, number):
     published = client.publish(queue, b"")
     worker = python(WORKER.format(shutdown_timeout=shutdown_timeout, end="client.run()"))
     worker.await_output("started")
-    for each in signals:
-        worker.process.send_signal(each)
-        worker.await_output("stopping")
+    worker.process.send_signal(number)
+    worker.await_output("stopping")
+    if number == signal.SIGINT:
+        time.sleep(0.6)  # An earlier one would count as the same.
+        worker.process.send_signal(number)
     assert re.search(f"abandoned .*{published.id}", worker.finish())
+
+
+def test_finishes_job_if_a_parent_process_forwards_the_interrupt(python, broker, client, queue):
+    client.publish(queue, b"")
+    worker = python("""
+        import signal
+        client = vez.Client()
+        def handle(job):
+            while signal.getsignal(signal.SIGINT) is signal.default_int_handler: time.sleep(0.01)
+            for _ in range(2): signal.getsignal(signal.SIGINT)(signal.SIGINT, None)
+            time.sleep(1)
+        client.consume(queue, handle)
+        client.run()
+        """)
+    assert "abandoned" not in worker.finish()
+    assert broker.depth(queue) == 0
 
 
 def test_warns_if_program_forgets_to_run(python):

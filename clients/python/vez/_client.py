@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import signal
 import threading
@@ -25,6 +26,9 @@ _CONCURRENCY_MAX = 1_000
 
 # How often run() checks whether it should return.
 _RUN_SECONDS = 0.1
+
+# A signal to a process group arrives twice within this time if the parent process also forwards it.
+_ECHO_SECONDS = 0.5
 
 
 class Client:
@@ -157,9 +161,9 @@ class Client:
     def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client.
 
-        A second Ctrl-C abandons the running jobs at once. Only the main thread receives signals: in another thread, end
-        it with `close`. It also ends when all consumers have been stopped, and raises VezError if the broker rejects
-        one of them, for example because the API key was revoked.
+        Another Ctrl-C, more than half a second later, abandons the running jobs at once. Only the main thread receives
+        signals: in another thread, end it with `close`. It also ends when all consumers have been stopped, and raises
+        VezError if the broker rejects one of them, for example because the API key was revoked.
         """
         self._before_waiting()
         if any(each._is_in_handler for each in self._consumers):
@@ -226,12 +230,17 @@ class Client:
         numbers = (signal.SIGTERM, signal.SIGINT) if is_main else ()
         before = {int(each): signal.getsignal(each) or signal.SIG_DFL for each in numbers}
 
+        first_at = math.inf
+
         def on_signal(number: int, _: object) -> None:
+            nonlocal first_at
+            first_at = min(first_at, time.monotonic())
             if _process.is_forked():  # A child of a handler, for example in a process pool, reacts as usual.
                 signal.signal(number, before[number])
                 os.kill(os.getpid(), number)
             else:
-                self._stop(timeout=0 if self._is_closing and number == signal.SIGINT else None)
+                is_repeated = number == signal.SIGINT and time.monotonic() - first_at > _ECHO_SECONDS
+                self._stop(timeout=0 if is_repeated else None)
 
         for number in before:
             signal.signal(number, on_signal)
