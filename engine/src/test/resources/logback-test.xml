@@ -5,6 +5,7 @@
       <pattern>%level %logger{0}: %msg%n%nopex</pattern>
     </encoder>
   </appender>
+  <logger name="dev.vez.engine.delivery.ClockJumpWarnings" level="INFO"/>
   <root level="ERROR">
     <appender-ref ref="OUT"/>
   </root>

@@ -2,40 +2,35 @@ package dev.vez.engine.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.message.Timing;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.EnqueueBatch;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class ClockJumpWarningsTest {
 
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger(ClockJumpWarnings.class);
-
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final PrintStream out = System.out;
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final TestNode node = TestNode.withQueue("mail");
 
+  /** logback-test.xml sends the log to standard output. */
   @BeforeEach
   void listen() {
-    log.start();
-    LOG.addAppender(log);
-    LOG.setLevel(Level.INFO);
+    System.setOut(new PrintStream(log, true, StandardCharsets.UTF_8));
   }
 
   @AfterEach
   void stopListening() {
-    LOG.detachAppender(log);
-    LOG.setLevel(null);
+    System.setOut(out);
   }
 
   @Test
@@ -48,7 +43,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofMinutes(125)))
         .singleElement()
         .asString()
-        .startsWith("[WARN] 2 h 5 min have passed since the last log entry")
+        .startsWith("WARN ClockJumpWarnings: 2 h 5 min have passed since the last log entry")
         .contains(" " + messages + " messages have expired");
   }
 
@@ -60,7 +55,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
         .asString()
-        .startsWith("[WARN] 2 h 0 min have passed")
+        .startsWith("WARN ClockJumpWarnings: 2 h 0 min have passed")
         .contains("more can follow");
   }
 
@@ -69,7 +64,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
         .asString()
-        .startsWith("[INFO] 2 h 0 min have passed");
+        .startsWith("INFO ClockJumpWarnings: 2 h 0 min have passed");
   }
 
   @Test
@@ -77,7 +72,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofSeconds(-7_230)))
         .singleElement()
         .asString()
-        .startsWith("[WARN] This machine's clock is 2 h 0 min behind");
+        .startsWith("WARN ClockJumpWarnings: This machine's clock is 2 h 0 min behind");
   }
 
   @Test
@@ -91,7 +86,7 @@ class ClockJumpWarningsTest {
     node.process().jumpWallClock(ahead.toMillis());
     node.start();
     node.scheduler.advanceMillis(1_000);
-    return log.list.stream().map(Object::toString).toList();
+    return log.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
   private static EnqueueBatch.Message expiringAfter(Duration ttl) {
