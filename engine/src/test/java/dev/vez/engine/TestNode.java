@@ -95,6 +95,10 @@ public final class TestNode {
   public final RecordingTelemetry telemetry = new RecordingTelemetry();
   private VirtualProcess process;
   private Engine engine;
+
+  /** Outlives a process, because the next one may create message IDs in the same millisecond. */
+  private final SeededRandomSource random = new SeededRandomSource(1);
+
   private CompletionStage<Void> ready = new CompletableFuture<>();
 
   public TestNode() {
@@ -385,7 +389,7 @@ public final class TestNode {
             process,
             process,
             process,
-            new SeededRandomSource(1),
+            random,
             new OpenedStores(),
             freeSpace,
             consensus,
