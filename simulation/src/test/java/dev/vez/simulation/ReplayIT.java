@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A seed produces the same run in every process, with every garbage collector. */
 @Tag("simulation")
+@Tag("long")
 class ReplayIT {
 
   private static final int SEEDS = 10;

@@ -36,6 +36,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
@@ -43,6 +44,7 @@ import net.jqwik.api.statistics.Statistics;
 
 /** One worker of the Java client handles random messages with random faults, on a real broker. */
 @SuppressWarnings("NullAway.Init") // jqwik calls start first.
+@Tag("long")
 class JavaClientPropertiesIT {
 
   private static final String QUEUE = "random";
