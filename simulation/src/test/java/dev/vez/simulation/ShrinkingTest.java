@@ -24,9 +24,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failed run is shortened to a beginning that still fails. */
+@Tag("long")
 class ShrinkingTest {
 
   private static final int SEEDS_MAX = 50;

@@ -11,7 +11,6 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,19 +38,11 @@ class CampaignIT {
   /** Rounds in which the order could not be checked, because leaders changed during the drain. */
   private static final int UNJUDGED_ROUNDS_MAX = 3;
 
-  @Test
-  void shouldKeepItsPromisesWhateverHappens() {
-    shortCampaign("jraft");
-  }
-
-  @Test
-  @Tag("long")
-  void shouldKeepItsPromisesWithRatis() {
-    shortCampaign("ratis");
-  }
-
   /** Injects a third of the faults, chosen at random. */
-  private static void shortCampaign(String consensus) {
+  @ParameterizedTest
+  @ValueSource(strings = {"jraft", "ratis"})
+  @Tag("long")
+  void shouldKeepItsPromisesWhateverHappens(String consensus) {
     Random random = new Random(SEED);
     List<Fault> all = new ArrayList<>(ALL_FAULTS);
     Collections.shuffle(all, random);
