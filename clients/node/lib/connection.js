@@ -27,7 +27,7 @@ const CONNECT_MS = 10_000;
 // Enough for gRPC to write a request.
 const CANCEL_MS = 200;
 
-const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1\]):\d+$/i;
+const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|\[::1\]):\d+$/i;
 
 const OPTIONS = {
   'grpc.use_local_subchannel_pool': 1, // A new channel makes a new connection.
