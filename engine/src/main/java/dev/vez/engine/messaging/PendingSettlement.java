@@ -20,9 +20,11 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -174,6 +176,30 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
       }
     }
 
+    /** A late ack may be in an earlier entry, so it can have an effect although this has none. */
+    @Override
+    public void refused(Rejection reason) {
+      var _ =
+          CompletableFuture.allOf(late.values().toArray(CompletableFuture<?>[]::new))
+              .thenRun(
+                  () -> {
+                    Result<Done> refusal = Result.rejected(reason);
+                    List<Result<Done>> results =
+                        new ArrayList<>(Collections.nCopies(acks.size(), refusal));
+                    late.forEach(
+                        (at, request) -> {
+                          if (request.mayHaveRemovedItsMessage()) {
+                            results.set(at, request.join());
+                          }
+                        });
+                    if (results.stream().allMatch(refusal::equals)) {
+                      super.refused(reason);
+                    } else {
+                      accept(results);
+                    }
+                  });
+    }
+
     private Result<Done> result(int at, AckMessages.MessageOutcome outcome) {
       MessageId message = acks.get(at).message().id();
       return switch (outcome) {
@@ -221,6 +247,12 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     LateAck(QueueDescriptor queue, AckReturnedMessage command) {
       super(queue, command);
       this.command = command;
+    }
+
+    /** Only for a request that is complete. */
+    boolean mayHaveRemovedItsMessage() {
+      return !(join() instanceof Result.Rejected(var reason))
+          || reason instanceof Rejection.OutcomeUnknown;
     }
 
     @Override

@@ -92,6 +92,28 @@ class WorkerLeasesTest {
     }
   }
 
+  /** The batch needs several entries, and the replica fails before the last one. */
+  @Test
+  void shouldReportTheLateAcksThatHaveSucceededIfTheRestOfTheirBatchFails() {
+    enqueue(40);
+    Subscription worker = subscribe(40, sink);
+    expire();
+    List<Settlement> acks =
+        sink.deliveries().stream()
+            .<Settlement>map(
+                each -> new Settlement.Ack(new LeasedMessage(each.message().id(), each.lease())))
+            .toList();
+    long index = node.store().applied().index();
+
+    var answer = worker.settle(new SettleBatch("jobs", acks, true));
+    node.scheduler.runUntil(() -> node.store().applied().index() > index + 2);
+    node.store().failNextWrite();
+
+    List<Result<Done>> results = node.accepted(answer);
+    assertThat(results.getFirst()).isEqualTo(Result.accepted(Done.INSTANCE));
+    assertThat(results.getLast()).isInstanceOf(Result.Rejected.class);
+  }
+
   @Test
   void shouldAcceptALateAckWhileTheMessageWaitsForItsRetry() {
     enqueue(1);
