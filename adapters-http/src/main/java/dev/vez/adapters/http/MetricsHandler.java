@@ -75,7 +75,7 @@ final class MetricsHandler extends Handler.Abstract {
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     format.write(page, metrics.scrape(), names);
     try {
-      // All scrapers have one share, so that they cannot use up that of a client of the API.
+      // All scrapers share one memory quota, so they cannot exhaust an API client's quota.
       reader.charge(request, "/metrics", page.size());
     } catch (StatusRuntimeException full) {
       Response.writeError(

@@ -1,6 +1,6 @@
 /**
  * Implements the consensus port with Apache Ratis: a Ratis server with one division. Requests
- * between nodes use Vez's own transport instead of that of Ratis. Workarounds for Ratis stay inside
+ * between nodes use Vez's transport, not the Ratis transport. Workarounds for Ratis stay inside
  * this module; {@code docs/consensus.md} lists the classes that use its internals, and describes
  * how to upgrade it.
  */

@@ -20,11 +20,11 @@ import java.util.Optional;
 
 /**
  * Creates the data folder of a standalone broker from a backup or a salvaged store. {@link
- * RestoredState} describes how the state of the new broker differs from that of the old one.
+ * RestoredState} describes how the restored state differs from the original.
  *
  * <p>The store is built in {@link DataFolder#incomplete()}, and no broker starts while that folder
- * exists. A single rename turns it into the folder of the stores. So whenever the work fails or is
- * interrupted, the data folder cannot be mistaken for that of an empty broker.
+ * exists. A single rename turns it into the folder of the stores. A restore that fails or is
+ * interrupted therefore never leaves a data folder from which an empty broker could start.
  */
 public final class RestoredFolder implements AutoCloseable {
 
@@ -78,7 +78,7 @@ public final class RestoredFolder implements AutoCloseable {
   }
 
   /**
-   * Makes the store in {@link #stores} that of a new broker, and completes the data folder.
+   * Prepares the store in {@link #stores} for a new broker, and moves it into place.
    *
    * @param digest expected checksum of the state, if it is known
    * @throws StoreException if the store is damaged or empty, or cannot be written

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users can tell what they back up and restore, and nobody else can read it. */
+/**
+ * Backup commands report which broker and data they handle, and create files that only their owner
+ * can read.
+ */
 final class RestoreIT {
 
   @TempDir private Path folder;

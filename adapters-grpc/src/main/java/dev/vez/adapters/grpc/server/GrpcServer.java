@@ -173,10 +173,12 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Returns a channel for a client of another server in this process. Its calls are treated like
-   * those of a client of this server. In addition, a unary call of {@code vez.Authenticate/EVENT}
-   * with empty messages only checks the client's API key. The audit log records an invalid key as
-   * {@code EVENT}.
+   * Returns an in-process channel on which another server, such as the HTTP server, makes calls on
+   * behalf of its client. These calls are handled like calls that arrive over the network.
+   *
+   * <p>The channel also serves the unary method {@code vez.Authenticate/EVENT}, which has an empty
+   * request and response and only validates the API key. If the key is invalid, the audit log
+   * records the failure under the name {@code EVENT}.
    *
    * @param connection the client's connection: {@link Grpc#TRANSPORT_ATTR_REMOTE_ADDR}, {@link
    *     Grpc#TRANSPORT_ATTR_LOCAL_ADDR}, and {@link Grpc#TRANSPORT_ATTR_SSL_SESSION} if it uses TLS

@@ -110,7 +110,10 @@ public final class RequestReader {
     charge(request, Request.getRemoteAddr(request), bytes);
   }
 
-  /** Likewise, but charges the share with the given name instead of that of the client. */
+  /**
+   * Like {@link #charge(Request, int)}, but charges the memory quota named {@code client} instead
+   * of the quota of the request's remote address.
+   */
   public void charge(Request request, String client, int bytes) {
     long copies = (long) COPIES * bytes;
     take(client, copies);
