@@ -124,7 +124,7 @@ func newTask(delivery *proto.Delivery) *task {
 	return created
 }
 
-// continueUnder notes a lease, which may be that of a later delivery.
+// continueUnder records the current lease, which changes if the message is redelivered.
 func (t *task) continueUnder(lease *proto.Delivery) {
 	t.lease = lease
 	t.confirmedAt = time.Now()

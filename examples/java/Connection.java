@@ -13,7 +13,7 @@ final class Connection {
     String address = System.getenv().getOrDefault("VEZ_ADDR", "http://localhost:5555");
     ClientOptions options = ClientOptions.DEFAULT;
     String authorities = System.getenv("VEZ_TLS_CA_CERT");
-    if (authorities != null && !address.startsWith("http://")) { // Otherwise, those of Java.
+    if (authorities != null && !address.startsWith("http://")) { // Default: the JDK's CAs.
       options = options.withTls(new TlsOptions(Path.of(authorities), null, null));
     }
     String apiKey = System.getenv("VEZ_API_KEY");

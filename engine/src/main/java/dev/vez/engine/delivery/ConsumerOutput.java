@@ -55,7 +55,7 @@ final class ConsumerOutput {
     return lastLease;
   }
 
-  /** Whether a lease is older than those of all deliveries. */
+  /** Whether a lease began before the first delivery to this consumer. */
   boolean precedesAll(LeaseId lease) {
     LeaseId first = firstLease;
     return first.equals(LeaseId.NONE) || lease.compareTo(first) < 0;

@@ -390,8 +390,8 @@ public final class QueueGroup {
     }
 
     /**
-     * Warns if the configured settings differ from those of the group. They apply only to a new
-     * store.
+     * Warns if the configured settings differ from the group's stored settings. They apply only to
+     * a new store.
      */
     private void compare(GroupSettings settings) {
       if (!settings.equals(initialSettings)) {

@@ -176,7 +176,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
       }
     }
 
-    /** A late ack may be in an earlier entry, so it can have an effect although this has none. */
+    /** Reports the results of late acks, which an earlier log entry may already have applied. */
     @Override
     public void refused(Rejection reason) {
       var _ =
@@ -249,7 +249,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
       this.command = command;
     }
 
-    /** Only for a request that is complete. */
+    /** Whether this completed request has succeeded or has an unknown outcome. */
     boolean mayHaveRemovedItsMessage() {
       return !(join() instanceof Result.Rejected(var reason))
           || reason instanceof Rejection.OutcomeUnknown;

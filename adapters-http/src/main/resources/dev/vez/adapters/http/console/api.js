@@ -15,7 +15,7 @@ export function call(method, request) {
   return post('api/' + method, request);
 }
 
-/** Likewise without a timeout, for a method that can take minutes. */
+/** Calls a method that can take minutes, without a timeout. */
 export function callForLong(method, request) {
   return post('api/' + method, request, { signal: null });
 }

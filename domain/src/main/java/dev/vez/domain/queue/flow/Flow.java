@@ -520,7 +520,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Returns the weight for its next turn: the configured one, or that of its messages. */
+  /** Returns the weight for its next turn: the configured weight, or else its messages' weight. */
   public int turnWeight() {
     KeySettings own = settings;
     return own == null || own.weight() == KeySetting.UNSET ? weight : (int) own.weight();

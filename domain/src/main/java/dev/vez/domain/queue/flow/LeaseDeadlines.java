@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the lease that is due first, over all queues: at its deadline, or for its next charge. Each
- * queue is registered with a time at or before that of its first lease. The registration is
+ * queue is registered with a time no later than its first lease's deadline. The registration is
  * corrected only when necessary, so that an ack does not cost anything here.
  */
 final class LeaseDeadlines {
@@ -54,7 +54,7 @@ final class LeaseDeadlines {
     queues.note(queue, time.applyAsLong(lease));
   }
 
-  /** Removes a lease from those of its queue. */
+  /** Stops tracking the deadline of a lease. */
   void remove(Lease lease) {
     leases.apply(lease.flow.queue).remove(lease);
   }
