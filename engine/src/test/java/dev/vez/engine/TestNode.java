@@ -2,6 +2,8 @@ package dev.vez.engine;
 
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
@@ -199,6 +201,22 @@ public final class TestNode {
 
   public String createQueue(String name) {
     return accepted(engine.admin().createQueue(new NewQueue(name, "", "", 0)));
+  }
+
+  /** Creates a queue with declared settings. */
+  public String createQueue(String name, Settings settings) {
+    return accepted(
+        engine
+            .admin()
+            .createQueue(
+                new NewQueue(
+                    name,
+                    settings.text(Setting.ON_ENQUEUE),
+                    settings.text(Setting.ON_FAILURE),
+                    settings.number(Setting.VISIBILITY_TIMEOUT),
+                    false,
+                    "",
+                    settings.without(Setting.ON_ENQUEUE).without(Setting.ON_FAILURE))));
   }
 
   public String createQueue(String name, String onEnqueueScript) {

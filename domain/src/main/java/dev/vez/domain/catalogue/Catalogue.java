@@ -12,7 +12,10 @@ import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.UpdateQueue;
+import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.ApiKeyRecord;
@@ -170,16 +173,21 @@ public final class Catalogue {
     group.accept(
         new CatalogueChange.CreateQueue(
             new QueueRecord(
-                queue.id(),
-                queue.config().visibilityTimeoutMillis(),
-                deadLetters,
-                config.maxAttempts(queue.name()),
-                queue.config().clientId(),
-                List.of())));
+                queue.id(), settingsOf(queue), deadLetters, queue.config().clientId(), List.of())));
     List<CatalogueChange.KeyValue> settings = config.keySettings(queue.name());
     if (!settings.isEmpty()) {
       group.accept(new CatalogueChange.SetKeySettings(queue.id(), settings));
     }
+  }
+
+  private Settings settingsOf(CatalogueRecord queue) {
+    Settings settings =
+        queue
+            .config()
+            .settings()
+            .with(Setting.VISIBILITY_TIMEOUT, queue.config().visibilityTimeoutMillis());
+    int maxAttempts = config.maxAttempts(queue.name());
+    return maxAttempts < 0 ? settings : settings.with(Setting.MAX_ATTEMPTS, maxAttempts);
   }
 
   private DeleteQueue.Outcome delete(DeleteQueue command) {
@@ -238,10 +246,11 @@ public final class Catalogue {
                 onFailure,
                 visibilityTimeoutMillis,
                 (isAnyNew && command.isRestricted()) || (isAnyKept && earlier.isRestricted()),
-                earlier.clientId()));
+                earlier.clientId(),
+                earlier.settings()));
     changes.replace(sum.get(), changes.hashOf(record), changed);
     put(changed);
-    group.accept(new CatalogueChange.SetVisibilityTimeout(record.id(), visibilityTimeoutMillis));
+    group.accept(new CatalogueChange.SetQueueSettings(record.id(), settingsOf(changed)));
     return new UpdateQueue.Updated();
   }
 
@@ -297,6 +306,13 @@ public final class Catalogue {
       remove(earlier);
     }
     ConfigChanges.of(command, name -> queue(name).map(CatalogueRecord::id)).forEach(group);
+    if (command.meaning() instanceof ParsedConfigEntry.MaxAttempts(var name, _)) {
+      queue(name)
+          .ifPresent(
+              queue ->
+                  group.accept(
+                      new CatalogueChange.SetQueueSettings(queue.id(), settingsOf(queue))));
+    }
   }
 
   private void remove(ConfigRecord record) {

@@ -4,6 +4,7 @@ import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.QueueRecord;
 import java.util.List;
@@ -23,32 +24,12 @@ public sealed interface CatalogueChange {
   record LinkDeadLetters(QueueId queue, QueueId deadLetters) implements CatalogueChange {}
 
   /**
-   * Limits the attempts for each message of a queue.
+   * Replaces the effective settings of a queue.
    *
    * @param queue a queue of the group
-   * @param maxAttempts failed attempts after which a message becomes a dead letter, 0 for
-   *     unlimited, {@link QueueRecord#MAX_ATTEMPTS_OF_GROUP} to use the limit of the group
+   * @param settings valid values, without scripts
    */
-  record SetMaxAttempts(QueueId queue, int maxAttempts) implements CatalogueChange {
-
-    public SetMaxAttempts {
-      if (maxAttempts < QueueRecord.MAX_ATTEMPTS_OF_GROUP) {
-        throw new IllegalArgumentException(
-            "Expected maxAttempts of "
-                + QueueRecord.MAX_ATTEMPTS_OF_GROUP
-                + " or more, but got "
-                + maxAttempts);
-      }
-    }
-  }
-
-  /**
-   * Changes the duration of new leases.
-   *
-   * @param queue a queue of the group
-   * @param millis 1,000 to 43,200,000 milliseconds
-   */
-  record SetVisibilityTimeout(QueueId queue, long millis) implements CatalogueChange {}
+  record SetQueueSettings(QueueId queue, Settings settings) implements CatalogueChange {}
 
   /**
    * Changes a setting of the group.

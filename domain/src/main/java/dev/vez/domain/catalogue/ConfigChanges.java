@@ -37,10 +37,7 @@ public final class ConfigChanges {
           ofKey(
               queues.apply(name),
               List.of(new CatalogueChange.KeyValue(fairnessKey, setting, value)));
-      case ParsedConfigEntry.MaxAttempts(var name, var maxAttempts) ->
-          queues.apply(name).stream()
-              .<CatalogueChange>map(id -> new CatalogueChange.SetMaxAttempts(id, maxAttempts))
-              .toList();
+      case ParsedConfigEntry.MaxAttempts _ -> List.of();
     };
   }
 

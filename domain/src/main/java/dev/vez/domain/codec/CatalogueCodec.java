@@ -2,6 +2,8 @@ package dev.vez.domain.codec;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.ApiKeyRecord;
@@ -26,6 +28,7 @@ final class CatalogueCodec {
     out.text(4, config.onEnqueueScript()).text(5, config.onFailureScript());
     out.number(6, config.visibilityTimeoutMillis());
     out.flag(8, config.isRestricted()).text(9, config.clientId());
+    write(10, config.settings(), out);
   }
 
   static CatalogueRecord readEntry(String name, FieldReader in) {
@@ -33,7 +36,49 @@ final class CatalogueCodec {
   }
 
   static QueueConfig readConfig(FieldReader in) {
-    return new QueueConfig(in.text(4), in.text(5), in.number(6), in.flag(8), in.text(9));
+    return new QueueConfig(
+        in.text(4), in.text(5), in.number(6), in.flag(8), in.text(9), readSettings(10, in));
+  }
+
+  /** Writes each setting as an element with its number and its value. */
+  static void write(int field, Settings settings, FieldWriter out) {
+    for (Setting setting : settings.present()) {
+      int start = out.begin(field);
+      out.number(1, setting.number());
+      switch (settings.value(setting)) {
+        case Long number -> out.number(2, number);
+        case Boolean flag -> out.flag(2, flag);
+        case String text -> out.text(4, text);
+        default -> settings.list(setting).forEach(entry -> out.element(4, entry));
+      }
+      out.endElement(start);
+    }
+  }
+
+  static Settings readSettings(int field, FieldReader in) {
+    Settings settings = Settings.NONE;
+    int last = 0;
+    for (Settings one : in.messages(field, CatalogueCodec::readSetting)) {
+      int number = one.present().getFirst().number();
+      if (number <= last) {
+        throw new RecordFormatException("settings are not in order");
+      }
+      last = number;
+      settings = settings.withAll(one);
+    }
+    return settings;
+  }
+
+  private static Settings readSetting(FieldReader in) {
+    Setting setting = Setting.of(in.integer(1));
+    Object value =
+        switch (setting.type().kind()) {
+          case DURATION, INTEGER, DECIMAL -> Long.valueOf(in.number(2));
+          case BOOLEAN -> Boolean.valueOf(in.flag(2));
+          case CHOICE, SCRIPT -> in.text(4);
+          case LIST -> in.texts(4);
+        };
+    return Settings.of(setting, value);
   }
 
   static void write(MemberRecord r, FieldWriter out) {
@@ -97,9 +142,9 @@ final class CatalogueCodec {
 
   /** Writes a queue without its ID. */
   static void write(QueueRecord r, FieldWriter out) {
-    out.number(3, r.visibilityTimeoutMillis());
+    write(3, r.settings(), out);
     out.position(4, r.deadLetters().index(), r.deadLetters().ordinal());
-    out.number(6, r.maxAttempts(), QueueRecord.MAX_ATTEMPTS_OF_GROUP).text(7, r.clientId());
+    out.text(7, r.clientId());
     for (Sweep sweep : r.sweeps()) {
       int start = out.begin(8);
       SweepCodec.write(sweep, out);
@@ -110,9 +155,8 @@ final class CatalogueCodec {
   static QueueRecord readQueue(QueueId id, FieldReader in) {
     return new QueueRecord(
         id,
-        in.number(3),
+        readSettings(3, in),
         in.position(4, QueueId::new),
-        in.integer(6, QueueRecord.MAX_ATTEMPTS_OF_GROUP),
         in.text(7),
         in.messages(8, SweepCodec::read));
   }

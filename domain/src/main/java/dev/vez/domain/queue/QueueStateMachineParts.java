@@ -122,10 +122,8 @@ final class QueueStateMachineParts {
       case CatalogueChange.SetConcurrency(var key, var max) -> limitTable.setConcurrency(key, max);
       case CatalogueChange.LinkDeadLetters(var id, var deadLetters) ->
           group.existingQueue(id).setDeadLetterQueue(deadLetters);
-      case CatalogueChange.SetMaxAttempts(var id, var maxAttempts) ->
-          group.existingQueue(id).setMaxAttempts(maxAttempts);
-      case CatalogueChange.SetVisibilityTimeout(var id, var millis) ->
-          group.existingQueue(id).setVisibilityTimeout(millis);
+      case CatalogueChange.SetQueueSettings(var id, var settings) ->
+          group.existingQueue(id).setSettings(settings);
       case CatalogueChange.SetGroupSetting(var setting, var value) ->
           group.setSettings(group.settings().with(setting, value));
       case CatalogueChange.SetKeySettings(var id, var values) ->

@@ -17,6 +17,8 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.MessageId;
@@ -57,7 +59,7 @@ class CatalogueTest {
     assertThat(names()).containsExactly("orders", "orders.dlq");
     assertThat(store.all(QueueRecord.class))
         .containsExactlyInAnyOrder(
-            new QueueRecord(orders, 5_000, deadLetters, QueueRecord.MAX_ATTEMPTS_OF_GROUP),
+            new QueueRecord(orders, Settings.of(Setting.VISIBILITY_TIMEOUT, 5_000), deadLetters),
             new QueueRecord(deadLetters, 30_000));
   }
 
@@ -140,11 +142,11 @@ class CatalogueTest {
 
     outcome(new UpdateQueue("orders", null, "failure", 0, false, List.of()));
     assertThat(configOf("orders")).isEqualTo(new QueueConfig("script", "failure", 5_000));
-    assertThat(queue(orders).visibilityTimeoutMillis()).isEqualTo(5_000);
+    assertThat(queue(orders).settings().number(Setting.VISIBILITY_TIMEOUT)).isEqualTo(5_000);
 
     outcome(new UpdateQueue("orders", "", null, 7_000, false, List.of()));
     assertThat(configOf("orders")).isEqualTo(new QueueConfig("", "failure", 7_000));
-    assertThat(queue(orders).visibilityTimeoutMillis()).isEqualTo(7_000);
+    assertThat(queue(orders).settings().number(Setting.VISIBILITY_TIMEOUT)).isEqualTo(7_000);
   }
 
   @Test

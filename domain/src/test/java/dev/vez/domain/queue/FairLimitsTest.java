@@ -17,6 +17,8 @@ import dev.vez.domain.command.EnqueueMessages.MessageOutcome.TooManyKeys;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.NewMessage;
@@ -120,7 +122,14 @@ class FairLimitsTest {
     List<QueueId> queues = IntStream.range(20, 30).mapToObj(i -> new QueueId(i, 0)).toList();
     fixture.applyChange(
         queues.stream()
-            .map(id -> new QueueRecord(id, 30_000, QueueId.NONE, 0, "client", List.of()))
+            .map(
+                id ->
+                    new QueueRecord(
+                        id,
+                        Settings.of(Setting.MAX_ATTEMPTS, 0),
+                        QueueId.NONE,
+                        "client",
+                        List.of()))
             .map(CatalogueChange.CreateQueue::new)
             .toArray(CatalogueChange[]::new));
     queues.forEach(queue -> fixture.attach(queue, 1_000));

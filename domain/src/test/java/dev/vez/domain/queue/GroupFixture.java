@@ -18,6 +18,8 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.LeaseOverdue;
@@ -135,6 +137,17 @@ public final class GroupFixture {
     applyChange(new CatalogueChange.CreateQueue(new QueueRecord(queue, VISIBILITY_MILLIS)));
   }
 
+  /** Changes one setting of a queue that applies to the queue as a whole. */
+  public void set(QueueId queue, Setting setting, Object value) {
+    Settings earlier =
+        store.all(QueueRecord.class).stream()
+            .filter(record -> record.id().equals(queue))
+            .findFirst()
+            .orElseThrow()
+            .settings();
+    applyChange(new CatalogueChange.SetQueueSettings(queue, earlier.with(setting, value)));
+  }
+
   public void setBucket(String key, long rateMicros, long burstMicros) {
     applyChange(new CatalogueChange.SetBucket(key, new RateLimit(rateMicros, burstMicros)));
   }
@@ -155,9 +168,7 @@ public final class GroupFixture {
   public static GroupFixture withDeadLetters(GroupSettings settings, boolean isReopening) {
     GroupFixture fixture = new GroupFixture(settings, Long.MAX_VALUE, isReopening);
     fixture.applyChange(
-        new CatalogueChange.CreateQueue(
-            new QueueRecord(
-                QUEUE, VISIBILITY_MILLIS, DEAD_LETTERS, QueueRecord.MAX_ATTEMPTS_OF_GROUP)),
+        new CatalogueChange.CreateQueue(new QueueRecord(QUEUE, Settings.NONE, DEAD_LETTERS)),
         new CatalogueChange.CreateQueue(new QueueRecord(DEAD_LETTERS, VISIBILITY_MILLIS)));
     return fixture;
   }

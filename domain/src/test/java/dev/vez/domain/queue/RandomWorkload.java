@@ -23,6 +23,8 @@ import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.id.ConsumerId;
@@ -244,7 +246,7 @@ final class RandomWorkload {
     } else if (die < 96) {
       return DirectChange.of(new CatalogueChange.LinkDeadLetters(anyQueue(), anyQueue()));
     } else if (die < 97) {
-      return DirectChange.of(new CatalogueChange.SetMaxAttempts(anyQueue(), random.nextInt(5) - 1));
+      return DirectChange.of(new CatalogueChange.SetQueueSettings(anyQueue(), queueSettings()));
     } else if (die < 98) {
       return DirectChange.of(setting());
     } else if (die < 99) {
@@ -458,11 +460,15 @@ final class RandomWorkload {
     queues.add(queue);
     queues.add(deadLetters);
     return DirectChange.of(
-        new CatalogueChange.CreateQueue(
-            new QueueRecord(
-                queue, 1_000 + random.nextInt(5_000), deadLetters, random.nextInt(4) - 1)),
+        new CatalogueChange.CreateQueue(new QueueRecord(queue, queueSettings(), deadLetters)),
         new CatalogueChange.CreateQueue(
             new QueueRecord(deadLetters, 1_000 + random.nextInt(5_000))));
+  }
+
+  private Settings queueSettings() {
+    Settings settings = Settings.of(Setting.VISIBILITY_TIMEOUT, 1_000 + random.nextInt(5_000));
+    int maxAttempts = random.nextInt(4) - 1;
+    return maxAttempts < 0 ? settings : settings.with(Setting.MAX_ATTEMPTS, maxAttempts);
   }
 
   private Command deleteQueue() {

@@ -199,7 +199,8 @@ public final class QueueAdminService implements QueueAdmin {
             queue.onFailureScript(),
             visibilityTimeoutMillis,
             queue.isRestricted(),
-            queue.clientId());
+            queue.clientId(),
+            queue.settings());
     int textBytes =
         queue.name().length() + queue.onEnqueueScript().length() + queue.onFailureScript().length();
     submit(

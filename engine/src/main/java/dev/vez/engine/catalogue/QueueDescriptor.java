@@ -1,6 +1,7 @@
 package dev.vez.engine.catalogue;
 
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.hooks.EnqueueHook;
@@ -23,6 +24,16 @@ public record QueueDescriptor(
     QueueConfig config,
     @Nullable QueueScript<EnqueueHook> onEnqueue,
     @Nullable QueueScript<FailureHook> onFailure) {
+
+  /** Returns its effective settings. */
+  public Settings settings() {
+    return config.settings();
+  }
+
+  /** Whether an admin of only some queues chose its scripts or shared limits. */
+  public boolean isRestricted() {
+    return config.isRestricted();
+  }
 
   /** Identifies the client. A queue without one counts as a client of its own. */
   public Client client() {

@@ -2,6 +2,8 @@ package dev.vez.engine.catalogue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.QueueRecord;
@@ -158,13 +160,14 @@ class CatalogueCrashProperties {
                       each ->
                           new QueueRecord(
                               each.id(),
-                              each.config().visibilityTimeoutMillis(),
+                              Settings.of(
+                                  Setting.VISIBILITY_TIMEOUT,
+                                  each.config().visibilityTimeoutMillis()),
                               catalogue.stream()
                                   .filter(other -> other.name().equals(each.name() + ".dlq"))
                                   .map(CatalogueRecord::id)
                                   .findAny()
-                                  .orElse(QueueId.NONE),
-                              QueueRecord.MAX_ATTEMPTS_OF_GROUP))
+                                  .orElse(QueueId.NONE)))
                   .toList());
       Set<String> names = new HashSet<>(catalogue.stream().map(CatalogueRecord::name).toList());
       answered.forEach(

@@ -38,6 +38,7 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -195,7 +196,8 @@ public final class SampleCommands {
             .map(meaning -> new SetConfig("key", "value", meaning, new ConfigLimits(69, 70)))
             .toList();
     return List.of(
-        new CreateQueue("orders", new QueueConfig("return 1", "return 2", 1_071, true, "key-1")),
+        new CreateQueue(
+            "orders", new QueueConfig("return 1", "return 2", 1_071, true, "key-1", Settings.NONE)),
         new DeleteQueue("orders"),
         new UpdateQueue("orders", "return 3", "", 72, true, entries),
         new UpdateQueue("orders", null, null, 0, false, List.of()),

@@ -6,6 +6,9 @@ import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -168,7 +171,8 @@ public final class RandomRecords {
                   oneOf(FAIRNESS_KEYS),
                   visibilityTimeout(),
                   random.nextBoolean(),
-                  oneOf(FAIRNESS_KEYS)));
+                  oneOf(FAIRNESS_KEYS),
+                  settings()));
       case 9 -> bucket();
       case 10 -> new ConfigRecord(oneOf(FAIRNESS_KEYS), "v" + oneOf(FAIRNESS_KEYS));
       case 11 ->
@@ -297,8 +301,25 @@ public final class RandomRecords {
   }
 
   private QueueRecord queueRecord() {
-    return new QueueRecord(
-        queue(), visibilityTimeout(), queue(), random.nextInt(5) - 1, throttleKey(), List.of());
+    return new QueueRecord(queue(), settings(), queue(), throttleKey(), List.of());
+  }
+
+  private Settings settings() {
+    Settings settings = Settings.NONE;
+    for (Setting setting : Setting.all()) {
+      SettingType type = setting.type();
+      Object value =
+          switch (type.kind()) {
+            case DURATION, INTEGER, DECIMAL ->
+                Long.valueOf(random.nextLong(type.min(), type.max() + 1));
+            case BOOLEAN -> Boolean.valueOf(random.nextBoolean());
+            case CHOICE -> oneOf(type.choices());
+            case SCRIPT -> throttleKey();
+            case LIST -> List.of("llm:tokens", throttleKey());
+          };
+      settings = random.nextInt(4) == 0 ? settings.with(setting, value) : settings;
+    }
+    return settings;
   }
 
   private FailureHistory history() {

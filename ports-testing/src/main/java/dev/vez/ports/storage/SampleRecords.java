@@ -6,6 +6,8 @@ import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -62,13 +64,21 @@ public final class SampleRecords {
   private static final RateLimit GREATEST =
       new RateLimit(TokenBucketRecord.RATE_MICROS_MAX, TokenBucketRecord.BURST_MICROS_MAX);
 
+  /** A value of each class. */
+  private static final Settings SETTINGS =
+      Settings.of(Setting.VISIBILITY_TIMEOUT, 45_000)
+          .with(Setting.MAX_ATTEMPTS, 0)
+          .with(Setting.FAIR_BY, "time")
+          .with(Setting.KEEP_ORDER, true)
+          .with(Setting.SHARED_LIMITS, List.of("llm", "customer:{tenant}"));
+
   private SampleRecords() {}
 
   /** Returns one record of each type. Those that belong to a queue belong to this one. */
   public static List<StateRecord> ofEveryType(QueueId queue) {
     return List.of(
         group(),
-        new QueueRecord(queue, 45_000, new QueueId(46, 49), 50),
+        new QueueRecord(queue, SETTINGS, new QueueId(46, 49)),
         flow(queue, "tenant-1"),
         message(queue, "tenant-1", new MessagePosition(21, 2)),
         payload(queue, new MessagePosition(20, 1), "payload"),
@@ -136,12 +146,12 @@ public final class SampleRecords {
       records.add(new MemberRecord(1, "", "", "", role));
     }
     records.addAll(ofWorkerTime(queue));
-    records.add(new QueueRecord(queue, 1_000, QueueId.NONE, 0, "", sweeps()));
+    records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "", sweeps()));
     records.addAll(ofSharedLimits(queue));
     records.add(apiKeySharingLimits());
     records.add(new MemberRecord(1, "", "", "", MemberRecord.Role.VOTER, /* isAway= */ true));
     records.add(new CatalogueRecord("a", queue, QueueConfig.DEFAULT.ofClient("key-1")));
-    records.add(new QueueRecord(queue, 1_000, QueueId.NONE, 0, "key-1", List.of()));
+    records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "key-1", List.of()));
     return records;
   }
 
@@ -164,7 +174,7 @@ public final class SampleRecords {
                 0),
             QueueId.NONE),
         new QueueRecord(QueueId.NONE, 1_000),
-        new QueueRecord(last, QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX, last, Integer.MAX_VALUE),
+        new QueueRecord(last, Settings.of(Setting.TTL, Long.MAX_VALUE), last),
         new FlowRecord(
             last,
             "",

@@ -1,5 +1,7 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.config.Settings;
+
 /**
  * A queue to create.
  *
@@ -11,6 +13,7 @@ package dev.vez.ports.api;
  * @param isRestricted whether the scripts can read only the keys that {@link
  *     dev.vez.ports.hooks.ScriptConfig#restrictedTo} allows
  * @param clientId ID of the client whose limits the queue uses, empty for none
+ * @param settings its other settings
  */
 public record NewQueue(
     String name,
@@ -18,12 +21,13 @@ public record NewQueue(
     String onFailureScript,
     long visibilityTimeoutMillis,
     boolean isRestricted,
-    String clientId) {
+    String clientId,
+    Settings settings) {
 
   /** A queue whose scripts can read the whole runtime configuration. */
   public NewQueue(
       String name, String onEnqueueScript, String onFailureScript, long visibilityTimeoutMillis) {
-    this(name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, false, "");
+    this(name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, false, "", Settings.NONE);
   }
 
   /** Whether the queue has a script, which takes time to compile. */
@@ -34,6 +38,12 @@ public record NewQueue(
   /** Returns the same queue with restricted scripts, and with the limits of a client. */
   public NewQueue restrictedTo(String newClientId) {
     return new NewQueue(
-        name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, true, newClientId);
+        name,
+        onEnqueueScript,
+        onFailureScript,
+        visibilityTimeoutMillis,
+        true,
+        newClientId,
+        settings);
   }
 }

@@ -50,8 +50,7 @@ final class KeyReading {
       case CatalogueChange.DeleteQueue(var queue) -> steps.add(new KeyStep.QueueGone(queue));
       case CatalogueChange.CreateQueue _,
           CatalogueChange.LinkDeadLetters _,
-          CatalogueChange.SetMaxAttempts _,
-          CatalogueChange.SetVisibilityTimeout _,
+          CatalogueChange.SetQueueSettings _,
           CatalogueChange.SetKeySettings _,
           CatalogueChange.SetBucket _,
           CatalogueChange.SetConcurrency _,

@@ -82,8 +82,7 @@ final class LimitReading {
       case CatalogueChange.DeleteQueue _ -> isUncertain = true;
       case CatalogueChange.CreateQueue _,
           CatalogueChange.LinkDeadLetters _,
-          CatalogueChange.SetMaxAttempts _,
-          CatalogueChange.SetVisibilityTimeout _,
+          CatalogueChange.SetQueueSettings _,
           CatalogueChange.SetGroupSetting _,
           CatalogueChange.SetKeySettings _,
           CatalogueChange.SetConcurrency _ -> {}

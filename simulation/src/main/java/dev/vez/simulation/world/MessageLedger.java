@@ -178,7 +178,8 @@ final class MessageLedger {
     }
     for (Executed executed : commands) {
       for (CatalogueChange change : executed.changes()) {
-        if (change instanceof CatalogueChange.SetMaxAttempts(var queue, var max)) {
+        if (change instanceof CatalogueChange.SetQueueSettings(var queue, var settings)) {
+          int max = new QueueRecord(queue, settings, QueueId.NONE).maxAttempts();
           earlierAttemptsMax.putIfAbsent(queue, attemptsMax.getOrDefault(queue, 0));
           attemptsMax.put(queue, max);
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -102,7 +104,8 @@ class MessageLedgerTest {
             follow(
                 2,
                 new Mutation.Put(new QueueRecord(DEAD_LETTERS, 1_000)),
-                new Mutation.Put(new QueueRecord(QUEUE, 1_000, DEAD_LETTERS, 1)),
+                new Mutation.Put(
+                    new QueueRecord(QUEUE, Settings.of(Setting.MAX_ATTEMPTS, 1), DEAD_LETTERS)),
                 new Mutation.Put(enqueued)))
         .isEmpty();
     assertThat(follow(3, new Mutation.Remove(enqueued.key()), new Mutation.Put(LEASED))).isEmpty();

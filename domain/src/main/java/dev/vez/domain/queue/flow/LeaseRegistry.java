@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.flow;
 
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.LeaseRecord;
@@ -40,7 +41,7 @@ public final class LeaseRegistry {
             record.position(),
             record.message(),
             consumer.id,
-            group.logTimeMicros + queue.visibilityTimeoutMicros);
+            group.logTimeMicros + queue.settings().number(Setting.VISIBILITY_TIMEOUT) * 1_000);
     workerTime.start(lease);
     lease.write();
     add(lease);

@@ -1,5 +1,7 @@
 package dev.vez.domain.queue.flow;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -31,7 +33,6 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   final GroupState group;
   public final QueueId id;
-  long visibilityTimeoutMicros;
   public final DigestSum sum;
 
   /** See {@link QueueRecord}. */
@@ -41,7 +42,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   QueueId deadLetters;
 
   /** See {@link QueueRecord}. */
-  private int maxAttempts;
+  private Settings settings;
 
   /** The last purge, or null. */
   private @Nullable Sweep purge;
@@ -127,9 +128,8 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   MessageQueue(GroupState group, QueueRecord record, Digest sumSoFar) {
     this.group = group;
     id = record.id();
-    visibilityTimeoutMicros = record.visibilityTimeoutMillis() * 1_000;
+    settings = record.settings();
     deadLetters = record.deadLetters();
-    maxAttempts = record.maxAttempts();
     clientId = record.clientId();
     record.sweeps().forEach(this::set);
     Arrays.fill(dueMicros, Long.MAX_VALUE);
@@ -138,19 +138,20 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   // Record
 
-  public void setVisibilityTimeout(long millis) {
-    update(() -> visibilityTimeoutMicros = millis * 1_000);
+  /** Returns its effective settings, without scripts. */
+  public Settings settings() {
+    return settings;
+  }
+
+  public void setSettings(Settings changed) {
+    update(() -> settings = changed);
   }
 
   /** Returns the number of attempts after which a message is a dead letter, 0 for no limit. */
   public int maxAttempts() {
-    return maxAttempts == QueueRecord.MAX_ATTEMPTS_OF_GROUP
-        ? group.settings().maxAttempts()
-        : maxAttempts;
-  }
-
-  public void setMaxAttempts(int max) {
-    update(() -> maxAttempts = max);
+    return settings.has(Setting.MAX_ATTEMPTS)
+        ? (int) settings.number(Setting.MAX_ATTEMPTS)
+        : group.settings().maxAttempts();
   }
 
   /** Returns its dead-letter queue, or null if it has none. */
@@ -177,8 +178,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   }
 
   private QueueRecord toRecord() {
-    return new QueueRecord(
-        id, visibilityTimeoutMicros / 1_000, deadLetters, maxAttempts, clientId, sweeps());
+    return new QueueRecord(id, settings, deadLetters, clientId, sweeps());
   }
 
   private void set(Sweep sweep) {

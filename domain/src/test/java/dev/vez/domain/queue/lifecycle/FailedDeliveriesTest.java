@@ -22,6 +22,7 @@ import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
@@ -395,7 +396,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldMakeADeadLetterOfWhatFailsTooOftenWhateverTheVerdict() {
     group.attach(10);
-    group.applyChange(new CatalogueChange.SetMaxAttempts(QUEUE, 2));
+    group.set(QUEUE, Setting.MAX_ATTEMPTS, 2);
     group.apply(group.enqueue("a"));
     assertThat(group.outcome(nack(group.takeDelivered().getFirst())))
         .isEqualTo(new NackMessage.Retried(1, false));
@@ -421,7 +422,7 @@ class FailedDeliveriesTest {
   void shouldLetAQueueHaveNoLimitWhereItsGroupHasOne() {
     GroupFixture strict =
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 100, 100, 1));
-    strict.applyChange(new CatalogueChange.SetMaxAttempts(QUEUE, 0));
+    strict.set(QUEUE, Setting.MAX_ATTEMPTS, 0);
     strict.attach(10);
     strict.apply(strict.enqueue("a"));
 
@@ -435,7 +436,7 @@ class FailedDeliveriesTest {
     group.attach(10);
     group.apply(group.enqueue("a"));
     group.apply(nack(group.takeDelivered().getFirst(), DEAD));
-    group.applyChange(new CatalogueChange.SetMaxAttempts(DEAD_LETTERS, 1));
+    group.set(DEAD_LETTERS, Setting.MAX_ATTEMPTS, 1);
 
     ApplyResult applied =
         group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(1_000)));

@@ -1,0 +1,338 @@
+package dev.vez.domain.config;
+
+import static dev.vez.domain.config.SettingType.choice;
+import static dev.vez.domain.config.SettingType.duration;
+import static dev.vez.domain.config.SettingType.integer;
+
+import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.message.Timing;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of all settings of queues, tenants and shared limits. Validation, permissions, help and
+ * docs/settings.md derive from it. A new setting needs a row here, a field with the same name in
+ * settings.proto, and the code that enforces it.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // Types and defaults are immutable values.
+public enum Setting {
+  VISIBILITY_TIMEOUT(
+      1,
+      "visibility_timeout_ms",
+      duration(1_000, 43_200_000),
+      30_000L,
+      Scope.QUEUE,
+      "Duration of a lease. Clients extend the lease while a job runs."),
+  MAX_ATTEMPTS(
+      3,
+      "max_attempts",
+      integer(0, 999_999),
+      20L,
+      Scope.QUEUE,
+      "Failed attempts after which a message becomes a dead letter; 0 for no limit.",
+      "queue.%s.max_attempts"),
+  MAX_RETRY_DELAY(
+      4,
+      "max_retry_delay_ms",
+      duration(0, NackVerdict.Retry.DELAY_MILLIS_MAX),
+      600_000L,
+      Scope.QUEUE,
+      "Longest backoff before a retry; 0 to retry at once.",
+      "queue.%s.max_retry_delay_ms"),
+  DELAY(
+      5,
+      "delay_ms",
+      duration(0, Timing.MILLIS_MAX),
+      0L,
+      Scope.QUEUE,
+      "Delay of new messages, unless the message or the script sets one."),
+  TTL(
+      6,
+      "ttl_ms",
+      duration(0, Timing.MILLIS_MAX),
+      0L,
+      Scope.QUEUE,
+      "Time to live of new messages, unless the message or the script sets one; 0 for no limit."),
+  FAIR_BY(
+      7,
+      "fair_by",
+      choice("messages", "time"),
+      "messages",
+      Scope.QUEUE,
+      "Whether tenants get equal numbers of messages or equal worker time.",
+      "queue.%s.fair_by"),
+  KEEP_ORDER(
+      8,
+      "keep_order",
+      SettingType.BOOLEAN,
+      false,
+      Scope.QUEUE,
+      "Whether a failed or snoozed message keeps its position and pauses its tenant until the retry."),
+  IDEMPOTENCY_SCOPE(
+      9,
+      "idempotency_scope",
+      choice("tenant", "queue"),
+      "tenant",
+      Scope.QUEUE,
+      "Whether idempotency keys are unique within a tenant or within the queue."),
+  REQUIRE_TENANT(
+      10,
+      "require_tenant",
+      SettingType.BOOLEAN,
+      false,
+      Scope.QUEUE,
+      "Whether messages without a tenant are rejected."),
+  SHARED_LIMITS(
+      11,
+      "shared_limits",
+      SettingType.LIMITS,
+      null,
+      Scope.QUEUE,
+      "Shared limits of the queue. `llm:tokens` applies to every message, `customer:{tenant}` does"
+          + " so with the tenant inserted, and `endpoint:*` lets messages name limits with this"
+          + " prefix."),
+  MAX_PER_CONSUMER(
+      12,
+      "max_per_consumer",
+      integer(1, 999_999),
+      null,
+      Scope.QUEUE,
+      "Maximum number of unsettled messages of one `Consume` stream of `fila.v1`.",
+      "queue.%s.max_per_consumer"),
+  ON_ENQUEUE(
+      13,
+      "on_enqueue",
+      SettingType.SCRIPT,
+      null,
+      Scope.QUEUE,
+      "Lua script that chooses the tenant, weight and shared limits of each new message."),
+  ON_FAILURE(
+      14,
+      "on_failure",
+      SettingType.SCRIPT,
+      null,
+      Scope.QUEUE,
+      "Lua script that decides what happens to a failed message."),
+  PER_TENANT_CONCURRENCY(
+      15,
+      "per_tenant.concurrency",
+      integer(0, 1_000_000),
+      null,
+      Scope.EACH_TENANT,
+      "Maximum number of running jobs of each tenant.",
+      "concurrency.%s/*"),
+  PER_TENANT_RATE(
+      16,
+      "per_tenant.rate",
+      SettingType.DECIMAL,
+      null,
+      Scope.EACH_TENANT,
+      "Maximum number of deliveries per second for each tenant.",
+      "throttle.%s/*"),
+  PER_TENANT_BURST(
+      17,
+      "per_tenant.burst",
+      SettingType.DECIMAL,
+      null,
+      Scope.EACH_TENANT,
+      "Deliveries that each tenant can save up. Defaults to one second of the rate, at least 1.",
+      "throttle.%s/*"),
+  PER_TENANT_BACKLOG(
+      18,
+      "per_tenant.backlog",
+      integer(0, 1_000_000_000_000L),
+      null,
+      Scope.EACH_TENANT,
+      "Maximum number of pending messages of each tenant. Further messages are rejected.",
+      "backlog.%s/*"),
+  PAUSED(
+      19,
+      "paused",
+      SettingType.BOOLEAN,
+      false,
+      Scope.ANY,
+      "Whether deliveries are stopped. Messages are still accepted.",
+      "paused.%s"),
+  CONCURRENCY(
+      20,
+      "concurrency",
+      PER_TENANT_CONCURRENCY.type,
+      null,
+      Scope.TENANT_OR_LIMIT,
+      "Maximum number of running jobs. A lower value does not stop jobs that are running.",
+      "concurrency.%s"),
+  RATE(
+      21,
+      "rate",
+      SettingType.DECIMAL,
+      null,
+      Scope.TENANT_OR_LIMIT,
+      "Maximum number of deliveries per second, or of units if messages have amounts.",
+      "throttle.%s"),
+  BURST(
+      22,
+      "burst",
+      SettingType.DECIMAL,
+      null,
+      Scope.TENANT_OR_LIMIT,
+      "Deliveries or units that can be saved up. Defaults to one second of the rate, at least 1.",
+      "throttle.%s"),
+  BACKLOG(
+      23,
+      "backlog",
+      PER_TENANT_BACKLOG.type,
+      null,
+      Scope.TENANT,
+      "Maximum number of pending messages. Further messages are rejected.",
+      "backlog.%s"),
+  WEIGHT(
+      24,
+      "weight",
+      integer(1, Integer.MAX_VALUE),
+      null,
+      Scope.TENANT,
+      "The tenant's share is proportional to its weight. Defaults to the script's weight, or 1.",
+      "weight.%s");
+
+  /** Stands for the value of a numeric setting that is not set and has no default. */
+  public static final long UNSET = -1;
+
+  /** The targets that a setting applies to, and who may override it. */
+  private enum Scope {
+    /** Admins of the queue may override it. All other scopes require an admin of all queues. */
+    QUEUE,
+    EACH_TENANT,
+    TENANT,
+    TENANT_OR_LIMIT,
+    ANY
+  }
+
+  private static final List<Setting> ALL = List.of(values());
+
+  private final int number;
+  private final String path;
+  private final SettingType type;
+  private final @Nullable Object defaultValue;
+  private final Scope scope;
+  private final String help;
+  private final @Nullable String configKey;
+
+  Setting(
+      int number,
+      String path,
+      SettingType type,
+      @Nullable Object defaultValue,
+      Scope scope,
+      String help) {
+    this(number, path, type, defaultValue, scope, help, null);
+  }
+
+  Setting(
+      int number,
+      String path,
+      SettingType type,
+      @Nullable Object defaultValue,
+      Scope scope,
+      String help,
+      @Nullable String configKey) {
+    this.number = number;
+    this.path = path;
+    this.type = type;
+    this.defaultValue = defaultValue;
+    this.scope = scope;
+    this.help = help;
+    this.configKey = configKey;
+  }
+
+  /** Returns all settings, in the order of the table. */
+  public static List<Setting> all() {
+    return ALL;
+  }
+
+  /** Returns the setting with this path, or null. */
+  public static @Nullable Setting find(String path) {
+    return ALL.stream().filter(setting -> setting.path.equals(path)).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns the setting with this number.
+   *
+   * @throws IllegalArgumentException if this version does not know the number
+   */
+  public static Setting of(int number) {
+    for (Setting setting : ALL) {
+      if (setting.number == number) {
+        return setting;
+      }
+    }
+    throw new IllegalArgumentException(
+        "Expected a setting that this version knows, but got number " + number);
+  }
+
+  /** Identifies the setting in logs and stores: 1 to 63. Never changes. */
+  public int number() {
+    return number;
+  }
+
+  /** The name that users see: the path of its field in the protobuf message {@code Settings}. */
+  public String path() {
+    return path;
+  }
+
+  public SettingType type() {
+    return type;
+  }
+
+  /** The value that applies if neither layer sets one, or null if there is none. */
+  public @Nullable Object defaultValue() {
+    return defaultValue;
+  }
+
+  /** What the setting does, for users. */
+  public String help() {
+    return help;
+  }
+
+  /** Whether targets of this kind have the setting. */
+  public boolean appliesTo(Target.Kind kind) {
+    return switch (scope) {
+      case QUEUE, EACH_TENANT -> kind == Target.Kind.QUEUE;
+      case TENANT -> kind == Target.Kind.TENANT;
+      case TENANT_OR_LIMIT -> kind != Target.Kind.QUEUE;
+      case ANY -> true;
+    };
+  }
+
+  /** Returns the kinds of targets that have the setting. */
+  public List<Target.Kind> targets() {
+    return Arrays.stream(Target.Kind.values()).filter(this::appliesTo).toList();
+  }
+
+  /** Whether only an admin of all queues may set or clear an override. */
+  public boolean requiresGlobalAdmin() {
+    return scope != Scope.QUEUE;
+  }
+
+  /** Returns the setting of a queue that gives each tenant this setting, or null. */
+  public @Nullable Setting perTenant() {
+    return switch (this) {
+      case CONCURRENCY -> PER_TENANT_CONCURRENCY;
+      case RATE -> PER_TENANT_RATE;
+      case BURST -> PER_TENANT_BURST;
+      case BACKLOG -> PER_TENANT_BACKLOG;
+      default -> null;
+    };
+  }
+
+  /**
+   * Returns the key under which Fila's {@code SetConfig} overrides the setting of a target, or null
+   * if there is none. A rate and its burst share a key.
+   */
+  public @Nullable String configKey(Target target) {
+    boolean isAmbiguous = this == PAUSED && target.kind() == Target.Kind.LIMIT;
+    return configKey == null || isAmbiguous || !appliesTo(target.kind())
+        ? null
+        : configKey.replace("%s", target.name());
+  }
+}

@@ -1,0 +1,123 @@
+package dev.vez.domain.config;
+
+import dev.vez.domain.record.TokenBucketRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The valid values of a {@link Setting}.
+ *
+ * @param min least value of a number
+ * @param max greatest value of a number
+ * @param choices values of a choice; empty for other kinds
+ */
+public record SettingType(Kind kind, long min, long max, List<String> choices) {
+
+  /** The kinds of values, and their classes in {@link Settings}. */
+  public enum Kind {
+    /** A {@link Long} in milliseconds. */
+    DURATION,
+    /** A {@link Long}. */
+    INTEGER,
+    /** A {@link Long} in millionths. */
+    DECIMAL,
+    /** A {@link Boolean}. */
+    BOOLEAN,
+    /** A {@link String}. */
+    CHOICE,
+    /** A {@link List} of the names of shared limits, not empty. */
+    LIST,
+    /** A {@link String} of Lua source, empty for no script. */
+    SCRIPT
+  }
+
+  /** Stands for the tenant of a message in an entry of {@link Setting#SHARED_LIMITS}. */
+  public static final String TENANT_PLACEHOLDER = "{tenant}";
+
+  private static final int LIMITS_MAX = 16;
+  private static final int LIMIT_BYTES_MAX = 128;
+
+  static final SettingType DECIMAL = of(Kind.DECIMAL, 0, TokenBucketRecord.RATE_MICROS_MAX);
+  static final SettingType BOOLEAN = of(Kind.BOOLEAN, 0, 0);
+  static final SettingType LIMITS = of(Kind.LIST, 0, 0);
+  static final SettingType SCRIPT = of(Kind.SCRIPT, 0, 0);
+
+  static SettingType duration(long minMillis, long maxMillis) {
+    return of(Kind.DURATION, minMillis, maxMillis);
+  }
+
+  static SettingType integer(long min, long max) {
+    return of(Kind.INTEGER, min, max);
+  }
+
+  static SettingType choice(String... choices) {
+    return new SettingType(Kind.CHOICE, 0, 0, List.of(choices));
+  }
+
+  private static SettingType of(Kind kind, long min, long max) {
+    return new SettingType(kind, min, max, List.of());
+  }
+
+  /** Describes the valid values, to follow the word "Expected". */
+  public String expected() {
+    return switch (kind) {
+      case DURATION -> "a number of milliseconds from " + min + " to " + max;
+      case INTEGER -> "a whole number from " + min + " to " + max;
+      case DECIMAL -> "0, or a number from 0.000001 to " + max / TokenBucketRecord.MICROS;
+      case BOOLEAN -> "true or false";
+      case CHOICE -> "\"" + String.join("\" or \"", choices) + "\"";
+      case LIST ->
+          "up to "
+              + LIMITS_MAX
+              + " different names of up to "
+              + LIMIT_BYTES_MAX
+              + " bytes, without a slash";
+      case SCRIPT -> "Lua source, or an empty text for no script";
+    };
+  }
+
+  /** Returns what is wrong with a value, or null. Scripts are checked when they are compiled. */
+  public @Nullable String problem(Object value) {
+    return switch (value) {
+      case Long number when number < min || number > max ->
+          "Expected " + expected() + (kind == Kind.DECIMAL ? "" : ", but got " + number);
+      case String text when kind == Kind.CHOICE && !choices.contains(text) ->
+          "Expected " + expected();
+      case List<?> names -> problemOfLimits(names);
+      default -> null;
+    };
+  }
+
+  private @Nullable String problemOfLimits(List<?> names) {
+    if (names.size() > LIMITS_MAX) {
+      return "Expected " + expected() + ", but got " + names.size() + " names";
+    }
+    for (int i = 0; i < names.size(); i++) {
+      String name = (String) names.get(i);
+      String entry = ", but entry " + (i + 1);
+      if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > LIMIT_BYTES_MAX) {
+        return "Expected " + expected() + entry + (name.isEmpty() ? " is empty" : " is longer");
+      }
+      if (name.contains("/") || names.indexOf(name) < i) {
+        return "Expected " + expected() + entry + " is \"" + name + "\"";
+      }
+      String literal = name.contains("*") ? name : name.replace(TENANT_PLACEHOLDER, "");
+      if (literal.contains("{") || literal.contains("}") || !LimitName.parse(name).isValid()) {
+        return "Expected names like llm:tokens, customer:{tenant} or endpoint:*"
+            + (entry + " is \"" + name + "\"");
+      }
+    }
+    return null;
+  }
+
+  /** Whether a value has the class that this kind requires. */
+  boolean holds(Object value) {
+    return switch (kind) {
+      case DURATION, INTEGER, DECIMAL -> value instanceof Long;
+      case BOOLEAN -> value instanceof Boolean;
+      case CHOICE, SCRIPT -> value instanceof String;
+      case LIST -> value instanceof List<?> list && !list.isEmpty();
+    };
+  }
+}

@@ -1,0 +1,49 @@
+package dev.vez.domain.config;
+
+import java.util.Comparator;
+
+/**
+ * What settings belong to: a queue, one tenant of a queue, or a shared limit. Targets are ordered
+ * by queue and then by key, so shared limits come first, and each queue precedes its tenants.
+ *
+ * @param queue name of the queue; empty for a shared limit
+ * @param key the tenant, or the name or prefix of the shared limit; empty for a queue
+ */
+public record Target(String queue, String key) implements Comparable<Target> {
+
+  /** The kinds of targets. */
+  public enum Kind {
+    QUEUE,
+    TENANT,
+    LIMIT
+  }
+
+  private static final Comparator<Target> ORDER =
+      Comparator.comparing(Target::queue).thenComparing(Target::key);
+
+  public static Target ofQueue(String queue) {
+    return new Target(queue, "");
+  }
+
+  public static Target ofTenant(String queue, String tenant) {
+    return new Target(queue, tenant);
+  }
+
+  public static Target ofLimit(String limit) {
+    return new Target("", limit);
+  }
+
+  public Kind kind() {
+    return queue.isEmpty() ? Kind.LIMIT : key.isEmpty() ? Kind.QUEUE : Kind.TENANT;
+  }
+
+  /** Returns {@code QUEUE}, {@code QUEUE/TENANT} or the name of the shared limit. */
+  public String name() {
+    return kind() == Kind.TENANT ? queue + "/" + key : queue + key;
+  }
+
+  @Override
+  public int compareTo(Target other) {
+    return ORDER.compare(this, other);
+  }
+}
