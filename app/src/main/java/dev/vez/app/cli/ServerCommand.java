@@ -1,5 +1,6 @@
 package dev.vez.app.cli;
 
+import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.app.cli.support.BaseCommand;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.Switch;
@@ -17,10 +18,13 @@ import dev.vez.app.server.EngineOptionsMapper;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.VezServer;
 import dev.vez.engine.BuildVersion;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +41,9 @@ import picocli.CommandLine.Option;
       "Without --config, reads ./vez.toml or else /etc/vez/vez.toml, if the file exists.",
       "Environment variables can also set every key, for example VEZ_SERVER_LISTEN_ADDR.",
       "",
-      "Example: vez server --data-dir data --set server.listen_addr=127.0.0.1:5555"
+      "Examples:",
+      "  vez server --data-dir data --set server.listen_addr=127.0.0.1:5555",
+      "  vez server --temporary"
     })
 public final class ServerCommand extends BaseCommand {
 
@@ -49,6 +55,13 @@ public final class ServerCommand extends BaseCommand {
       paramLabel = "DIR",
       description = "Data folder (default: VEZ_DATA_DIR, or else data).")
   private @Nullable Path dataFolder;
+
+  @Option(
+      names = "--temporary",
+      description =
+          "For tests: listen on free ports, print their addresses, and delete all data when this"
+              + " process or its parent ends. Ignores configuration files and variables.")
+  private boolean temporary;
 
   @Option(
       names = "--set",
@@ -72,13 +85,45 @@ public final class ServerCommand extends BaseCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    ConfigSources sources =
+    if (temporary) {
+      return runTemporary();
+    }
+    return run(
         new ConfigSources(
             allSettings(),
             Optional.ofNullable(dataFolder),
             System.getenv(),
             Optional.ofNullable(configFile),
-            ConfigSources.DEFAULT_FILES);
+            ConfigSources.DEFAULT_FILES),
+        ServerCommand::serve);
+  }
+
+  private int runTemporary() throws InterruptedException {
+    if (configFile != null || dataFolder != null) {
+      throw usageError("--temporary: not together with --config or --data-dir; use --set");
+    }
+    List<String> all = new ArrayList<>(TemporaryServer.SETTINGS);
+    all.addAll(allSettings());
+    try (TemporaryServer server = new TemporaryServer()) {
+      Path folder = Files.createTempDirectory("vez-temporary-");
+      try {
+        return run(
+            ConfigSources.withoutFile(all, Optional.of(folder), Map.of()),
+            config -> server.serve(config, out()));
+      } finally {
+        StoreFolders.deleteAll(folder);
+      }
+    } catch (IOException e) {
+      throw new CommandFailure("cannot create or delete the temporary data folder: " + e, e);
+    }
+  }
+
+  /** Runs a server until it has stopped. */
+  private interface Serving {
+    void serve(Config config) throws InterruptedException;
+  }
+
+  private int run(ConfigSources sources, Serving serving) throws InterruptedException {
     return switch (ConfigLoader.load(sources)) {
       case ConfigResult.Invalid(List<ConfigProblem> problems) -> {
         problems.forEach(this::printProblem);
@@ -88,15 +133,16 @@ public final class ServerCommand extends BaseCommand {
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         Logs.start(config.get(ConfigKeys.LOG_LEVEL), config.get(ConfigKeys.LOG_FORMAT));
         try {
-          serve(config);
+          serving.serve(config);
           yield 0;
-        } catch (CommandFailure failure) {
+        } catch (StartFailure failure) {
+          log.debug("Server start failed", failure);
           if (config.get(ConfigKeys.LOG_FORMAT) != LogFormat.JSON) {
-            throw failure;
+            throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
           }
           // Log collectors expect an object on every line.
           log.error("{}", failure.getMessage());
-          yield failure.exitCode();
+          yield 1;
         }
       }
     };
@@ -120,23 +166,16 @@ public final class ServerCommand extends BaseCommand {
 
   private static void serve(Config config) throws InterruptedException {
     Logger log = LoggerFactory.getLogger(ServerCommand.class);
-    try {
-      VezServer server = VezServer.start(config);
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(
-                  () -> {
-                    log.info("Stopping");
-                    server.close();
-                    log.info("Stopped");
-                  },
-                  "stop"));
-      report(config, server, log);
-      server.awaitClosed();
-    } catch (StartFailure failure) {
-      log.debug("Server start failed", failure);
-      throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
-    }
+    VezServer server = VezServer.start(config);
+    Runnable stop =
+        () -> {
+          log.info("Stopping");
+          server.close();
+          log.info("Stopped");
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
+    report(config, server, log);
+    server.awaitClosed();
   }
 
   private static void report(Config config, VezServer server, Logger log) {
@@ -146,6 +185,7 @@ public final class ServerCommand extends BaseCommand {
         new HostAndPort(config.listenAddress().host(), server.port()),
         config.dataFolder().toAbsolutePath().normalize(),
         sinceStartMillis());
+    server.consoleUrl().ifPresent(url -> log.info("The web console is at {}", url));
     if (!config.get(ConfigKeys.SCRIPTS_ENABLED)) {
       log.warn(
           "Scripts are disabled (--scripts off, or lua.enabled = false). Messages for queues with"

@@ -38,6 +38,11 @@ public final class Config {
     return get(TlsKeys.CERTIFICATE).isPresent();
   }
 
+  /** Returns the URL of one of the ports for clients. */
+  public String urlOf(HostAndPort address) {
+    return (usesTls() ? "https://" : "http://") + address;
+  }
+
   /** Whether this is a node of a cluster. */
   public boolean isInCluster() {
     return get(ClusterKeys.ENABLED);

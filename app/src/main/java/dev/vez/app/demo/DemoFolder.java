@@ -1,10 +1,9 @@
 package dev.vez.app.demo;
 
+import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** A temporary folder, which is also deleted if the user presses Ctrl-C. */
 public final class DemoFolder implements AutoCloseable {
@@ -47,14 +46,9 @@ public final class DemoFolder implements AutoCloseable {
     }
   }
 
-  private void remove() {
-    if (!Files.exists(path)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(each);
-      }
+  private synchronized void remove() {
+    try {
+      StoreFolders.deleteAll(path);
     } catch (IOException e) {
       System.err.println("Error: cannot delete " + path + ": " + e);
     }

@@ -387,6 +387,13 @@ public final class VezServer implements AutoCloseable {
     return httpPort;
   }
 
+  /** The URL of the web console; empty if there is no HTTP server. */
+  public Optional<String> consoleUrl() {
+    return config
+        .get(HttpKeys.LISTEN_ADDR)
+        .map(address -> config.urlOf(new HostAndPort(address.host(), httpPort)));
+  }
+
   /** The port on which the server listens. */
   public int port() {
     return port;
