@@ -9,5 +9,5 @@ root.resolvePath = (origin, target) =>
   target === 'details.proto' || target.startsWith('google/')
     ? protobuf.util.path.resolve(new URL('../', import.meta.url).pathname, target)
     : protos + target;
-root.loadSync(['vez/v1/service.proto', 'details.proto']);
+root.loadSync(['vez/v1/service.proto', 'vez/v1/settings.proto', 'details.proto']);
 writeFileSync(new URL('lib/protos.json', import.meta.url), `${JSON.stringify(root.toJSON(), null, 1)}\n`);

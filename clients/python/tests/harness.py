@@ -74,7 +74,7 @@ class Broker:
         """Waits for a message and removes it. Returns its payload and headers."""
         response = self.call("vez.v1.VezService/Receive", queue=queue, waitMs=20_000)
         (delivery,) = response["deliveries"]
-        self.call("vez.v1.VezService/SettleBatch", queue=queue, acks=[delivery["leaseId"]])
+        self.call("vez.v1.VezService/SettleMessages", queue=queue, acks=[delivery["leaseId"]])
         return base64.b64decode(delivery["message"].get("payload", "")), delivery["message"].get("headers", {})
 
     def failure(self, queue):

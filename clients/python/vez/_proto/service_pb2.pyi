@@ -1,4 +1,4 @@
-from . import messages_pb2 as _messages_pb2
+from . import message_pb2 as _message_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
@@ -8,14 +8,13 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 ALREADY_RUNNING: ErrorReason
 API_KEY_NOT_FOUND: ErrorReason
 CANCEL_RESULT_CANCELLED: CancelResult
-CANCEL_RESULT_IN_FLIGHT: CancelResult
 CANCEL_RESULT_NOT_FOUND: CancelResult
+CANCEL_RESULT_RUNNING: CancelResult
 CANCEL_RESULT_UNSPECIFIED: CancelResult
 DESCRIPTOR: _descriptor.FileDescriptor
 DRAINING: ErrorReason
 ERROR_REASON_UNSPECIFIED: ErrorReason
 INVALID_ARGUMENT: ErrorReason
-KEY_BACKLOG_FULL: ErrorReason
 LEASE_LOST: ErrorReason
 LEASE_NOT_FOUND: ErrorReason
 LIMIT_REACHED: ErrorReason
@@ -28,21 +27,39 @@ PERMISSION_DENIED: ErrorReason
 QUEUE_ALREADY_EXISTS: ErrorReason
 QUEUE_NOT_FOUND: ErrorReason
 SCRIPT_FAILED: ErrorReason
+SETTLE_STATUS_CANCELLED: SettleStatus
 SETTLE_STATUS_FAILED: SettleStatus
 SETTLE_STATUS_LEASE_LOST: SettleStatus
 SETTLE_STATUS_NOT_FOUND: SettleStatus
 SETTLE_STATUS_SETTLED: SettleStatus
 SETTLE_STATUS_UNSPECIFIED: SettleStatus
+TENANT_BACKLOG_FULL: ErrorReason
 TOO_MANY_IDEMPOTENCY_KEYS: ErrorReason
 UNAUTHENTICATED: ErrorReason
 
+class CancelAllRequest(_message.Message):
+    __slots__ = ["queue", "tenant"]
+    QUEUE_FIELD_NUMBER: _ClassVar[int]
+    TENANT_FIELD_NUMBER: _ClassVar[int]
+    queue: str
+    tenant: str
+    def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ...) -> None: ...
+
+class CancelAllResponse(_message.Message):
+    __slots__ = ["cancelled"]
+    CANCELLED_FIELD_NUMBER: _ClassVar[int]
+    cancelled: int
+    def __init__(self, cancelled: _Optional[int] = ...) -> None: ...
+
 class CancelRequest(_message.Message):
-    __slots__ = ["names", "queue"]
+    __slots__ = ["names", "queue", "tenant"]
     NAMES_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    TENANT_FIELD_NUMBER: _ClassVar[int]
     names: _containers.RepeatedScalarFieldContainer[str]
     queue: str
-    def __init__(self, queue: _Optional[str] = ..., names: _Optional[_Iterable[str]] = ...) -> None: ...
+    tenant: str
+    def __init__(self, queue: _Optional[str] = ..., names: _Optional[_Iterable[str]] = ..., tenant: _Optional[str] = ...) -> None: ...
 
 class CancelResponse(_message.Message):
     __slots__ = ["results"]
@@ -51,18 +68,22 @@ class CancelResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[CancelResult, str]]] = ...) -> None: ...
 
 class Delivery(_message.Message):
-    __slots__ = ["deadline_ms", "lease_id", "lease_ms", "message", "timed"]
+    __slots__ = ["deadline_ms", "last_attempt", "lease_id", "lease_ms", "message", "timed", "timeout_ms"]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
+    LAST_ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     LEASE_MS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     TIMED_FIELD_NUMBER: _ClassVar[int]
+    TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     deadline_ms: int
+    last_attempt: bool
     lease_id: bytes
     lease_ms: int
-    message: _messages_pb2.Message
+    message: _message_pb2.Message
     timed: bool
-    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_messages_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ...) -> None: ...
+    timeout_ms: int
+    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ...) -> None: ...
 
 class Done(_message.Message):
     __slots__ = ["lease_id", "used", "worked_ms"]
@@ -106,7 +127,7 @@ class Failure(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., leader_address: _Optional[str] = ...) -> None: ...
 
 class Nack(_message.Message):
-    __slots__ = ["error", "lease_id", "used", "worked_ms"]
+    __slots__ = ["error", "lease_id", "pause", "permanent", "retry_after", "snooze", "used", "worked_ms"]
     class UsedEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -116,16 +137,24 @@ class Nack(_message.Message):
         def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
     ERROR_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    PAUSE_FIELD_NUMBER: _ClassVar[int]
+    PERMANENT_FIELD_NUMBER: _ClassVar[int]
+    RETRY_AFTER_FIELD_NUMBER: _ClassVar[int]
+    SNOOZE_FIELD_NUMBER: _ClassVar[int]
     USED_FIELD_NUMBER: _ClassVar[int]
     WORKED_MS_FIELD_NUMBER: _ClassVar[int]
     error: str
     lease_id: bytes
+    pause: Pause
+    permanent: Permanent
+    retry_after: RetryAfter
+    snooze: Snooze
     used: _containers.ScalarMap[str, int]
     worked_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ...) -> None: ...
 
 class NewMessage(_message.Message):
-    __slots__ = ["delay_ms", "headers", "idempotency_key", "max_delay_ms", "name", "payload", "ttl_ms"]
+    __slots__ = ["delay_ms", "headers", "idempotency_key", "limits", "max_delay_ms", "name", "payload", "tenant", "ttl_ms"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -133,21 +162,44 @@ class NewMessage(_message.Message):
         key: str
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    class LimitsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: int
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
     DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
     IDEMPOTENCY_KEY_FIELD_NUMBER: _ClassVar[int]
+    LIMITS_FIELD_NUMBER: _ClassVar[int]
     MAX_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    TENANT_FIELD_NUMBER: _ClassVar[int]
     TTL_MS_FIELD_NUMBER: _ClassVar[int]
     delay_ms: int
     headers: _containers.ScalarMap[str, str]
     idempotency_key: str
+    limits: _containers.ScalarMap[str, int]
     max_delay_ms: int
     name: str
     payload: bytes
+    tenant: str
     ttl_ms: int
-    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., name: _Optional[str] = ..., max_delay_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., name: _Optional[str] = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ...) -> None: ...
+
+class Pause(_message.Message):
+    __slots__ = ["duration_ms", "limit"]
+    DURATION_MS_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    duration_ms: int
+    limit: str
+    def __init__(self, duration_ms: _Optional[int] = ..., limit: _Optional[str] = ...) -> None: ...
+
+class Permanent(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
 
 class PublishRequest(_message.Message):
     __slots__ = ["messages", "queue", "sequence"]
@@ -195,6 +247,12 @@ class ReceiveResponse(_message.Message):
     deliveries: _containers.RepeatedCompositeFieldContainer[Delivery]
     def __init__(self, deliveries: _Optional[_Iterable[_Union[Delivery, _Mapping]]] = ...) -> None: ...
 
+class RetryAfter(_message.Message):
+    __slots__ = ["delay_ms"]
+    DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    delay_ms: int
+    def __init__(self, delay_ms: _Optional[int] = ...) -> None: ...
+
 class SettleFailure(_message.Message):
     __slots__ = ["failure", "index"]
     FAILURE_FIELD_NUMBER: _ClassVar[int]
@@ -232,6 +290,26 @@ class SettleResponse(_message.Message):
     results: _containers.RepeatedScalarFieldContainer[SettleStatus]
     sequence: int
     def __init__(self, sequence: _Optional[int] = ..., results: _Optional[_Iterable[_Union[SettleStatus, str]]] = ..., failures: _Optional[_Iterable[_Union[SettleFailure, _Mapping]]] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ...) -> None: ...
+
+class Snooze(_message.Message):
+    __slots__ = ["delay_ms"]
+    DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    delay_ms: int
+    def __init__(self, delay_ms: _Optional[int] = ...) -> None: ...
+
+class StopJobRequest(_message.Message):
+    __slots__ = ["drop", "message_id", "queue"]
+    DROP_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    QUEUE_FIELD_NUMBER: _ClassVar[int]
+    drop: bool
+    message_id: str
+    queue: str
+    def __init__(self, queue: _Optional[str] = ..., message_id: _Optional[str] = ..., drop: bool = ...) -> None: ...
+
+class StopJobResponse(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
 
 class SubscribeOpen(_message.Message):
     __slots__ = ["queue"]

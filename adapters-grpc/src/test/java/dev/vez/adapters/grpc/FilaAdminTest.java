@@ -127,9 +127,9 @@ class FilaAdminTest {
 
     vez.redrive(
         dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
-            .setDlqQueue("orders.dlq")
+            .setDeadLetterQueue("orders.dlq")
             .setCount(-1)
-            .setFairnessKey("")
+            .setTenant("")
             .setRatePerSecond(-1)
             .setDryRun(true)
             .build());

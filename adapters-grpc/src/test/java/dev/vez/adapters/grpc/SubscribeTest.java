@@ -90,8 +90,8 @@ class SubscribeTest {
     assertThat(deliveries).hasSize(3);
     Delivery first = deliveries.getFirst();
     assertThat(first.getMessage().getId()).isEqualTo(Deliveries.id(1).toString());
-    assertThat(first.getMessage().getMetadata().getAttemptCount()).isEqualTo(2);
-    assertThat(first.getMessage().getMetadata().getQueueId()).isEqualTo("orders");
+    assertThat(first.getMessage().getMetadata().getAttempts()).isEqualTo(2);
+    assertThat(first.getMessage().getMetadata().getQueue()).isEqualTo("orders");
     assertThat(first.getLeaseMs()).isEqualTo(Deliveries.LEASE_MILLIS);
     assertThat(first.getDeadlineMs()).isEqualTo(1_700_000_001_456L + Deliveries.LEASE_MILLIS);
     assertThat(LeaseToken.parse(first.getLeaseId()))

@@ -10,8 +10,6 @@ import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.GetStatsRequest;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.Message;
-import dev.vez.protos.fila.v1.MessageMetadata;
 import dev.vez.protos.fila.v1.PerFairnessKeyStats;
 import dev.vez.protos.fila.v1.PerThrottleKeyStats;
 import dev.vez.protos.fila.v1.QueueConfig;
@@ -21,9 +19,9 @@ import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.GetQueueResponse;
-import dev.vez.protos.vez.v1.Holder;
-import dev.vez.protos.vez.v1.KeyStatus;
 import dev.vez.protos.vez.v1.LimitStatus;
+import dev.vez.protos.vez.v1.Message;
+import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.NewMessage;
@@ -38,15 +36,17 @@ import dev.vez.protos.vez.v1.QueueState;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RekeyFailure;
 import dev.vez.protos.vez.v1.RekeyProgress;
-import dev.vez.protos.vez.v1.SchedulingKeys;
+import dev.vez.protos.vez.v1.Scheduling;
 import dev.vez.protos.vez.v1.ScriptPreview;
 import dev.vez.protos.vez.v1.ScriptState;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.SubscribeOpen;
+import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.UpdateQueueRequest;
 import dev.vez.protos.vez.v1.WaitReason;
-import dev.vez.protos.vez.v1.WaitingKeys;
+import dev.vez.protos.vez.v1.WaitingTenants;
+import dev.vez.protos.vez.v1.Worker;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -236,8 +236,8 @@ final class BrokerCommandsTest {
 
     assertThat(broker.requests)
         .containsExactly(
-            RedriveRequest.newBuilder().setDlqQueue("orders.dlq").build(),
-            RedriveRequest.newBuilder().setDlqQueue("orders.dlq").setCount(5).build());
+            RedriveRequest.newBuilder().setDeadLetterQueue("orders.dlq").build(),
+            RedriveRequest.newBuilder().setDeadLetterQueue("orders.dlq").setCount(5).build());
   }
 
   @Test
@@ -259,8 +259,8 @@ final class BrokerCommandsTest {
     assertThat(broker.requests)
         .containsExactly(
             RedriveRequest.newBuilder()
-                .setDlqQueue("orders.dlq")
-                .setFairnessKey("acme")
+                .setDeadLetterQueue("orders.dlq")
+                .setTenant("acme")
                 .setRatePerSecond(10)
                 .setDryRun(true)
                 .build());
@@ -335,11 +335,11 @@ final class BrokerCommandsTest {
     broker.queue = GetQueueResponse.newBuilder().setVisibilityTimeoutMs(30_000).build();
     broker.explanation =
         ExplainResponse.newBuilder()
-            .addKeys(
-                KeyStatus.newBuilder()
-                    .setKey("acme")
-                    .setInFlight(2)
-                    .setReason(WaitReason.WAIT_REASON_CONCURRENCY))
+            .addTenants(
+                TenantStatus.newBuilder()
+                    .setTenant("acme")
+                    .setRunning(2)
+                    .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY))
             .build();
 
     assertThat(vez("queue", "inspect", "orders"))
@@ -381,18 +381,17 @@ final class BrokerCommandsTest {
             .setId("id-1")
             .putHeaders("tenant", "acme")
             .setPayload(ByteString.copyFromUtf8("secret"))
-            .setMetadata(
-                MessageMetadata.newBuilder().setFairnessKey("acme").setWeight(1).setAttemptCount(3))
+            .setMetadata(MessageMetadata.newBuilder().setTenant("acme").setWeight(1).setAttempts(3))
             .build();
     PeekedMessage ready =
         PeekedMessage.newBuilder()
-            .setState(MessageState.MESSAGE_STATE_READY)
+            .setState(MessageState.MESSAGE_STATE_PENDING)
             .setMessage(message)
             .setPayloadBytes(6)
             .build();
     PeekedMessage leased =
         ready.toBuilder()
-            .setState(MessageState.MESSAGE_STATE_LEASED)
+            .setState(MessageState.MESSAGE_STATE_RUNNING)
             .setMessage(message.toBuilder().setId("id-2"))
             .setRemainingMs(125_000)
             .build();
@@ -413,11 +412,7 @@ final class BrokerCommandsTest {
               tenant: acme
             """);
     PeekMessagesRequest first =
-        PeekMessagesRequest.newBuilder()
-            .setQueue("orders")
-            .setFairnessKey("acme")
-            .setLimit(2)
-            .build();
+        PeekMessagesRequest.newBuilder().setQueue("orders").setTenant("acme").setLimit(2).build();
     assertThat(broker.requests)
         .containsExactly(first, first.toBuilder().setLimit(1).setPageToken("more").build());
   }
@@ -428,7 +423,7 @@ final class BrokerCommandsTest {
         PeekMessagesResponse.newBuilder()
             .addMessages(
                 PeekedMessage.newBuilder()
-                    .setState(MessageState.MESSAGE_STATE_DELAYED)
+                    .setState(MessageState.MESSAGE_STATE_SCHEDULED)
                     .setMessage(Message.newBuilder().setPayload(ByteString.copyFromUtf8("text"))))
             .build());
 
@@ -436,13 +431,13 @@ final class BrokerCommandsTest {
         .contains("delayed")
         .contains("  text\n");
     assertThat(vez("queue", "peek", "orders", "--output", "json").out())
-        .contains("\"state\":\"MESSAGE_STATE_DELAYED\"", "\"payload\":\"dGV4dA==\"");
+        .contains("\"state\":\"MESSAGE_STATE_SCHEDULED\"", "\"payload\":\"dGV4dA==\"");
     assertThat(vez("queue", "peek", "orders", "--state", "lost").code()).isEqualTo(2);
     assertThat(broker.requests.getFirst())
         .isEqualTo(
             PeekMessagesRequest.newBuilder()
                 .setQueue("orders")
-                .setState(MessageState.MESSAGE_STATE_DELAYED)
+                .setState(MessageState.MESSAGE_STATE_SCHEDULED)
                 .setLimit(20)
                 .setPayloads(true)
                 .build());
@@ -496,7 +491,7 @@ final class BrokerCommandsTest {
 
   @Test
   void shouldCompareWhatAScriptWouldDecide() {
-    SchedulingKeys present = SchedulingKeys.newBuilder().setFairnessKey("all").setWeight(1).build();
+    Scheduling present = Scheduling.newBuilder().setTenant("all").setWeight(1).build();
     broker.previews =
         PreviewScriptResponse.newBuilder()
             .addPreviews(
@@ -504,15 +499,12 @@ final class BrokerCommandsTest {
                     .setMessageId("id-1")
                     .setPresent(present)
                     .setNext(
-                        present.toBuilder()
-                            .setFairnessKey("acme")
-                            .addThrottleKeys("api")
-                            .addAmounts(1)))
+                        present.toBuilder().setTenant("acme").addSharedLimits("api").addAmounts(1)))
             .addPreviews(
                 ScriptPreview.newBuilder()
                     .setMessageId("id-3")
-                    .setPresent(present.toBuilder().addThrottleKeys("llm").addAmounts(1))
-                    .setNext(present.toBuilder().addThrottleKeys("llm").addAmounts(950)))
+                    .setPresent(present.toBuilder().addSharedLimits("llm").addAmounts(1))
+                    .setNext(present.toBuilder().addSharedLimits("llm").addAmounts(950)))
             .addPreviews(
                 ScriptPreview.newBuilder()
                     .setMessageId("id-2")
@@ -562,7 +554,7 @@ final class BrokerCommandsTest {
         .containsExactly(
             PurgeMessagesRequest.newBuilder()
                 .setQueue("orders")
-                .setFairnessKey("acme")
+                .setTenant("acme")
                 .setOlderThanMs(7_200_000)
                 .build());
   }
@@ -572,14 +564,14 @@ final class BrokerCommandsTest {
     broker.explanation =
         ExplainResponse.newBuilder()
             .setState(QueueState.QUEUE_STATE_DELIVERING)
-            .setConsumers(2)
-            .addKeys(
-                KeyStatus.newBuilder()
-                    .setKey("acme")
+            .setWorkers(2)
+            .addTenants(
+                TenantStatus.newBuilder()
+                    .setTenant("acme")
                     .setPending(812)
-                    .setInFlight(8)
+                    .setRunning(8)
                     .setConcurrencyLimit(8)
-                    .setReason(WaitReason.WAIT_REASON_CONCURRENCY))
+                    .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY))
             .build();
     broker.peeked.add(
         PeekMessagesResponse.newBuilder()
@@ -598,21 +590,21 @@ final class BrokerCommandsTest {
                   m1: 10.0.0.7:51234 (billing, grpc-java) for 8s
                 """));
     assertThat(vez("explain", "jobs", "acme", "--output", "json").out())
-        .startsWith("{\"state\":\"QUEUE_STATE_DELIVERING\",\"consumers\":2,")
-        .contains("\"reason\":\"WAIT_REASON_CONCURRENCY\"");
+        .startsWith("{\"state\":\"QUEUE_STATE_DELIVERING\",\"workers\":2,")
+        .contains("\"reason\":\"WAIT_REASON_TENANT_CONCURRENCY\"");
     assertThat(broker.requests)
-        .contains(ExplainRequest.newBuilder().setQueue("jobs").setFairnessKey("acme").build());
+        .contains(ExplainRequest.newBuilder().setQueue("jobs").setTenant("acme").build());
   }
 
   private static PeekedMessage heldBy(String id, String apiKey, long leasedForMillis) {
     return PeekedMessage.newBuilder()
         .setMessage(Message.newBuilder().setId(id))
-        .setHolder(
-            Holder.newBuilder()
+        .setWorker(
+            Worker.newBuilder()
                 .setAddress("10.0.0.7:51234")
                 .setApiKey(apiKey)
                 .setClient("grpc-java")
-                .setLeasedForMs(leasedForMillis))
+                .setRunningMs(leasedForMillis))
         .build();
   }
 
@@ -620,28 +612,28 @@ final class BrokerCommandsTest {
   void shouldShowWhoWaitsLongestAndWhoUsesTheConsumers() {
     broker.explanation =
         ExplainResponse.newBuilder()
-            .setState(QueueState.QUEUE_STATE_NO_CREDIT)
-            .setConsumers(4)
+            .setState(QueueState.QUEUE_STATE_WORKERS_BUSY)
+            .setWorkers(4)
             .setPending(3_012)
-            .setInFlight(4)
+            .setRunning(4)
             .setLongestWaitMs(250_000)
             .setDeadLetters(2)
             .addWaiting(
-                WaitingKeys.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setKeys(120))
-            .addKeys(
-                KeyStatus.newBuilder()
-                    .setKey("small")
+                WaitingTenants.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setTenants(120))
+            .addTenants(
+                TenantStatus.newBuilder()
+                    .setTenant("small")
                     .setPending(12)
                     .setWaitedMs(250_000)
                     .setWorkerShare(0)
                     .setReason(WaitReason.WAIT_REASON_TURN))
-            .addKeys(
-                KeyStatus.newBuilder()
-                    .setKey("big")
+            .addTenants(
+                TenantStatus.newBuilder()
+                    .setTenant("big")
                     .setPending(3_000)
-                    .setInFlight(4)
+                    .setRunning(4)
                     .setWaitedMs(9_000)
-                    .setReason(WaitReason.WAIT_REASON_CONCURRENCY))
+                    .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY))
             .build();
 
     assertThat(vez("top", "jobs", "--once"))
@@ -664,24 +656,26 @@ final class BrokerCommandsTest {
   void shouldExplainWhyAQueueDeliversNothing() {
     broker.explanation =
         ExplainResponse.newBuilder()
-            .setState(QueueState.QUEUE_STATE_NO_CREDIT)
-            .setConsumers(12)
+            .setState(QueueState.QUEUE_STATE_WORKERS_BUSY)
+            .setWorkers(12)
             .addWaiting(
-                WaitingKeys.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setKeys(212))
+                WaitingTenants.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setTenants(212))
             .addWaiting(
-                WaitingKeys.newBuilder().setReason(WaitReason.WAIT_REASON_CONCURRENCY).setKeys(3))
+                WaitingTenants.newBuilder()
+                    .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY)
+                    .setTenants(3))
             .addWaiting(
-                WaitingKeys.newBuilder()
-                    .setReason(WaitReason.WAIT_REASON_RATE_LIMIT)
-                    .setThrottleKey("llm")
+                WaitingTenants.newBuilder()
+                    .setReason(WaitReason.WAIT_REASON_SHARED_LIMIT_RATE)
+                    .setSharedLimit("llm")
                     .setLimit(LimitStatus.newBuilder().setTokens(-340))
-                    .setKeys(9_871))
+                    .setTenants(9_871))
             .addWaiting(
-                WaitingKeys.newBuilder()
-                    .setReason(WaitReason.WAIT_REASON_THROTTLE_KEY_CONCURRENCY)
-                    .setThrottleKey("smtp")
-                    .setLimit(LimitStatus.newBuilder().setInFlight(4).setConcurrencyLimit(4))
-                    .setKeys(2))
+                WaitingTenants.newBuilder()
+                    .setReason(WaitReason.WAIT_REASON_SHARED_LIMIT_CONCURRENCY)
+                    .setSharedLimit("smtp")
+                    .setLimit(LimitStatus.newBuilder().setRunning(4).setConcurrencyLimit(4))
+                    .setTenants(2))
             .build();
 
     assertThat(vez("explain", "jobs"))
@@ -702,10 +696,12 @@ final class BrokerCommandsTest {
     ExplainResponse.Builder explanation =
         ExplainResponse.newBuilder()
             .setState(QueueState.QUEUE_STATE_DELIVERING)
-            .setConsumers(1)
-            .addWaiting(WaitingKeys.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setKeys(7));
+            .setWorkers(1)
+            .addWaiting(
+                WaitingTenants.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setTenants(7));
     for (long pending : List.of(3, 1, 4, 0, 5_000, 9, 2)) {
-      explanation.addKeys(KeyStatus.newBuilder().setKey("tenant-" + pending).setPending(pending));
+      explanation.addTenants(
+          TenantStatus.newBuilder().setTenant("tenant-" + pending).setPending(pending));
     }
     broker.explanation = explanation.build();
 
@@ -1274,10 +1270,10 @@ final class BrokerCommandsTest {
         .setPayload(ByteString.copyFromUtf8(payload))
         .setMetadata(
             MessageMetadata.newBuilder()
-                .setQueueId("orders")
-                .setFairnessKey("acme")
+                .setQueue("orders")
+                .setTenant("acme")
                 .setWeight(2)
-                .setAttemptCount(1));
+                .setAttempts(1));
   }
 
   private static ByteString lease(String id) {

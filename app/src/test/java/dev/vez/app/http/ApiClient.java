@@ -18,9 +18,9 @@ final class ApiClient implements AutoCloseable {
 
   static final String CREATE_QUEUE = "fila.v1.FilaAdmin/CreateQueue";
   static final String GET_STATS = "fila.v1.FilaAdmin/GetStats";
-  static final String PUBLISH = "vez.v1.VezService/PublishBatch";
+  static final String PUBLISH = "vez.v1.VezService/PublishMessages";
   static final String RECEIVE = "vez.v1.VezService/Receive";
-  static final String SETTLE = "vez.v1.VezService/SettleBatch";
+  static final String SETTLE = "vez.v1.VezService/SettleMessages";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final int port;

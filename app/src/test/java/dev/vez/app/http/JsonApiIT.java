@@ -67,7 +67,7 @@ final class JsonApiIT {
           .isZero();
       client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + second.get("leaseId") + "]}");
       JsonObject again = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
-      assertThat(again.getAsJsonObject("message").getAsJsonObject("metadata").has("attemptCount"))
+      assertThat(again.getAsJsonObject("message").getAsJsonObject("metadata").has("attempts"))
           .as("a released message has no failed attempt")
           .isFalse();
     }
@@ -118,7 +118,7 @@ final class JsonApiIT {
               again
                   .getAsJsonObject("message")
                   .getAsJsonObject("metadata")
-                  .get("attemptCount")
+                  .get("attempts")
                   .getAsInt())
           .isOne();
     }

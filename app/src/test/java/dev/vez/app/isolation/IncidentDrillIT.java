@@ -215,12 +215,12 @@ final class IncidentDrillIT {
     return client
         .call(
             VezAdminGrpc.getExplainMethod(),
-            ExplainRequest.newBuilder().setQueue(QUEUE).setFairnessKey(key).build())
+            ExplainRequest.newBuilder().setQueue(QUEUE).setTenant(key).build())
         .toCompletableFuture()
         .join()
-        .getKeysList()
+        .getTenantsList()
         .getFirst()
-        .getInFlight();
+        .getRunning();
   }
 
   private static CompletableFuture<String> send(

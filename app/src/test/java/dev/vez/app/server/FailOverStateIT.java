@@ -193,7 +193,7 @@ final class FailOverStateIT extends ClusterProcesses {
         4,
         delivery -> delivery.nack(name(delivery.message()).equals("worn") ? "broken" : "poison"));
     RedriveRequest redrive =
-        RedriveRequest.newBuilder().setDlqQueue("letters.dlq").setFairnessKey("redriven").build();
+        RedriveRequest.newBuilder().setDeadLetterQueue("letters.dlq").setTenant("redriven").build();
     assertThat(join(client.call(VezAdminGrpc.getRedriveMethod(), redrive)).getRedriven())
         .isEqualTo(1);
   }

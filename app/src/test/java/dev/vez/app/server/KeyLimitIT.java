@@ -13,7 +13,7 @@ import dev.vez.client.SubscribeOptions;
 import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
-import dev.vez.protos.vez.v1.KeyStatus;
+import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
 import java.time.Duration;
@@ -62,15 +62,15 @@ class KeyLimitIT extends SharedBroker {
       assertThat(bigStarted.tryAcquire(8, 60, TimeUnit.SECONDS)).isTrue();
 
       ExplainResponse explanation = explain("jobs", "big");
-      assertThat(explanation.getKeysList())
+      assertThat(explanation.getTenantsList())
           .map(key -> key.toBuilder().clearWaitedMs().clearWorkerShare().build())
           .containsExactly(
-              KeyStatus.newBuilder()
-                  .setKey("big")
+              TenantStatus.newBuilder()
+                  .setTenant("big")
                   .setPending(92)
-                  .setInFlight(8)
+                  .setRunning(8)
                   .setConcurrencyLimit(8)
-                  .setReason(WaitReason.WAIT_REASON_CONCURRENCY)
+                  .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY)
                   .setWeight(1)
                   .build());
 
@@ -83,7 +83,7 @@ class KeyLimitIT extends SharedBroker {
     return join(
         client.call(
             VezAdminGrpc.getExplainMethod(),
-            ExplainRequest.newBuilder().setQueue(queue).setFairnessKey(key).build()));
+            ExplainRequest.newBuilder().setQueue(queue).setTenant(key).build()));
   }
 
   @Test
@@ -96,9 +96,9 @@ class KeyLimitIT extends SharedBroker {
     try (Consumer _ =
         client.subscribe("paused", SubscribeOptions.DEFAULT, delivery -> served.release())) {
       assertThat(served.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(explain("paused", "a").getKeysList())
-          .extracting(KeyStatus::getReason)
-          .containsExactly(WaitReason.WAIT_REASON_PAUSED);
+      assertThat(explain("paused", "a").getTenantsList())
+          .extracting(TenantStatus::getReason)
+          .containsExactly(WaitReason.WAIT_REASON_TENANT_PAUSED);
       set("paused.paused/a", "");
       assertThat(served.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
     }

@@ -305,20 +305,20 @@ final class MethodPermissionsIT {
             VezServiceGrpc.getCancelMethod(),
             Needs.PRODUCE,
             CancelRequest.newBuilder().setQueue("orders.vez").addNames("none").build()),
-        row(VezServiceGrpc.getPublishBatchMethod(), Needs.PRODUCE, publish),
+        row(VezServiceGrpc.getPublishMessagesMethod(), Needs.PRODUCE, publish),
         row(
             VezServiceGrpc.getReceiveMethod(),
             Needs.CONSUME,
             ReceiveRequest.newBuilder().setQueue("orders.vez").build()),
         row(
-            VezServiceGrpc.getSettleBatchMethod(),
+            VezServiceGrpc.getSettleMessagesMethod(),
             Needs.CONSUME,
             SettleRequest.newBuilder().setQueue("orders.vez").build()),
         row(
             VezAdminGrpc.getRedriveMethod(),
             Needs.GLOBAL_ADMIN,
             dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
-                .setDlqQueue("orders.fila.dlq")
+                .setDeadLetterQueue("orders.fila.dlq")
                 .build()),
         row(
             VezAdminGrpc.getGetQueueMethod(),

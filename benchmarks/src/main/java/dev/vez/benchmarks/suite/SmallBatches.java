@@ -51,7 +51,7 @@ final class SmallBatches implements Workload {
                 "http://127.0.0.1:%d/api/%s"
                     .formatted(
                         broker.httpPort(),
-                        VezServiceGrpc.getPublishBatchMethod().getFullMethodName()));
+                        VezServiceGrpc.getPublishMessagesMethod().getFullMethodName()));
         String json = JsonFormat.printer().print(batch());
         HttpRequest request =
             HttpRequest.newBuilder(method)

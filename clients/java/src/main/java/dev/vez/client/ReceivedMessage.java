@@ -35,8 +35,23 @@ public record ReceivedMessage(
     Instant enqueuedAt,
     Instant leasedAt) {
 
-  /** Converts a message from a response, such as that of {@code PeekMessages}. */
-  public static ReceivedMessage of(Message message) {
+  /** Converts a message from a response of {@code vez.v1}. */
+  public static ReceivedMessage of(dev.vez.protos.vez.v1.Message message) {
+    dev.vez.protos.vez.v1.MessageMetadata metadata = message.getMetadata();
+    return new ReceivedMessage(
+        message.getId(),
+        metadata.getQueue(),
+        metadata.getTenant(),
+        metadata.getWeight(),
+        metadata.getSharedLimitsList(),
+        metadata.getAttempts(),
+        message.getHeadersMap(),
+        message.getPayload(),
+        instant(message.getTimestamps().getPublishedAt()),
+        instant(message.getTimestamps().getLeasedAt()));
+  }
+
+  static ReceivedMessage of(Message message) {
     MessageMetadata metadata = message.getMetadata();
     return new ReceivedMessage(
         message.getId(),

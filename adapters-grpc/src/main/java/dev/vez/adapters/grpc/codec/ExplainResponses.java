@@ -4,12 +4,12 @@ import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.WorkerUse;
 import dev.vez.protos.vez.v1.ExplainResponse;
-import dev.vez.protos.vez.v1.KeyStatus;
-import dev.vez.protos.vez.v1.KeyUse;
 import dev.vez.protos.vez.v1.LimitStatus;
 import dev.vez.protos.vez.v1.QueueState;
+import dev.vez.protos.vez.v1.TenantStatus;
+import dev.vez.protos.vez.v1.TenantUse;
 import dev.vez.protos.vez.v1.WaitReason;
-import dev.vez.protos.vez.v1.WaitingKeys;
+import dev.vez.protos.vez.v1.WaitingTenants;
 import java.util.List;
 
 /** Converts the reasons for which messages wait. */
@@ -27,36 +27,36 @@ public final class ExplainResponses {
                 switch (status.state()) {
                   case DELIVERING -> QueueState.QUEUE_STATE_DELIVERING;
                   case PAUSED -> QueueState.QUEUE_STATE_PAUSED;
-                  case NO_CONSUMER -> QueueState.QUEUE_STATE_NO_CONSUMER;
-                  case IN_FLIGHT_LIMIT -> QueueState.QUEUE_STATE_IN_FLIGHT_LIMIT;
-                  case NO_CREDIT -> QueueState.QUEUE_STATE_NO_CREDIT;
+                  case NO_CONSUMER -> QueueState.QUEUE_STATE_NO_WORKER;
+                  case IN_FLIGHT_LIMIT -> QueueState.QUEUE_STATE_RUNNING_LIMIT;
+                  case NO_CREDIT -> QueueState.QUEUE_STATE_WORKERS_BUSY;
                 })
-            .setConsumers(status.consumers())
+            .setWorkers(status.consumers())
             .setPending(status.pending())
-            .setInFlight(status.inFlight())
+            .setRunning(status.inFlight())
             .setDeadLetters(status.deadLetters())
             .addAllLastDeliveries(workers.lastDeliveries());
     workers.periods().forEach(period -> response.addWorkerUse(use(workers.busiestKeys(), period)));
     for (DeliveryStatus.WaitingKeys waiting : status.waiting()) {
-      WaitingKeys.Builder converted =
-          WaitingKeys.newBuilder()
+      WaitingTenants.Builder converted =
+          WaitingTenants.newBuilder()
               .setReason(reason(waiting.reason()))
-              .setThrottleKey(waiting.limit().throttleKey())
-              .setKeys(waiting.keys());
+              .setSharedLimit(waiting.limit().throttleKey())
+              .setTenants(waiting.keys());
       if (!waiting.limit().throttleKey().isEmpty()) {
         converted.setLimit(limit(waiting.limit()));
       }
       response.addWaiting(converted);
     }
     for (DeliveryStatus.KeyStatus key : status.keys()) {
-      KeyStatus.Builder converted =
-          KeyStatus.newBuilder()
-              .setKey(key.fairnessKey())
+      TenantStatus.Builder converted =
+          TenantStatus.newBuilder()
+              .setTenant(key.fairnessKey())
               .setPending(key.pending())
-              .setInFlight(key.inFlight())
-              .setDelayed(key.delayed())
+              .setRunning(key.inFlight())
+              .setScheduled(key.delayed())
               .setReason(reason(key.reason()))
-              .setThrottleKey(key.limit().throttleKey())
+              .setSharedLimit(key.limit().throttleKey())
               .setWeight(key.weight());
       if (key.sinceMillis() > 0) {
         // The wall clock may have jumped, or be that of another node.
@@ -73,7 +73,7 @@ public final class ExplainResponses {
         converted.setConcurrencyLimit(key.concurrencyMax());
       }
       response
-          .addKeys(converted)
+          .addTenants(converted)
           .setLongestWaitMs(Math.max(response.getLongestWaitMs(), converted.getWaitedMs()));
     }
     return response.build();
@@ -88,14 +88,14 @@ public final class ExplainResponses {
     dev.vez.protos.vez.v1.WorkerUse.Builder use =
         dev.vez.protos.vez.v1.WorkerUse.newBuilder().setOthersMs(millis.getLast());
     for (int i = 0; i < keys.size(); i++) {
-      use.addKeys(KeyUse.newBuilder().setKey(keys.get(i)).setWorkerMs(millis.get(i)));
+      use.addTenants(TenantUse.newBuilder().setTenant(keys.get(i)).setWorkerMs(millis.get(i)));
     }
     return use.build();
   }
 
   private static LimitStatus limit(DeliveryStatus.LimitStatus limit) {
     LimitStatus.Builder converted =
-        LimitStatus.newBuilder().setTokens(limit.tokens()).setInFlight(limit.inFlight());
+        LimitStatus.newBuilder().setTokens(limit.tokens()).setRunning(limit.inFlight());
     if (limit.concurrencyMax() != Long.MAX_VALUE) {
       converted.setConcurrencyLimit(limit.concurrencyMax());
     }
@@ -105,15 +105,15 @@ public final class ExplainResponses {
   private static WaitReason reason(DeliveryStatus.WaitReason reason) {
     return switch (reason) {
       case NO_MESSAGES -> WaitReason.WAIT_REASON_NO_MESSAGES;
-      case DELAY -> WaitReason.WAIT_REASON_DELAY;
+      case DELAY -> WaitReason.WAIT_REASON_SCHEDULED;
       case TURN -> WaitReason.WAIT_REASON_TURN;
       case WORKER_TIME -> WaitReason.WAIT_REASON_WORKER_TIME;
-      case CONCURRENCY -> WaitReason.WAIT_REASON_CONCURRENCY;
-      case PAUSED -> WaitReason.WAIT_REASON_PAUSED;
-      case RATE_LIMIT -> WaitReason.WAIT_REASON_RATE_LIMIT;
-      case KEY_RATE_LIMIT -> WaitReason.WAIT_REASON_KEY_RATE_LIMIT;
-      case THROTTLE_KEY_CONCURRENCY -> WaitReason.WAIT_REASON_THROTTLE_KEY_CONCURRENCY;
-      case THROTTLE_KEY_PAUSED -> WaitReason.WAIT_REASON_THROTTLE_KEY_PAUSED;
+      case CONCURRENCY -> WaitReason.WAIT_REASON_TENANT_CONCURRENCY;
+      case PAUSED -> WaitReason.WAIT_REASON_TENANT_PAUSED;
+      case RATE_LIMIT -> WaitReason.WAIT_REASON_SHARED_LIMIT_RATE;
+      case KEY_RATE_LIMIT -> WaitReason.WAIT_REASON_TENANT_RATE;
+      case THROTTLE_KEY_CONCURRENCY -> WaitReason.WAIT_REASON_SHARED_LIMIT_CONCURRENCY;
+      case THROTTLE_KEY_PAUSED -> WaitReason.WAIT_REASON_SHARED_LIMIT_PAUSED;
     };
   }
 }

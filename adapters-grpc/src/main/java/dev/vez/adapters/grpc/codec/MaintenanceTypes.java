@@ -7,16 +7,16 @@ import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.protos.fila.v1.MessageMetadata;
-import dev.vez.protos.fila.v1.MessageTimestamps;
-import dev.vez.protos.vez.v1.Holder;
+import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
+import dev.vez.protos.vez.v1.MessageTimestamps;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
 import dev.vez.protos.vez.v1.RekeyFailure;
-import dev.vez.protos.vez.v1.SchedulingKeys;
+import dev.vez.protos.vez.v1.Scheduling;
 import dev.vez.protos.vez.v1.UpdateQueueRequest;
+import dev.vez.protos.vez.v1.Worker;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ public final class MaintenanceTypes {
     return new Peek(
         request.getQueue(),
         state(request.getState()),
-        request.hasFairnessKey() ? request.getFairnessKey() : null,
+        request.hasTenant() ? request.getTenant() : null,
         request.getName(),
         request.getPageToken(),
         Integer.toUnsignedLong(request.getLimit()),
@@ -38,9 +38,10 @@ public final class MaintenanceTypes {
 
   private static dev.vez.domain.message.@Nullable MessageState state(MessageState state) {
     return switch (state) {
-      case MESSAGE_STATE_READY -> dev.vez.domain.message.MessageState.PENDING;
-      case MESSAGE_STATE_LEASED -> dev.vez.domain.message.MessageState.LEASED;
-      case MESSAGE_STATE_DELAYED -> dev.vez.domain.message.MessageState.DELAYED;
+      case MESSAGE_STATE_PENDING -> dev.vez.domain.message.MessageState.PENDING;
+      case MESSAGE_STATE_RUNNING -> dev.vez.domain.message.MessageState.LEASED;
+      case MESSAGE_STATE_SCHEDULED, MESSAGE_STATE_RETRYING ->
+          dev.vez.domain.message.MessageState.DELAYED;
       case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> null;
     };
   }
@@ -56,10 +57,14 @@ public final class MaintenanceTypes {
         /* isRestricted= */ false);
   }
 
-  public static PeekMessagesResponse peeked(PeekedMessages page) {
+  /** Converts a page. The engine does not tell scheduled from retrying messages, so this does. */
+  public static PeekMessagesResponse peeked(PeekedMessages page, MessageState wanted) {
     PeekMessagesResponse.Builder response =
         PeekMessagesResponse.newBuilder().setNextPageToken(page.nextPageToken());
-    page.messages().forEach(each -> response.addMessages(peeked(each)));
+    page.messages().stream()
+        .map(MaintenanceTypes::peeked)
+        .filter(each -> state(wanted) == null || each.getState() == wanted)
+        .forEach(response::addMessages);
     return response.build();
   }
 
@@ -72,18 +77,22 @@ public final class MaintenanceTypes {
                     .setId(message.id().toString())
                     .setMetadata(
                         MessageMetadata.newBuilder()
-                            .setFairnessKey(peeked.fairnessKey())
+                            .setTenant(peeked.fairnessKey())
                             .setWeight(message.weight())
-                            .addAllThrottleKeys(message.throttleKeys())
-                            .setAttemptCount(message.attempts()))
+                            .addAllSharedLimits(message.throttleKeys())
+                            .setAttempts(message.attempts()))
                     .setTimestamps(
                         MessageTimestamps.newBuilder()
-                            .setEnqueuedAt(WireTypes.timestamp(message.enqueuedAtMillis()))))
+                            .setPublishedAt(WireTypes.timestamp(message.enqueuedAtMillis()))))
             .setPayloadBytes(peeked.payloadBytes());
     switch (peeked.state()) {
-      case PENDING -> encoded.setState(MessageState.MESSAGE_STATE_READY);
-      case LEASED -> encoded.setState(MessageState.MESSAGE_STATE_LEASED);
-      case DELAYED -> encoded.setState(MessageState.MESSAGE_STATE_DELAYED);
+      case PENDING -> encoded.setState(MessageState.MESSAGE_STATE_PENDING);
+      case LEASED -> encoded.setState(MessageState.MESSAGE_STATE_RUNNING);
+      case DELAYED ->
+          encoded.setState(
+              message.attempts() == 0
+                  ? MessageState.MESSAGE_STATE_SCHEDULED
+                  : MessageState.MESSAGE_STATE_RETRYING);
     }
     if (peeked.state() != dev.vez.domain.message.MessageState.PENDING) {
       encoded.setRemainingMs(peeked.remainingMillis());
@@ -94,12 +103,12 @@ public final class MaintenanceTypes {
     }
     PeekedMessages.Holder holder = peeked.holder();
     if (holder != null) {
-      encoded.setHolder(
-          Holder.newBuilder()
+      encoded.setWorker(
+          Worker.newBuilder()
               .setAddress(holder.consumer().address())
               .setApiKey(holder.consumer().apiKey())
               .setClient(holder.consumer().software())
-              .setLeasedForMs(holder.leasedForMillis()));
+              .setRunningMs(holder.leasedForMillis()));
     }
     return encoded.build();
   }
@@ -139,11 +148,11 @@ public final class MaintenanceTypes {
     return response.build();
   }
 
-  private static SchedulingKeys keys(EnqueueVerdict verdict) {
-    return SchedulingKeys.newBuilder()
-        .setFairnessKey(verdict.fairnessKey())
+  private static Scheduling keys(EnqueueVerdict verdict) {
+    return Scheduling.newBuilder()
+        .setTenant(verdict.fairnessKey())
         .setWeight(verdict.weight())
-        .addAllThrottleKeys(verdict.throttleKeys())
+        .addAllSharedLimits(verdict.throttleKeys())
         .addAllAmounts(
             verdict.amounts().isEmpty()
                 ? Collections.nCopies(verdict.throttleKeys().size(), 1)

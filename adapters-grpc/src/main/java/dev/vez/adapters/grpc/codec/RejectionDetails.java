@@ -95,7 +95,7 @@ record RejectionDetails(
       case Rejection.KeyBacklogFull(var max, var retryAfterMillis) ->
           of(
                   Code.RESOURCE_EXHAUSTED,
-                  ErrorReason.KEY_BACKLOG_FULL,
+                  ErrorReason.TENANT_BACKLOG_FULL,
                   "%d messages are already pending for the fairness key of this message (limit:"
                       + " backlog.QUEUE/KEY or backlog.QUEUE/*)",
                   max)

@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.vez.domain.message.Bytes;
@@ -20,14 +21,14 @@ import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import dev.vez.protos.fila.v1.ListConfigResponse;
 import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.Message;
-import dev.vez.protos.fila.v1.MessageMetadata;
-import dev.vez.protos.fila.v1.MessageTimestamps;
 import dev.vez.protos.fila.v1.PerFairnessKeyStats;
 import dev.vez.protos.fila.v1.PerThrottleKeyStats;
 import dev.vez.protos.fila.v1.QueueConfig;
 import dev.vez.protos.fila.v1.QueueInfo;
 import dev.vez.protos.vez.v1.GetQueueResponse;
+import dev.vez.protos.vez.v1.Message;
+import dev.vez.protos.vez.v1.MessageMetadata;
+import dev.vez.protos.vez.v1.MessageTimestamps;
 import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.ScriptState;
 import java.io.IOException;
@@ -42,8 +43,23 @@ public final class WireTypes {
 
   private WireTypes() {}
 
+  /** Converts a delivery for {@code fila.v1}. */
   public static ConsumeResponse delivered(Delivery delivery) {
-    return ConsumeResponse.newBuilder().setMessage(message(delivery)).build();
+    dev.vez.domain.message.MessageMetadata info = delivery.message();
+    var message = merge(dev.vez.protos.fila.v1.Message.newBuilder(), delivery.content());
+    message.setId(info.id().toString());
+    message
+        .getMetadataBuilder()
+        .setFairnessKey(delivery.fairnessKey())
+        .setWeight(info.weight())
+        .addAllThrottleKeys(info.throttleKeys())
+        .setAttemptCount(info.attempts())
+        .setQueueId(delivery.queue());
+    message
+        .getTimestampsBuilder()
+        .setEnqueuedAt(timestamp(info.enqueuedAtMillis()))
+        .setLeasedAt(timestamp(delivery.leasedAtMillis()));
+    return ConsumeResponse.newBuilder().setMessage(message).build();
   }
 
   public static Message message(Delivery delivery) {
@@ -52,24 +68,29 @@ public final class WireTypes {
         .setId(info.id().toString())
         .setMetadata(
             MessageMetadata.newBuilder()
-                .setFairnessKey(delivery.fairnessKey())
+                .setTenant(delivery.fairnessKey())
                 .setWeight(info.weight())
-                .addAllThrottleKeys(info.throttleKeys())
-                .setAttemptCount(info.attempts())
-                .setQueueId(delivery.queue()))
+                .addAllSharedLimits(info.throttleKeys())
+                .setAttempts(info.attempts())
+                .setQueue(delivery.queue()))
         .setTimestamps(
             MessageTimestamps.newBuilder()
-                .setEnqueuedAt(timestamp(info.enqueuedAtMillis()))
+                .setPublishedAt(timestamp(info.enqueuedAtMillis()))
                 .setLeasedAt(timestamp(delivery.leasedAtMillis())))
         .build();
   }
 
   /** Returns a message with what its producer has sent. Shares the bytes of the payload. */
   static Message.Builder message(MessageContent content) {
+    return merge(Message.newBuilder(), content);
+  }
+
+  private static <B extends MessageLite.Builder> B merge(B message, MessageContent content) {
     try {
       CodedInputStream encoded = shared(content.encoded()).newCodedInput();
       encoded.enableAliasing(true);
-      return Message.newBuilder().mergeFrom(encoded);
+      message.mergeFrom(encoded);
+      return message;
     } catch (IOException malformed) {
       throw new UncheckedIOException(malformed);
     }

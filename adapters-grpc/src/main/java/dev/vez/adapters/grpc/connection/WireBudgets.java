@@ -40,7 +40,7 @@ public final class WireBudgets implements ServerInterceptor {
       Set.of(
           FilaServiceGrpc.getEnqueueMethod().getFullMethodName(),
           VezServiceGrpc.getPublishMethod().getFullMethodName(),
-          VezServiceGrpc.getPublishBatchMethod().getFullMethodName());
+          VezServiceGrpc.getPublishMessagesMethod().getFullMethodName());
 
   private static final Set<String> CONSUMING =
       Set.of(

@@ -46,17 +46,21 @@ final class VezAdminMethods {
         .unary(
             VezAdminGrpc.getExplainMethod(),
             (request, by) ->
-                request.getLongestWaitFirst() && !request.hasFairnessKey()
+                request.getLongestWaitFirst() && !request.hasTenant()
                     ? queues(by).explainLongestWaits(request.getQueue())
                     : queues(by)
                         .explain(
-                            request.getQueue(),
-                            request.hasFairnessKey() ? request.getFairnessKey() : null),
+                            request.getQueue(), request.hasTenant() ? request.getTenant() : null),
             ExplainResponses::of)
         .unary(
             VezAdminGrpc.getPeekMessagesMethod(),
-            (request, by) -> maintenance(by).peek(MaintenanceTypes.peek(request)),
-            MaintenanceTypes::peeked)
+            (request, by) ->
+                maintenance(by)
+                    .peek(MaintenanceTypes.peek(request))
+                    .thenApply(
+                        result ->
+                            result.map(page -> MaintenanceTypes.peeked(page, request.getState()))),
+            response -> response)
         .unaryLong(
             VezAdminGrpc.getPurgeMessagesMethod(),
             (request, by) ->
@@ -64,7 +68,7 @@ final class VezAdminMethods {
                     .purge(
                         new Purge(
                             request.getQueue(),
-                            request.hasFairnessKey() ? request.getFairnessKey() : null,
+                            request.hasTenant() ? request.getTenant() : null,
                             WireTypes.count(request.getOlderThanMs()))),
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .unary(
@@ -119,9 +123,9 @@ final class VezAdminMethods {
 
   private static Redrive redrive(RedriveRequest request) {
     return new Redrive(
-        request.getDlqQueue(),
+        request.getDeadLetterQueue(),
         WireTypes.count(request.getCount()),
-        request.hasFairnessKey() ? request.getFairnessKey() : null,
+        request.hasTenant() ? request.getTenant() : null,
         request.hasError() ? request.getError() : null,
         Integer.toUnsignedLong(request.getRatePerSecond()),
         request.getDryRun());

@@ -63,8 +63,13 @@ final class VezServiceMethods {
                 VezServiceGrpc.getReceiveMethod(),
                 call -> new ReceiveCall(call, messaging(call), calls, clock))
             .unaryEncoded(
-                VezServiceGrpc.getPublishBatchMethod(), this::publishBatch, response -> response)
-            .unary(VezServiceGrpc.getSettleBatchMethod(), this::settleBatch, response -> response)
+                VezServiceGrpc.getPublishMessagesMethod(),
+                this::publishMessages,
+                response -> response)
+            .unary(
+                VezServiceGrpc.getSettleMessagesMethod(),
+                this::settleMessages,
+                response -> response)
             .build();
   }
 
@@ -74,7 +79,7 @@ final class VezServiceMethods {
       response.addResults(
           switch (result) {
             case CANCELLED -> CancelResult.CANCEL_RESULT_CANCELLED;
-            case IN_FLIGHT -> CancelResult.CANCEL_RESULT_IN_FLIGHT;
+            case IN_FLIGHT -> CancelResult.CANCEL_RESULT_RUNNING;
             case NOT_FOUND -> CancelResult.CANCEL_RESULT_NOT_FOUND;
           });
     }
@@ -85,7 +90,7 @@ final class VezServiceMethods {
     return useCases.messaging(CallOrigin.of(call).caller());
   }
 
-  private CompletionStage<Result<PublishResponse>> publishBatch(
+  private CompletionStage<Result<PublishResponse>> publishMessages(
       Understood<PublishRequest> arrived, CallOrigin origin) {
     long sequence = arrived.request().getSequence(); // So that the request is not kept.
     return useCases
@@ -96,7 +101,7 @@ final class VezServiceMethods {
                 result.map(results -> PublishCodec.response(sequence, Result.accepted(results))));
   }
 
-  private CompletionStage<Result<SettleResponse>> settleBatch(
+  private CompletionStage<Result<SettleResponse>> settleMessages(
       SettleRequest request, CallOrigin origin) {
     long sequence = request.getSequence();
     return switch (SettleCodec.batch(request.getQueue(), request, /* isFromStream= */ false)) {

@@ -48,7 +48,7 @@ class RejectionStatusTest {
             Status.Code.RESOURCE_EXHAUSTED,
             "500 messages are already pending for the fairness key of this message"
                 + " (limit: backlog.QUEUE/KEY or backlog.QUEUE/*)",
-            "KEY_BACKLOG_FULL"),
+            "TENANT_BACKLOG_FULL"),
         Arguments.of(
             new QueueNotFound("orders"),
             Status.Code.NOT_FOUND,

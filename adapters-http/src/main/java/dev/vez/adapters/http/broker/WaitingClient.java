@@ -114,7 +114,7 @@ public final class WaitingClient {
     messages.getDeliveriesList().forEach(each -> unsent.addReleases(each.getLeaseId()));
     if (unsent.getReleasesCount() > 0) {
       // If this fails, the leases expire.
-      var _ = VezServiceGrpc.newFutureStub(broker).settleBatch(unsent.build());
+      var _ = VezServiceGrpc.newFutureStub(broker).settleMessages(unsent.build());
     }
   }
 }

@@ -5,10 +5,10 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import dev.vez.adapters.http.broker.WaitingClient;
-import dev.vez.protos.fila.v1.Message;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Failure;
+import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
@@ -90,7 +90,7 @@ final class MessageOperations {
   private List<PublishResult> publish(String queue, List<SqsRequest> messages) {
     PublishRequest.Builder batch = PublishRequest.newBuilder().setQueue(queue);
     messages.forEach(each -> batch.addMessages(message(queue, each)));
-    return broker.publishBatch(batch.build()).getResultsList();
+    return broker.publishMessages(batch.build()).getResultsList();
   }
 
   private static NewMessage message(String queue, SqsRequest request) {
@@ -161,7 +161,7 @@ final class MessageOperations {
             received
                 .getDeliveriesList()
                 .forEach(each -> leases.addExtends(lease(each.getLeaseId(), visibilitySeconds)));
-            var _ = broker.settleBatch(leases.build());
+            var _ = broker.settleMessages(leases.build());
           }
           JsonObject result = new JsonObject();
           if (!messages.isEmpty()) {
@@ -206,12 +206,12 @@ final class MessageOperations {
     system.addProperty("SenderId", "vez");
     system.addProperty(
         "SentTimestamp",
-        String.valueOf(Timestamps.toMillis(message.getTimestamps().getEnqueuedAt())));
+        String.valueOf(Timestamps.toMillis(message.getTimestamps().getPublishedAt())));
     system.addProperty(
         "ApproximateFirstReceiveTimestamp",
         String.valueOf(Timestamps.toMillis(message.getTimestamps().getLeasedAt())));
     system.addProperty(
-        "ApproximateReceiveCount", String.valueOf(message.getMetadata().getAttemptCount() + 1));
+        "ApproximateReceiveCount", String.valueOf(message.getMetadata().getAttempts() + 1));
     Map.of("MessageGroupId", GROUP, "MessageDeduplicationId", DEDUPLICATION, TRACE_ATTRIBUTE, TRACE)
         .forEach(
             (name, header) -> {
@@ -258,7 +258,7 @@ final class MessageOperations {
       }
     }
     Map<Integer, SqsError> failures =
-        broker.settleBatch(acks.build()).getFailuresList().stream()
+        broker.settleMessages(acks.build()).getFailuresList().stream()
             .collect(Collectors.toMap(SettleFailure::getIndex, each -> error(each.getFailure())));
     for (int i = 0; i < acked.size(); i++) {
       if (failures.containsKey(i)) {
@@ -318,7 +318,7 @@ final class MessageOperations {
    * @param needsLease whether it is an error if the lease has ended
    */
   private void settle(SettleRequest.Builder request, boolean needsLease) {
-    SettleResponse response = broker.settleBatch(request.build());
+    SettleResponse response = broker.settleMessages(request.build());
     if (response.getFailuresCount() > 0) {
       throw error(response.getFailures(0).getFailure());
     }

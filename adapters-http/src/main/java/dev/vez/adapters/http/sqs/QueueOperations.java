@@ -222,7 +222,7 @@ final class QueueOperations {
       // Settles nothing, but fails if there is no such queue.
       var _ =
           VezServiceGrpc.newBlockingStub(channel)
-              .settleBatch(SettleRequest.newBuilder().setQueue(name).build());
+              .settleMessages(SettleRequest.newBuilder().setQueue(name).build());
     } catch (StatusRuntimeException failure) {
       // Producers may not know, and get a better error when they send.
       if (failure.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
@@ -279,7 +279,7 @@ final class QueueOperations {
     }
     RedriveRequest.Builder redrive =
         RedriveRequest.newBuilder()
-            .setDlqQueue(queue)
+            .setDeadLetterQueue(queue)
             .setRatePerSecond(request.number("MaxNumberOfMessagesPerSecond", 500, 0));
     // Finds an invalid request, because nobody waits for the result of the redrive.
     var _ = admin.redrive(redrive.clone().setDryRun(true).build());

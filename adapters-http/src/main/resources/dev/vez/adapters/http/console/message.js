@@ -60,9 +60,9 @@ export async function message(queue, key, id) {
   return [
     title(
       {
-        MESSAGE_STATE_READY: isForDeadLetters(queue) ? 'This message is a dead letter' : 'This message waits',
-        MESSAGE_STATE_LEASED: 'A worker has this message',
-        MESSAGE_STATE_DELAYED: 'This message is delayed',
+        MESSAGE_STATE_PENDING: isForDeadLetters(queue) ? 'This message is a dead letter' : 'This message waits',
+        MESSAGE_STATE_RUNNING: 'A worker has this message',
+        MESSAGE_STATE_SCHEDULED: 'This message is delayed',
       }[state],
       place,
     ),
@@ -71,12 +71,12 @@ export async function message(queue, key, id) {
       [count(metadata.attemptCount), 'failed attempts', metadata.attemptCount > 0],
       found.remainingMs != null && [
         duration(found.remainingMs),
-        state === 'MESSAGE_STATE_LEASED' ? 'until its lease ends' : 'until it is due',
+        state === 'MESSAGE_STATE_RUNNING' ? 'until its lease ends' : 'until it is due',
       ],
       found.expiresInMs != null && [duration(found.expiresInMs), 'until it expires'],
       [bytes(found.payloadBytes), 'of payload'],
     ),
-    state === 'MESSAGE_STATE_LEASED' &&
+    state === 'MESSAGE_STATE_RUNNING' &&
       section(
         'Who has it',
         '',

@@ -59,7 +59,7 @@ function headline(name, state, waiting) {
   const [first] = held.length ? held : waiting;
   if (state.state === 'QUEUE_STATE_PAUSED') return [`${name} is paused`, `${pending} wait until somebody resumes it.`];
   if (!first) return ['Nobody waits', `All messages of ${name} are delivered.`];
-  if (state.state === 'QUEUE_STATE_NO_CONSUMER' && !number(state.inFlight))
+  if (state.state === 'QUEUE_STATE_NO_WORKER' && !number(state.inFlight))
     return ['No worker is connected', `${pending} of ${name} wait for one.`];
   if (!held.length)
     return ['Every tenant gets its turn', `${first.key} has waited longest: ${duration(first.waitedMs)}.`];

@@ -20,9 +20,9 @@ export async function tenant(queue, key) {
     read('vez.v1.VezAdmin/PeekMessages', { queue, fairnessKey: key, state, limit: MESSAGES }, 2_000);
   const [explained, leased, ready, delayed, ...settings] = await Promise.all([
     read('vez.v1.VezAdmin/Explain', { queue, fairnessKey: key }),
-    peek('MESSAGE_STATE_LEASED'),
-    peek('MESSAGE_STATE_READY'),
-    peek('MESSAGE_STATE_DELAYED'),
+    peek('MESSAGE_STATE_RUNNING'),
+    peek('MESSAGE_STATE_PENDING'),
+    peek('MESSAGE_STATE_SCHEDULED'),
     ...SETTINGS.map(each => setting(each, queue, key)),
     setting({ name: 'paused', isOnlyExact: true }, queue, key),
   ]);

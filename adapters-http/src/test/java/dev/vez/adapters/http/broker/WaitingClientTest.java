@@ -99,7 +99,7 @@ final class WaitingClientTest {
                   }
 
                   @Override
-                  public void settleBatch(
+                  public void settleMessages(
                       SettleRequest request, StreamObserver<SettleResponse> client) {
                     settled.complete(request);
                     client.onCompleted();

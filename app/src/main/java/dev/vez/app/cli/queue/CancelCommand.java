@@ -43,7 +43,7 @@ public final class CancelCommand extends BrokerCommand {
       lines.add(
           switch (response.getResults(i)) {
             case CANCEL_RESULT_CANCELLED -> "Cancelled: " + name;
-            case CANCEL_RESULT_IN_FLIGHT -> "In flight: " + name + " will not be delivered again";
+            case CANCEL_RESULT_RUNNING -> "In flight: " + name + " will not be delivered again";
             case CANCEL_RESULT_NOT_FOUND -> "Not found: " + name;
             case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + name;
           });

@@ -6,12 +6,12 @@ import dev.vez.app.cli.support.Columns;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
-import dev.vez.protos.vez.v1.KeyStatus;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.QueueState;
+import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
 import java.util.Comparator;
@@ -45,18 +45,18 @@ public final class ExplainCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     ExplainRequest.Builder request = ExplainRequest.newBuilder().setQueue(queue);
     if (key != null) {
-      request.setFairnessKey(key);
+      request.setTenant(key);
     }
     ExplainResponse explanation = session.call(VezAdminGrpc.getExplainMethod(), request.build());
     print(explanation, this::printForPeople);
     if (key != null
-        && explanation.getKeysList().stream()
-            .anyMatch(status -> status.getReason() == WaitReason.WAIT_REASON_CONCURRENCY)) {
+        && explanation.getTenantsList().stream()
+            .anyMatch(status -> status.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY)) {
       PeekMessagesRequest inFlight =
           PeekMessagesRequest.newBuilder()
               .setQueue(queue)
-              .setFairnessKey(key)
-              .setState(MessageState.MESSAGE_STATE_LEASED)
+              .setTenant(key)
+              .setState(MessageState.MESSAGE_STATE_RUNNING)
               .setLimit(100)
               .build();
       print(session.call(VezAdminGrpc.getPeekMessagesMethod(), inFlight), this::printHolders);
@@ -65,53 +65,55 @@ public final class ExplainCommand extends BrokerCommand {
 
   private void printForPeople(ExplainResponse explanation) {
     if (key != null) {
-      explanation.getKeysList().forEach(this::print);
+      explanation.getTenantsList().forEach(this::print);
     }
     if (key == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       out().println(WaitTexts.of(explanation, queue));
     }
     if (key == null) {
       Columns waiting = new Columns("  ", List.of("WAITING FOR", "KEYS"), 8);
-      explanation.getWaitingList().forEach(each -> waiting.row(WaitTexts.of(each), each.getKeys()));
+      explanation
+          .getWaitingList()
+          .forEach(each -> waiting.row(WaitTexts.of(each), each.getTenants()));
       waiting.print(out());
-      printLongestBacklogs(explanation.getKeysList());
+      printLongestBacklogs(explanation.getTenantsList());
     }
   }
 
   /** Shows whose messages fill the queue. */
-  private void printLongestBacklogs(List<KeyStatus> keys) {
+  private void printLongestBacklogs(List<TenantStatus> keys) {
     Columns columns = new Columns("  ", List.of("LONGEST BACKLOGS", "PENDING"), 8);
     keys.stream()
         .filter(status -> status.getPending() > 0)
-        .sorted(Comparator.comparingLong(KeyStatus::getPending).reversed())
+        .sorted(Comparator.comparingLong(TenantStatus::getPending).reversed())
         .limit(LONGEST_BACKLOGS)
-        .forEach(status -> columns.row(TerminalText.of(status.getKey()), status.getPending()));
+        .forEach(status -> columns.row(TerminalText.of(status.getTenant()), status.getPending()));
     columns.print(out());
   }
 
-  private void print(KeyStatus status) {
+  private void print(TenantStatus status) {
     out()
         .println(
             "%s: %d pending, %d in flight%s."
                 .formatted(
-                    TerminalText.of(status.getKey()),
+                    TerminalText.of(status.getTenant()),
                     status.getPending(),
-                    status.getInFlight(),
-                    status.getDelayed() == 0 ? "" : ", " + status.getDelayed() + " delayed"));
+                    status.getRunning(),
+                    status.getScheduled() == 0 ? "" : ", " + status.getScheduled() + " delayed"));
     if (status.getReason() == WaitReason.WAIT_REASON_NO_MESSAGES) {
       out().println("There is nothing to deliver.");
       return;
     }
     String details = status.hasWaitMs() ? ", in " + status.getWaitMs() + " ms" : "";
-    if (status.getReason() == WaitReason.WAIT_REASON_CONCURRENCY) {
+    if (status.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY) {
       details =
           ": %d of %d in use (concurrency.%s/KEY or concurrency.%s/*)"
-              .formatted(status.getInFlight(), status.getConcurrencyLimit(), queue, queue);
+              .formatted(status.getRunning(), status.getConcurrencyLimit(), queue, queue);
     }
     out()
         .println(
             "Waiting for "
-                + WaitTexts.of(status.getReason(), status.getThrottleKey(), status.getLimit())
+                + WaitTexts.of(status.getReason(), status.getSharedLimit(), status.getLimit())
                 + details
                 + ".");
   }
@@ -119,10 +121,9 @@ public final class ExplainCommand extends BrokerCommand {
   /** Shows who has the messages of the key, because it waits for the end of one of them. */
   private void printHolders(PeekMessagesResponse inFlight) {
     inFlight.getMessagesList().stream()
-        .filter(PeekedMessage::hasHolder)
+        .filter(PeekedMessage::hasWorker)
         .sorted(
-            Comparator.comparingLong(
-                    (PeekedMessage message) -> message.getHolder().getLeasedForMs())
+            Comparator.comparingLong((PeekedMessage message) -> message.getWorker().getRunningMs())
                 .reversed())
         .limit(HOLDERS_MAX)
         .forEach(
@@ -132,6 +133,6 @@ public final class ExplainCommand extends BrokerCommand {
                         "  "
                             + message.getMessage().getId()
                             + ": "
-                            + WaitTexts.of(message.getHolder())));
+                            + WaitTexts.of(message.getWorker())));
   }
 }

@@ -15,8 +15,8 @@ import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.GetQueueRequest;
 import dev.vez.protos.vez.v1.GetQueueResponse;
-import dev.vez.protos.vez.v1.KeyStatus;
 import dev.vez.protos.vez.v1.QueueScript;
+import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.HashMap;
 import java.util.List;
@@ -132,8 +132,8 @@ final class QueueInspectCommand extends QueueSubcommand {
   }
 
   private void print(GetStatsResponse stats, ExplainResponse explanation) {
-    Map<String, KeyStatus> waiting = new HashMap<>();
-    explanation.getKeysList().forEach(key -> waiting.put(key.getKey(), key));
+    Map<String, TenantStatus> waiting = new HashMap<>();
+    explanation.getTenantsList().forEach(key -> waiting.put(key.getTenant(), key));
     Columns keys =
         new Columns(
             "  ",
@@ -143,16 +143,16 @@ final class QueueInspectCommand extends QueueSubcommand {
             8,
             7);
     for (PerFairnessKeyStats key : stats.getPerKeyStatsList()) {
-      KeyStatus status = waiting.get(key.getKey());
+      TenantStatus status = waiting.get(key.getKey());
       keys.row(
           TerminalText.of(key.getKey()),
           key.getPendingCount(),
-          status == null ? "?" : status.getInFlight(),
+          status == null ? "?" : status.getRunning(),
           key.getCurrentDeficit(),
           key.getWeight(),
           status == null
               ? "?"
-              : WaitTexts.of(status.getReason(), status.getThrottleKey(), status.getLimit()));
+              : WaitTexts.of(status.getReason(), status.getSharedLimit(), status.getLimit()));
     }
     Columns throttles = new Columns("  ", List.of("KEY", "TOKENS", "RATE/S", "BURST"), 8, 8, 8);
     for (PerThrottleKeyStats throttle : stats.getPerThrottleStatsList()) {

@@ -37,9 +37,9 @@ final class QueuePeekCommand extends QueueSubcommand {
 
   /** States that can be selected. */
   enum SelectedState {
-    READY(MessageState.MESSAGE_STATE_READY),
-    DELAYED(MessageState.MESSAGE_STATE_DELAYED),
-    LEASED(MessageState.MESSAGE_STATE_LEASED);
+    READY(MessageState.MESSAGE_STATE_PENDING),
+    DELAYED(MessageState.MESSAGE_STATE_SCHEDULED),
+    LEASED(MessageState.MESSAGE_STATE_RUNNING);
 
     private final MessageState state;
 
@@ -94,7 +94,7 @@ final class QueuePeekCommand extends QueueSubcommand {
       request.setState(state.state);
     }
     if (key != null) {
-      request.setFairnessKey(key);
+      request.setTenant(key);
     }
     int left = limit == 0 ? Integer.MAX_VALUE : limit;
     boolean isEmpty = true;
@@ -117,9 +117,10 @@ final class QueuePeekCommand extends QueueSubcommand {
     ReceivedMessage message = ReceivedMessage.of(peeked.getMessage());
     String state =
         switch (peeked.getState()) {
-          case MESSAGE_STATE_READY -> "ready";
-          case MESSAGE_STATE_LEASED -> "leased";
-          case MESSAGE_STATE_DELAYED -> "delayed";
+          case MESSAGE_STATE_PENDING -> "ready";
+          case MESSAGE_STATE_RUNNING -> "leased";
+          case MESSAGE_STATE_SCHEDULED -> "delayed";
+          case MESSAGE_STATE_RETRYING -> "retrying";
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
     String details =
@@ -135,7 +136,7 @@ final class QueuePeekCommand extends QueueSubcommand {
             + (peeked.hasExpiresInMs()
                 ? "  expires in " + WaitTexts.duration(Duration.ofMillis(peeked.getExpiresInMs()))
                 : "")
-            + (peeked.hasHolder() ? "  consumer=" + WaitTexts.of(peeked.getHolder()) : "");
+            + (peeked.hasWorker() ? "  consumer=" + WaitTexts.of(peeked.getWorker()) : "");
     new MessagePrinter(format(), out()).print(message, details, payload);
   }
 }

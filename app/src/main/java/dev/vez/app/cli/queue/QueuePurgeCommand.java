@@ -67,7 +67,7 @@ final class QueuePurgeCommand extends QueueSubcommand {
     PurgeMessagesRequest.Builder request =
         PurgeMessagesRequest.newBuilder().setQueue(queue).setOlderThanMs(olderThan.toMillis());
     if (key != null) {
-      request.setFairnessKey(key);
+      request.setTenant(key);
     }
     PurgeMessagesResponse response =
         session.callForLong(VezAdminGrpc.getPurgeMessagesMethod(), request.build());

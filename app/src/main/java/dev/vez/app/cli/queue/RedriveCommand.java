@@ -69,12 +69,12 @@ public final class RedriveCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     RedriveRequest.Builder request =
         RedriveRequest.newBuilder()
-            .setDlqQueue(queue)
+            .setDeadLetterQueue(queue)
             .setCount(count)
             .setRatePerSecond(rate)
             .setDryRun(dryRun);
     if (key != null) {
-      request.setFairnessKey(key);
+      request.setTenant(key);
     }
     if (error != null) {
       request.setError(error);

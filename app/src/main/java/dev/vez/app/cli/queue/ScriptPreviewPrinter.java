@@ -3,7 +3,7 @@ package dev.vez.app.cli.queue;
 import dev.vez.app.cli.support.Columns;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
-import dev.vez.protos.vez.v1.SchedulingKeys;
+import dev.vez.protos.vez.v1.Scheduling;
 import dev.vez.protos.vez.v1.ScriptPreview;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ final class ScriptPreviewPrinter {
     long changed = 0;
     long failed = 0;
     for (ScriptPreview preview : response.getPreviewsList()) {
-      SchedulingKeys present = preview.getPresent();
-      SchedulingKeys next = preview.getNext();
+      Scheduling present = preview.getPresent();
+      Scheduling next = preview.getNext();
       if (!preview.hasNext()) {
         failed++;
         String error = "error: " + TerminalText.of(preview.getError());
@@ -34,7 +34,7 @@ final class ScriptPreviewPrinter {
       changed += next.equals(present) ? 0 : 1;
       columns.row(
           preview.getMessageId(),
-          change(present.getFairnessKey(), next.getFairnessKey()),
+          change(present.getTenant(), next.getTenant()),
           change(present.getWeight(), next.getWeight()),
           change(throttleKeys(present), throttleKeys(next)));
     }
@@ -45,11 +45,11 @@ final class ScriptPreviewPrinter {
   }
 
   /** Returns keys and amounts, such as {@code api, llm:tokens=950}. An amount of 1 is left out. */
-  private static String throttleKeys(SchedulingKeys keys) {
+  private static String throttleKeys(Scheduling keys) {
     List<String> texts = new ArrayList<>();
-    for (int i = 0; i < keys.getThrottleKeysCount(); i++) {
+    for (int i = 0; i < keys.getSharedLimitsCount(); i++) {
       int amount = i < keys.getAmountsCount() ? keys.getAmounts(i) : 1;
-      texts.add(keys.getThrottleKeys(i) + (amount == 1 ? "" : "=" + amount));
+      texts.add(keys.getSharedLimits(i) + (amount == 1 ? "" : "=" + amount));
     }
     return String.join(", ", texts);
   }

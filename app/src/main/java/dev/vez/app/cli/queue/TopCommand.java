@@ -7,10 +7,10 @@ import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
-import dev.vez.protos.vez.v1.KeyStatus;
 import dev.vez.protos.vez.v1.QueueState;
+import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import dev.vez.protos.vez.v1.WaitingKeys;
+import dev.vez.protos.vez.v1.WaitingTenants;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -90,8 +90,8 @@ public final class TopCommand extends BrokerCommand {
                 queue,
                 state.getPending(),
                 duration(state.getLongestWaitMs()),
-                state.getConsumers(),
-                state.getInFlight(),
+                state.getWorkers(),
+                state.getRunning(),
                 state.getDeadLetters()));
     if (state.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       lines.println(WaitTexts.of(state, queue));
@@ -101,24 +101,24 @@ public final class TopCommand extends BrokerCommand {
         new Columns(
             "  ",
             List.of("KEY", "WORKER TIME", "WAITING", "IN FLIGHT", "LONGEST WAIT", "WAITING FOR"));
-    List<KeyStatus> shown = state.getKeysList().stream().limit(KEYS_MAX).toList();
+    List<TenantStatus> shown = state.getTenantsList().stream().limit(KEYS_MAX).toList();
     shown.forEach(key -> keys.row(row(key)));
     keys.print(lines, "No messages wait.");
     long others =
-        state.getWaitingList().stream().mapToLong(WaitingKeys::getKeys).sum() - shown.size();
+        state.getWaitingList().stream().mapToLong(WaitingTenants::getTenants).sum() - shown.size();
     if (others > 0) {
       lines.println("  and " + others + " more");
     }
   }
 
-  private static Object[] row(KeyStatus key) {
+  private static Object[] row(TenantStatus key) {
     return new Object[] {
-      TerminalText.of(key.getKey()),
+      TerminalText.of(key.getTenant()),
       key.hasWorkerShare() ? Math.round(100 * key.getWorkerShare()) + "%" : "?",
       key.getPending(),
-      key.getInFlight(),
+      key.getRunning(),
       duration(key.getWaitedMs()),
-      WaitTexts.of(key.getReason(), key.getThrottleKey(), key.getLimit())
+      WaitTexts.of(key.getReason(), key.getSharedLimit(), key.getLimit())
     };
   }
 

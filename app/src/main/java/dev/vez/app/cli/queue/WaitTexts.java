@@ -2,10 +2,10 @@ package dev.vez.app.cli.queue;
 
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.protos.vez.v1.ExplainResponse;
-import dev.vez.protos.vez.v1.Holder;
 import dev.vez.protos.vez.v1.LimitStatus;
 import dev.vez.protos.vez.v1.WaitReason;
-import dev.vez.protos.vez.v1.WaitingKeys;
+import dev.vez.protos.vez.v1.WaitingTenants;
+import dev.vez.protos.vez.v1.Worker;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,17 +18,17 @@ final class WaitTexts {
   /** Describes whether a queue delivers messages. */
   static String of(ExplainResponse explanation, String queue) {
     String consumers =
-        explanation.getConsumers() == 1
+        explanation.getWorkers() == 1
             ? "1 consumer is attached"
-            : explanation.getConsumers() + " consumers are attached";
+            : explanation.getWorkers() + " consumers are attached";
     return switch (explanation.getState()) {
       case QUEUE_STATE_DELIVERING -> "Ready to deliver: " + consumers + ".";
       case QUEUE_STATE_PAUSED ->
           "No deliveries: the queue is paused (vez queue resume " + queue + ").";
-      case QUEUE_STATE_NO_CONSUMER -> "No deliveries: no consumer is attached.";
-      case QUEUE_STATE_IN_FLIGHT_LIMIT ->
+      case QUEUE_STATE_NO_WORKER -> "No deliveries: no consumer is attached.";
+      case QUEUE_STATE_RUNNING_LIMIT ->
           "No deliveries: the limit on messages in flight is reached (queue.max_in_flight).";
-      case QUEUE_STATE_NO_CREDIT ->
+      case QUEUE_STATE_WORKERS_BUSY ->
           "No deliveries: " + consumers + ", but none accepts more messages.";
       case QUEUE_STATE_UNSPECIFIED, UNRECOGNIZED ->
           "No deliveries, for a reason that only newer versions know.";
@@ -44,33 +44,33 @@ final class WaitTexts {
     String name = TerminalText.of(throttleKey);
     return switch (reason) {
       case WAIT_REASON_NO_MESSAGES -> "-";
-      case WAIT_REASON_DELAY -> "the end of a delay";
+      case WAIT_REASON_SCHEDULED -> "the end of a delay";
       case WAIT_REASON_TURN -> "its turn";
       case WAIT_REASON_WORKER_TIME -> "other keys to use as much worker time";
-      case WAIT_REASON_CONCURRENCY -> "its concurrency limit";
-      case WAIT_REASON_PAUSED -> "the end of its pause";
-      case WAIT_REASON_KEY_RATE_LIMIT -> "its rate limit";
-      case WAIT_REASON_RATE_LIMIT ->
+      case WAIT_REASON_TENANT_CONCURRENCY -> "its concurrency limit";
+      case WAIT_REASON_TENANT_PAUSED -> "the end of its pause";
+      case WAIT_REASON_TENANT_RATE -> "its rate limit";
+      case WAIT_REASON_SHARED_LIMIT_RATE ->
           "a token of "
               + name
               + (limit.getTokens() < 0 ? " (" + -limit.getTokens() + " in debt)" : "");
-      case WAIT_REASON_THROTTLE_KEY_CONCURRENCY ->
+      case WAIT_REASON_SHARED_LIMIT_CONCURRENCY ->
           "a slot of %s (%d of %d in use)"
-              .formatted(name, limit.getInFlight(), limit.getConcurrencyLimit());
-      case WAIT_REASON_THROTTLE_KEY_PAUSED -> "the end of the pause of " + name;
+              .formatted(name, limit.getRunning(), limit.getConcurrencyLimit());
+      case WAIT_REASON_SHARED_LIMIT_PAUSED -> "the end of the pause of " + name;
       case WAIT_REASON_UNSPECIFIED, UNRECOGNIZED -> "a reason that only newer versions know";
     };
   }
 
   /** Describes who has a message, and since when. */
-  static String of(Holder holder) {
+  static String of(Worker holder) {
     String details =
         Stream.of(holder.getApiKey(), holder.getClient())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     return TerminalText.of(holder.getAddress() + (details.isEmpty() ? "" : " (" + details + ")"))
         + " for "
-        + duration(Duration.ofMillis(holder.getLeasedForMs()));
+        + duration(Duration.ofMillis(holder.getRunningMs()));
   }
 
   /**
@@ -93,9 +93,9 @@ final class WaitTexts {
    * Describes what a group of fairness keys waits for. Those that wait because of limits of their
    * own are not counted separately.
    */
-  static String of(WaitingKeys waiting) {
-    return waiting.getReason() == WaitReason.WAIT_REASON_CONCURRENCY
+  static String of(WaitingTenants waiting) {
+    return waiting.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY
         ? "a limit of its own, or the end of its pause"
-        : of(waiting.getReason(), waiting.getThrottleKey(), waiting.getLimit());
+        : of(waiting.getReason(), waiting.getSharedLimit(), waiting.getLimit());
   }
 }
