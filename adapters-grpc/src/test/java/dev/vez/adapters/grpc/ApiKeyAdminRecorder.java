@@ -21,13 +21,14 @@ final class ApiKeyAdminRecorder implements ApiKeyAdmin {
           1_000,
           2_000,
           false,
+          "",
           List.of(new Grant(Grant.Kind.PRODUCE, "orders.*")));
 
   final List<String> calls = new CopyOnWriteArrayList<>();
 
   @Override
   public CompletionStage<Result<NewApiKey>> create(
-      String name, long expiresAtMillis, boolean isSuperadmin) {
+      String name, long expiresAtMillis, boolean isSuperadmin, String tenant) {
     calls.add("create " + name + " " + expiresAtMillis + " " + isSuperadmin);
     return done(new NewApiKey("key-1", "vez_secret", isSuperadmin));
   }

@@ -83,7 +83,7 @@ class LimitsTest {
                     Long.MAX_VALUE / 2,
                     0,
                     0),
-                withFailures(MessageContent.ofRequest(Bytes.wrap(largest.toByteArray()))),
+                withFailures(MessageContent.ofFilaRequest(Bytes.wrap(largest.toByteArray()))),
                 Long.MAX_VALUE / 2,
                 1,
                 false));

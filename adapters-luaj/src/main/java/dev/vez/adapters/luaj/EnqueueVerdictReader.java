@@ -8,6 +8,7 @@ import dev.vez.lua.vm.ScriptException;
 import dev.vez.lua.vm.StringValue;
 import dev.vez.lua.vm.TableValue;
 import dev.vez.lua.vm.Value;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import java.util.List;
 import java.util.SortedMap;
@@ -43,39 +44,42 @@ final class EnqueueVerdictReader {
   /**
    * Converts the result of a script.
    *
+   * @param tenant of the message; empty for none
    * @throws ScriptException if the result is not a table, or has too many throttle keys
    */
-  EnqueueVerdict read(Value result) {
+  EnqueueVerdict read(Value result, String tenant) {
     if (!(result instanceof TableValue table)) {
       throw ScriptException.of(
           "on_enqueue must return a table, but returned a " + result.typeName() + " value");
     }
     return withThrottleKeys(
-            fairnessKey(execution.index(table, FAIRNESS_KEY)),
+            fairnessKey(execution.index(table, FAIRNESS_KEY), tenant),
             weight(execution.index(table, WEIGHT)),
             execution.index(table, THROTTLE_KEYS))
         .with(timing(table));
   }
 
   /** Durations are read like the delay of an {@code on_failure} script, but may be longer. */
-  private Timing timing(TableValue table) {
+  private RequestedTiming timing(TableValue table) {
     Value name = execution.index(table, NAME);
-    Timing timing =
-        new Timing(
+    RequestedTiming timing =
+        new RequestedTiming(
             millis(execution.index(table, DELAY_MS)),
             millis(execution.index(table, TTL_MS)),
             KeyReader.isKey(name) ? keys.read(name) : "",
-            millis(execution.index(table, MAX_DELAY_MS)));
-    return timing.equals(Timing.NONE) ? Timing.NONE : timing;
+            Math.max(0, millis(execution.index(table, MAX_DELAY_MS))));
+    return timing.equals(RequestedTiming.NONE) ? RequestedTiming.NONE : timing;
   }
 
   private long millis(Value value) {
     double millis = execution.toNumber(value);
-    return millis > 0 ? (long) Math.min(millis, Timing.MILLIS_MAX) : 0; // NaN is not > 0
+    return millis >= 0 // NaN is not >= 0
+        ? (long) Math.min(millis, Timing.MILLIS_MAX)
+        : RequestedTiming.UNSET;
   }
 
-  private String fairnessKey(Value value) {
-    return KeyReader.isKey(value) ? keys.read(value) : EnqueueVerdict.DEFAULT_FAIRNESS_KEY;
+  private String fairnessKey(Value value, String tenant) {
+    return KeyReader.isKey(value) ? keys.read(value) : EnqueueVerdict.keyOf(tenant);
   }
 
   private int weight(Value value) {

@@ -26,6 +26,7 @@ final class LuaEnqueueHook implements EnqueueHook {
     return (execution, function) ->
         new EnqueueVerdictReader(execution, limits)
             .read(
-                execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input)));
+                execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input)),
+                input.tenant());
   }
 }

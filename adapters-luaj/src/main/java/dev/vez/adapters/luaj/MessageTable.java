@@ -9,12 +9,15 @@ import dev.vez.ports.hooks.FailureHook;
 import java.util.Map;
 
 /**
- * Creates the table {@code msg} that is passed to a script. Its headers do not count towards the
- * script's memory limit. Otherwise a producer could make a script fail by sending many headers.
+ * Creates the table {@code msg} that is passed to a script. Its headers and limits do not count
+ * towards the script's memory limit. Otherwise a producer could make a script fail by sending many
+ * headers.
  */
 final class MessageTable {
 
   private static final StringValue HEADERS = StringValue.disclosable("headers");
+  private static final StringValue TENANT = StringValue.disclosable("tenant");
+  private static final StringValue LIMITS = StringValue.disclosable("limits");
   private static final StringValue PAYLOAD_SIZE = StringValue.disclosable("payload_size");
   private static final StringValue QUEUE = StringValue.disclosable("queue");
 
@@ -27,8 +30,8 @@ final class MessageTable {
   private static final StringValue EXPIRED = StringValue.disclosable("expired");
   private static final StringValue DISCONNECTED = StringValue.disclosable("disconnected");
 
-  private static final int FIELDS_OF_ENQUEUE = 3;
-  private static final int FIELDS_OF_FAILURE = 6;
+  private static final int FIELDS_OF_ENQUEUE = 5;
+  private static final int FIELDS_OF_FAILURE = 8;
 
   private MessageTable() {}
 
@@ -36,6 +39,7 @@ final class MessageTable {
     TableValue headers = headers(meter, input.headers());
     TableValue message = TableValue.withRoomFor(meter, FIELDS_OF_ENQUEUE);
     message.set(HEADERS, headers);
+    setTenantAndLimits(meter, message, input.tenant(), input.limits());
     message.set(PAYLOAD_SIZE, NumberValue.of(input.payloadSize()));
     message.set(QUEUE, StringValue.of(input.queue()));
     return message;
@@ -45,6 +49,7 @@ final class MessageTable {
     TableValue headers = headers(meter, input.headers());
     TableValue message = TableValue.withRoomFor(meter, FIELDS_OF_FAILURE);
     message.set(HEADERS, headers);
+    setTenantAndLimits(meter, message, input.tenant(), input.limits());
     message.set(ID, StringValue.of(input.id().toString()));
     message.set(ATTEMPTS, NumberValue.of(input.attempts()));
     message.set(QUEUE, StringValue.of(input.queue()));
@@ -57,6 +62,22 @@ final class MessageTable {
           case DISCONNECTED -> DISCONNECTED;
         });
     return message;
+  }
+
+  /** Without a tenant, {@code msg.tenant} is nil, like a missing header. */
+  private static void setTenantAndLimits(
+      Meter meter, TableValue message, String tenant, Map<String, Integer> all) {
+    if (!tenant.isEmpty()) {
+      message.set(TENANT, StringValue.of(tenant));
+    }
+    if (all.isEmpty()) {
+      message.set(LIMITS, new TableValue(meter));
+      return;
+    }
+    meter.release(TableValue.entryBytes(all.size()));
+    TableValue limits = TableValue.withRoomFor(meter, all.size());
+    all.forEach((name, amount) -> limits.set(StringValue.of(name), NumberValue.of(amount)));
+    message.set(LIMITS, limits);
   }
 
   private static TableValue headers(Meter meter, Map<String, String> all) {

@@ -62,7 +62,14 @@ class FailureVerdictTest {
     assertThat(
             hook.run(
                 new FailureHook.Input(
-                    "orders", new MessageId(1, 2), Map.of("expected", reason), 1, "", kind)))
+                    "orders",
+                    new MessageId(1, 2),
+                    Map.of("expected", reason),
+                    1,
+                    "",
+                    kind,
+                    "",
+                    Map.of())))
         .isEqualTo(new Decided<>(new DeadLetter()));
   }
 

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
@@ -201,14 +201,15 @@ class VerdictTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "{}                                          | 0            | 0    | ``  | 0",
+        "{}                                          | -1           | -1   | ``  | 0",
         "{ delay_ms = 1500.7, ttl_ms = '20' }        | 1500         | 20   | ``  | 0",
-        "{ delay_ms = 1e300, ttl_ms = -1 }           | 315360000000 | 0    | ``  | 0",
-        "{ name = 'n', max_delay_ms = 3 }            | 0            | 0    | n   | 3",
-        "{ delay_ms = 'soon', ttl_ms = {}, name = true } | 0        | 0    | ``  | 0",
+        "{ delay_ms = 1e300, ttl_ms = -1 }           | 315360000000 | -1   | ``  | 0",
+        "{ name = 'n', max_delay_ms = 3 }            | -1           | -1   | n   | 3",
+        "{ delay_ms = 'soon', ttl_ms = {}, name = true } | -1       | -1   | ``  | 0",
+        "{ delay_ms = 0, ttl_ms = 0 }                | 0            | 0    | ``  | 0",
       })
   void shouldReadTheSchedule(String value, long delay, long ttl, String name, long maxDelay) {
-    assertThat(verdict(value).timing()).isEqualTo(new Timing(delay, ttl, name, maxDelay));
+    assertThat(verdict(value).timing()).isEqualTo(new RequestedTiming(delay, ttl, name, maxDelay));
   }
 
   /** The script must pay for hashing long keys. */

@@ -144,6 +144,10 @@ final class ApiKeys {
     if (!mayChange(key, byId.get(command.callerId()), now)) {
       return new SetApiKeyGrants.KeyOfOthers();
     }
+    if (!key.tenant().isEmpty()
+        && command.grants().stream().anyMatch(each -> each.kind() != Grant.Kind.PRODUCE)) {
+      return new SetApiKeyGrants.OnlyProduce();
+    }
     ApiKeyRecord changed = key.withGrants(command.grants());
     if (usage.isExceededBy(changed, key, command.keysMax(), now.isGlobalAdmin())) {
       return new CreateApiKey.TooManyKeys();

@@ -110,7 +110,7 @@ final class CatalogueCodec {
     out.fixed(4, hash.getLong()).fixed(5, hash.getLong());
     out.number(6, r.createdAtMillis()).number(7, r.expiresAtMillis()).flag(8, r.isSuperadmin());
     write(9, r.grants(), out);
-    out.text(10, r.createdBy()).text(11, r.sharesLimitsOf());
+    out.text(10, r.createdBy()).text(11, r.sharesLimitsOf()).text(12, r.tenant());
   }
 
   static ApiKeyRecord readApiKey(String id, FieldReader in) {
@@ -126,7 +126,8 @@ final class CatalogueCodec {
         in.flag(8),
         readGrants(9, in),
         in.text(10),
-        in.text(11));
+        in.text(11),
+        in.text(12));
   }
 
   static void write(int field, List<Grant> grants, FieldWriter out) {

@@ -29,6 +29,7 @@ public record SetApiKeyGrants(
       permits GrantsSet,
           OutOfScope,
           KeyOfOthers,
+          OnlyProduce,
           CreateApiKey.TooManyKeys,
           CommandOutcome.ApiKeyNotFound,
           CommandOutcome.CallerRevoked {}
@@ -48,4 +49,7 @@ public record SetApiKeyGrants(
    * client that is not an admin of all queues.
    */
   public record KeyOfOthers() implements Outcome {}
+
+  /** Rejected: the key is bound to a tenant, and a grant is of another kind than produce. */
+  public record OnlyProduce() implements Outcome {}
 }

@@ -17,6 +17,7 @@ import java.util.List;
  * @param createdBy ID of the key that created this one, {@link #BOOTSTRAP_ID} for a bootstrap key,
  *     or empty if no key was required
  * @param sharesLimitsOf ID of the key whose limits this one shares; empty for limits of its own
+ * @param tenant the only tenant for which the key may publish; empty if the key is not bound
  */
 public record ApiKeyRecord(
     String id,
@@ -27,7 +28,8 @@ public record ApiKeyRecord(
     boolean isSuperadmin,
     List<Grant> grants,
     String createdBy,
-    String sharesLimitsOf)
+    String sharesLimitsOf,
+    String tenant)
     implements StateRecord {
 
   /** Stands for the bootstrap keys, which are not in the catalogue. */
@@ -44,7 +46,7 @@ public record ApiKeyRecord(
     }
   }
 
-  /** Creates a key with limits of its own. */
+  /** Creates an unbound key with limits of its own. */
   public ApiKeyRecord(
       String id,
       String name,
@@ -63,7 +65,8 @@ public record ApiKeyRecord(
         isSuperadmin,
         grants,
         createdBy,
-        /* sharesLimitsOf= */ "");
+        /* sharesLimitsOf= */ "",
+        /* tenant= */ "");
   }
 
   /** Returns the ID of the client that this key belongs to: of this key or of another one. */
@@ -87,7 +90,8 @@ public record ApiKeyRecord(
         isSuperadmin,
         newGrants,
         createdBy,
-        sharesLimitsOf);
+        sharesLimitsOf,
+        tenant);
   }
 
   /** Returns this key with the limits of another client. */
@@ -101,6 +105,7 @@ public record ApiKeyRecord(
         isSuperadmin,
         grants,
         createdBy,
-        otherClientId);
+        otherClientId,
+        tenant);
   }
 }

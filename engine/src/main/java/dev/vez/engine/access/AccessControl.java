@@ -301,6 +301,11 @@ public final class AccessControl implements Authentication {
     }
 
     @Override
+    public String tenant() {
+      return key.record().tenant();
+    }
+
+    @Override
     public Permissions permissions() {
       return key.permissions();
     }

@@ -50,7 +50,7 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
 
   private static int textBytes(CatalogueCommand change) {
     return switch (change) {
-      case CreateApiKey(var key, _) -> key.name().length();
+      case CreateApiKey(var key, _) -> key.name().length() + key.tenant().length();
       case SetApiKeyGrants(_, var grants, var patterns, _, _) ->
           grants.stream().mapToInt(each -> each.pattern().length()).sum()
               + patterns.stream().mapToInt(String::length).sum();
@@ -82,6 +82,10 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
           new Rejection.PermissionDenied(
               "only a superadmin can change the permissions of a superadmin key, and only a global"
                   + " admin or its creator those of a new key");
+      case SetApiKeyGrants.OnlyProduce() ->
+          new Rejection.InvalidArgument(
+              "permissions",
+              "Expected only produce permissions, because the key is bound to a tenant");
       case CommandOutcome.CallerRevoked() ->
           new Rejection.Unauthenticated(
               "the caller has no API key, or it was revoked before the change took effect");

@@ -53,7 +53,8 @@ public final class ApiKeyFactory {
   /** A new key and its token. */
   record Created(ApiKeyRecord record, String token) {}
 
-  Created create(String name, long expiresAtMillis, boolean isSuperadmin, String createdBy) {
+  Created create(
+      String name, long expiresAtMillis, boolean isSuperadmin, String tenant, String createdBy) {
     String token = newToken(secrets);
     return new Created(
         new ApiKeyRecord(
@@ -64,7 +65,9 @@ public final class ApiKeyFactory {
             expiresAtMillis,
             isSuperadmin,
             List.of(),
-            createdBy),
+            createdBy,
+            /* sharesLimitsOf= */ "",
+            tenant),
         token);
   }
 }

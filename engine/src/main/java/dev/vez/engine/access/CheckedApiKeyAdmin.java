@@ -35,13 +35,13 @@ record CheckedApiKeyAdmin(
 
   @Override
   public CompletionStage<Result<NewApiKey>> create(
-      String name, long expiresAtMillis, boolean isSuperadmin) {
+      String name, long expiresAtMillis, boolean isSuperadmin, String tenant) {
     return access.run(
         caller,
         permissions -> {
           Rejection refusal = RequiredRole.ANY_ADMIN.check(permissions);
           if (refusal == null) {
-            refusal = checkName(name);
+            refusal = firstOf(checkName(name), checkTenant(tenant, isSuperadmin));
           }
           return refusal == null && isSuperadmin
               ? RequiredRole.SUPERADMIN.check(permissions)
@@ -49,7 +49,7 @@ record CheckedApiKeyAdmin(
         },
         () -> {
           ApiKeyFactory.Created created =
-              newKeys.create(name, expiresAtMillis, isSuperadmin, caller.keyId());
+              newKeys.create(name, expiresAtMillis, isSuperadmin, tenant, caller.keyId());
           return changes
               .commit(new CreateApiKey(created.record(), newKeys.keysMax()))
               .thenApply(
@@ -58,6 +58,13 @@ record CheckedApiKeyAdmin(
                           _ ->
                               new NewApiKey(created.record().id(), created.token(), isSuperadmin)));
         });
+  }
+
+  private static @Nullable Rejection checkTenant(String tenant, boolean isSuperadmin) {
+    return isSuperadmin && !tenant.isEmpty()
+        ? new Rejection.InvalidArgument(
+            "tenant", "Expected no tenant for a superadmin, who may do everything")
+        : RequestValidator.tenant(tenant);
   }
 
   private static @Nullable Rejection checkName(String name) {
@@ -152,6 +159,7 @@ record CheckedApiKeyAdmin(
         key.createdAtMillis(),
         key.expiresAtMillis(),
         key.isSuperadmin(),
+        key.tenant(),
         key.grants());
   }
 }

@@ -12,6 +12,7 @@ import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,15 +25,21 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
     return AccessControl.ifPermitted(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.PRODUCE, batch.queue()),
-        () -> messaging.enqueueBatch(batch));
+        () ->
+            messaging.enqueueBatch(
+                caller.tenant().isEmpty() ? batch : batch.boundTo(caller.tenant())));
   }
 
   @Override
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
+    String tenant = request.tenant().isEmpty() ? caller.tenant() : request.tenant();
     return AccessControl.ifPermitted(
         caller,
-        permissions -> QueuePermission.check(permissions, Grant.Kind.PRODUCE, request.queue()),
-        () -> messaging.cancel(request));
+        permissions ->
+            caller.tenant().isEmpty() || caller.tenant().equals(tenant)
+                ? QueuePermission.check(permissions, Grant.Kind.PRODUCE, request.queue())
+                : Rejection.PermissionDenied.boundTo(caller.tenant()),
+        () -> messaging.cancel(new CancelRequest(request.queue(), tenant, request.names())));
   }
 
   @Override

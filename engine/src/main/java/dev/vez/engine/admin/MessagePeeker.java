@@ -2,13 +2,14 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.engine.admission.RequestValidator;
+import dev.vez.engine.admission.ScopedName;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -19,6 +20,7 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.Holder;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +58,7 @@ final class MessagePeeker {
       problem = checks.fairnessKey(peek.fairnessKey());
     }
     if (problem == null) {
-      problem = RequestValidator.size("name", peek.name(), Timing.NAME_BYTES_MAX);
+      problem = RequestValidator.size("name", peek.name(), RequestedTiming.NAME_BYTES_MAX);
     }
     if (problem == null && (peek.limit() < 0 || peek.limit() > Peek.LIMIT_MAX)) {
       problem =
@@ -116,7 +119,7 @@ final class MessagePeeker {
                       (peek.name().isEmpty()
                               ? queries.messages(
                                   queue, token.state(), peek.fairnessKey(), token.cursor(), limit)
-                              : queries.message(queue, peek.name()))
+                              : queries.message(queue, scopedName()))
                           .map(page -> new Found(page, holders(queries, page))))
               .thenAccept(
                   result -> {
@@ -129,6 +132,10 @@ final class MessagePeeker {
                           answer.complete(Result.rejected(reason));
                     }
                   });
+    }
+
+    private String scopedName() {
+      return ScopedName.of(Objects.requireNonNullElse(peek.fairnessKey(), ""), peek.name());
     }
 
     private Map<MessageId, Holder> holders(QueueQueries queries, MessagePage page) {
@@ -229,16 +236,23 @@ final class MessagePeeker {
     private PeekedMessage shown(MessageView view, StoredMessage stored, @Nullable Holder holder) {
       // Messages that wait for a new key have no end of their delay.
       boolean hasEnd = view.state() != MessageState.PENDING && view.untilMicros() != Long.MAX_VALUE;
+      Lifetime lifetime = view.message().lifetime();
       return new PeekedMessage(
           view.state(),
           view.fairnessKey(),
-          view.message(),
+          view.message()
+              .with(
+                  new Lifetime(
+                      ScopedName.nameOf(lifetime.name()),
+                      lifetime.sinceMicros(),
+                      lifetime.expiresMicros()),
+                  view.message().enqueuedAtMillis()),
           stored.content(),
           stored.payloadBytes(),
           hasEnd ? millisUntil(view.untilMicros()) : 0,
-          view.state() == MessageState.LEASED || view.message().lifetime().expiresMicros() == 0
+          view.state() == MessageState.LEASED || lifetime.expiresMicros() == 0
               ? -1
-              : millisUntil(view.message().lifetime().expiresMicros()),
+              : millisUntil(lifetime.expiresMicros()),
           holder);
     }
 

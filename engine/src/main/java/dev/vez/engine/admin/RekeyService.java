@@ -188,7 +188,8 @@ final class RekeyService {
       String script,
       boolean isRestricted,
       CompletableFuture<Result<ScriptPreview.Sample>> answer) {
-    EnqueueHook hook = _ -> new HookResult.Decided<>(EnqueueVerdict.DEFAULT);
+    EnqueueHook hook =
+        input -> new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()));
     if (!script.isEmpty()) {
       HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue) : compiler;
       switch (permitted.compileOnEnqueue(script)) {
@@ -245,9 +246,7 @@ final class RekeyService {
           ScriptRunner.caught(
               hook,
               each ->
-                  each.run(
-                      new EnqueueHook.Input(
-                          queue, stored.content().headers(), stored.payloadBytes())));
+                  each.run(EnqueueHook.Input.of(queue, stored.content(), stored.payloadBytes())));
       previews.add(preview(sample.messages().get(next), result));
       if (result instanceof HookResult.Failed<EnqueueVerdict>(var cause, _)
           && cause == HookResult.Cause.LIMIT) {

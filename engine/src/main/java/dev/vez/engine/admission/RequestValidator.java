@@ -3,10 +3,12 @@ package dev.vez.engine.admission;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.result.Rejection;
@@ -74,7 +76,7 @@ public final class RequestValidator {
         : exceeded(field, "settlements", SettleBatch.SETTLEMENTS_MAX, settlements);
   }
 
-  /** Checks headers, payload and idempotency key of a message. */
+  /** Checks all fields of a message. */
   public @Nullable InvalidArgument message(EnqueueBatch.Message message) {
     Map<String, String> headers = message.content().headers();
     if (headers.size() > limits.headersMax()) {
@@ -102,16 +104,47 @@ public final class RequestValidator {
     }
     InvalidArgument problem =
         size("idempotency_key", message.idempotencyKey(), EnqueueBatch.IDEMPOTENCY_KEY_BYTES_MAX);
+    if (problem == null) {
+      problem = tenant(message.content().tenant());
+    }
+    if (problem == null) {
+      problem = amounts(message.content().limits());
+    }
     return problem == null ? timing(message.timing()) : problem;
   }
 
-  private static @Nullable InvalidArgument timing(Timing timing) {
-    if (timing.equals(Timing.NONE)) {
+  /** Checks a tenant as producers send it; empty for none. */
+  public static @Nullable InvalidArgument tenant(String tenant) {
+    return size("tenant", tenant, EnqueueBatch.TENANT_BYTES_MAX);
+  }
+
+  private @Nullable InvalidArgument amounts(Map<String, Integer> amounts) {
+    if (amounts.size() > limits.throttleKeysMax()) {
+      return exceeded("limits", "shared limits", limits.throttleKeysMax(), amounts.size());
+    }
+    for (Map.Entry<String, Integer> each : amounts.entrySet()) {
+      long name = Utf8.sizeOf(each.getKey());
+      if (name > limits.keyBytesMax()) {
+        return exceeded(
+            "limits", "bytes in the name of a shared limit", limits.keyBytesMax(), name);
+      }
+      if (each.getValue() < 1 || each.getValue() > ThrottleAmount.MAX) {
+        return new InvalidArgument(
+            "limits",
+            "Expected an amount from 1 to %d, but got %d"
+                .formatted(ThrottleAmount.MAX, Integer.toUnsignedLong(each.getValue())));
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable InvalidArgument timing(RequestedTiming timing) {
+    if (timing.equals(RequestedTiming.NONE)) {
       return null;
     }
-    InvalidArgument problem = duration("delay_ms", timing.delayMillis(), 0);
+    InvalidArgument problem = duration("delay_ms", timing.delayMillis());
     if (problem == null) {
-      problem = duration("ttl_ms", timing.ttlMillis(), 0);
+      problem = duration("ttl_ms", timing.ttlMillis());
     }
     if (problem == null && timing.maxDelayMillis() != 0) {
       problem =
@@ -123,19 +156,19 @@ public final class RequestValidator {
                       "max_delay_ms",
                       "Expected at least delay_ms (%d), but got %d"
                           .formatted(timing.delayMillis(), timing.maxDelayMillis()))
-                  : duration("max_delay_ms", timing.maxDelayMillis(), 0);
+                  : duration("max_delay_ms", timing.maxDelayMillis());
     }
-    return problem == null ? size("name", timing.name(), Timing.NAME_BYTES_MAX) : problem;
+    return problem == null ? size("name", timing.name(), RequestedTiming.NAME_BYTES_MAX) : problem;
   }
 
-  private static @Nullable InvalidArgument duration(String field, long millis, long min) {
-    if (millis >= min && millis <= Timing.MILLIS_MAX) {
+  private static @Nullable InvalidArgument duration(String field, long millis) {
+    if (millis >= RequestedTiming.UNSET && millis <= Timing.MILLIS_MAX) {
       return null;
     }
     return new InvalidArgument(
         field,
-        "Expected a duration of %d to %d milliseconds (ten years), but got %d"
-            .formatted(min, Timing.MILLIS_MAX, millis));
+        "Expected a duration of 0 to %d milliseconds (ten years), but got %d"
+            .formatted(Timing.MILLIS_MAX, millis));
   }
 
   /** Checks the names of messages to cancel. */
@@ -147,7 +180,7 @@ public final class RequestValidator {
       return exceeded(field, "names", CancelRequest.NAMES_MAX, names.size());
     }
     for (String name : names) {
-      InvalidArgument problem = size(field, name, Timing.NAME_BYTES_MAX);
+      InvalidArgument problem = size(field, name, RequestedTiming.NAME_BYTES_MAX);
       if (problem != null) {
         return problem;
       }
@@ -182,7 +215,7 @@ public final class RequestValidator {
         return problem;
       }
     }
-    return size("name", verdict.timing().name(), Timing.NAME_BYTES_MAX);
+    return size("name", verdict.timing().name(), RequestedTiming.NAME_BYTES_MAX);
   }
 
   /** Checks the source of a script. */

@@ -52,7 +52,7 @@ final class EnqueueHookStage {
   HookResult<EnqueueVerdict> decide(QueueDescriptor queue, EnqueueHook.Input input) {
     QueueScript<EnqueueHook> script = queue.onEnqueue();
     if (script == null) {
-      return new HookResult.Decided<>(EnqueueVerdict.DEFAULT);
+      return new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()));
     }
     return runner.isEnabled()
         ? run(script, input)
@@ -92,14 +92,14 @@ final class EnqueueHookStage {
       return;
     }
     if (script == null) {
-      resolveNext(call, EnqueueVerdict.DEFAULT);
+      resolveNext(call, EnqueueVerdict.withoutScript(call.next().content().tenant()));
       return;
     }
     switch (run(script, call.hookInput())) {
       case HookResult.Decided<EnqueueVerdict>(var verdict) -> resolveNext(call, verdict);
       case HookResult.Failed<EnqueueVerdict>(var cause, var reason) -> {
         if (runner.isReplacedByDefaults(cause)) {
-          resolveNext(call, EnqueueVerdict.DEFAULT);
+          resolveNext(call, EnqueueVerdict.withoutScript(call.next().content().tenant()));
         } else {
           call.rejectNext(new Rejection.ScriptFailed(call.queue().name(), reason));
         }
@@ -107,9 +107,14 @@ final class EnqueueHookStage {
     }
   }
 
-  /** Rejects the next message if it exceeds a limit. A single message was checked on arrival. */
+  /**
+   * Rejects the next message if it is invalid or forbidden. A single one was validated on arrival.
+   */
   private boolean isRefused(PendingEnqueue call) {
     Rejection problem = call.isSingle() ? null : checks.message(call.next());
+    if (problem == null) {
+      problem = call.forbidden();
+    }
     if (problem != null) {
       call.rejectNext(problem);
     }

@@ -123,14 +123,17 @@ final class FailureHookStage {
     }
 
     private void judge(LeaseRecord lease, Bytes payload) {
+      MessageContent content = new MessageContent(payload);
       FailureHook.Input input =
           new FailureHook.Input(
               queue.name(),
               message,
-              new MessageContent(payload).headers(),
+              content.headers(),
               lease.message().nextAttempt(),
               unjudged.error(),
-              unjudged.kind());
+              unjudged.kind(),
+              content.tenant(),
+              content.limits());
       NackVerdict verdict =
           switch (runner.run(script, hook -> hook.run(input))) {
             case HookResult.Decided<NackVerdict>(NackVerdict.Pause(var millis, var throttleKey))

@@ -16,6 +16,7 @@ import dev.vez.engine.admission.Admission;
 import dev.vez.engine.admission.DiskReserve;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
+import dev.vez.engine.admission.ScopedName;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -160,13 +161,21 @@ public final class MessagingService implements Messaging, FailureJudge {
     if (refusal == null) {
       refusal = RequestValidator.names("names", request.names());
     }
+    if (refusal == null) {
+      refusal = RequestValidator.tenant(request.tenant());
+    }
     if (refusal != null) {
       return rejected(refusal);
     }
     QueueDescriptor queue = catalogue.find(request.queue());
     return queue == null
         ? notFound(request.queue(), null)
-        : submitted(new PendingSettlement.Cancellation(queue, request.names()));
+        : submitted(
+            new PendingSettlement.Cancellation(
+                queue,
+                request.names().stream()
+                    .map(name -> ScopedName.of(request.tenant(), name))
+                    .toList()));
   }
 
   @Override

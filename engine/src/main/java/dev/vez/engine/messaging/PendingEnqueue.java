@@ -7,6 +7,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.RequestLimits;
+import dev.vez.engine.admission.ScopedName;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.group.CommandRequest;
@@ -15,6 +16,7 @@ import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.limit.Client;
@@ -24,8 +26,8 @@ import dev.vez.ports.result.Result;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to enqueue a batch with one command. Its messages are resolved or rejected one after
@@ -108,7 +110,22 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
 
   EnqueueHook.Input hookInput() {
     MessageContent content = next().content();
-    return new EnqueueHook.Input(queue.name(), content.headers(), content.payload().size());
+    return EnqueueHook.Input.of(queue.name(), content, content.payload().size());
+  }
+
+  /** Returns why the producer's API key may not publish the next message, or null if it may. */
+  @Nullable Rejection forbidden() {
+    if (batch.boundTenant().isEmpty()) {
+      return null;
+    }
+    MessageContent content = next().content();
+    if (!content.tenant().equals(batch.boundTenant())) {
+      return Rejection.PermissionDenied.boundTo(batch.boundTenant());
+    }
+    return content.limits().isEmpty()
+        ? null
+        : new Rejection.PermissionDenied(
+            "an API key that is bound to a tenant cannot send limits: omit them");
   }
 
   /**
@@ -118,14 +135,16 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
    */
   void resolveNext(MessageId id, EnqueueVerdict verdict, long nowMillis) {
     int keys = sizeOf(verdict);
-    if (!Objects.equals(verdict, EnqueueVerdict.DEFAULT)) {
+    String tenant = next().content().tenant();
+    // The memory for the tenant is part of the request.
+    if (!verdict.equals(EnqueueVerdict.withoutScript(tenant))) {
       if (!scriptKeys.take(queue.client(), keys)) {
         rejectNext(scriptKeys.exceeded());
         return;
       }
       keyBytes += keys;
     }
-    Timing timing = next().timing().orElse(verdict.timing());
+    Timing timing = timing(next().timing().orElse(verdict.timing()), tenant);
     NewMessage message =
         new NewMessage(
                 id,
@@ -135,7 +154,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
                 verdict.amounts(),
                 nowMillis,
                 next().content().encoded(),
-                next().idempotencyKey())
+                ScopedName.of(tenant, next().idempotencyKey()))
             .with(timing);
     int size =
         COMMAND_BYTES
@@ -147,13 +166,28 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
       rejectNext(
           new Rejection.ResourceExhausted(
               "server.max_message_bytes",
-              "with the keys of the script, the batch would exceed " + bytesMax + " bytes",
+              "with its tenants and shared limits, the batch would exceed " + bytesMax + " bytes",
               1));
       return;
     }
     messages.add(message);
     results.add(Result.accepted(new EnqueuedMessage(id)));
     bytes += size;
+  }
+
+  /** The maximum delay is at least the delay, and only exists with a name. */
+  private Timing timing(RequestedTiming requested, String tenant) {
+    long delay = Math.max(0, requested.delayMillis());
+    long ttl = Math.max(0, requested.ttlMillis());
+    if (requested.name().isEmpty()) {
+      return delay == 0 && ttl == 0 ? Timing.NONE : new Timing(delay, ttl, "", 0);
+    }
+    long maxDelay = requested.maxDelayMillis();
+    return new Timing(
+        delay,
+        ttl,
+        ScopedName.of(tenant, requested.name()),
+        maxDelay == 0 ? 0 : Math.max(delay, maxDelay));
   }
 
   /** Approximate size of the keys of a message in a log entry. */

@@ -300,7 +300,7 @@ public final class RekeyRunner {
 
     private void decide(MessageView view, StoredMessage stored) {
       EnqueueHook.Input input =
-          new EnqueueHook.Input(queue.name(), stored.content().headers(), stored.payloadBytes());
+          EnqueueHook.Input.of(queue.name(), stored.content(), stored.payloadBytes());
       switch (hooks.decide(queue, input)) {
         case HookResult.Decided<EnqueueVerdict>(var verdict) -> add(view, verdict);
         case HookResult.Failed<EnqueueVerdict>(_, var reason) -> {

@@ -167,7 +167,7 @@ class CheckedQueueAdminTest {
 
   private Caller ownerOf(Grant... grants) {
     ApiKeyAdmin keys = clients.useCases().apiKeys(caller(ROOT));
-    NewApiKey key = node.accepted(keys.create("test", 0, false));
+    NewApiKey key = node.accepted(keys.create("test", 0, false, ""));
     node.accepted(keys.setGrants(key.id(), List.of(grants)));
     return caller(key.token());
   }

@@ -187,9 +187,9 @@ class AccessTest {
         .isInstanceOf(Rejection.PermissionDenied.class);
     assertThat(cluster.rejected(useCases.config(scoped).getConfig("secret")))
         .isInstanceOf(Rejection.PermissionDenied.class);
-    assertThat(cluster.rejected(useCases.apiKeys(scoped).create("root", 0, true)))
+    assertThat(cluster.rejected(useCases.apiKeys(scoped).create("root", 0, true, "")))
         .isInstanceOf(Rejection.PermissionDenied.class);
-    NewApiKey own = cluster.accepted(useCases.apiKeys(scoped).create("own", 0, false));
+    NewApiKey own = cluster.accepted(useCases.apiKeys(scoped).create("own", 0, false, ""));
     cluster.accepted(
         useCases.apiKeys(scoped).setGrants(own.id(), List.of(grant("produce", "orders"))));
     assertThat(
@@ -205,11 +205,12 @@ class AccessTest {
   void shouldCountTheKeysOfAnAdminOfSomeQueuesAsOneClient() {
     startAll();
     Caller scoped = cluster.accepted(callerAt(1, create("scoped", false, "admin").token()));
-    NewApiKey child = cluster.accepted(at(1).useCases().apiKeys(scoped).create("a", 0, false));
+    NewApiKey child = cluster.accepted(at(1).useCases().apiKeys(scoped).create("a", 0, false, ""));
     cluster.accepted(
         at(1).useCases().apiKeys(scoped).setGrants(child.id(), List.of(grant("admin", "orders"))));
     Caller second = cluster.accepted(callerAt(2, child.token()));
-    NewApiKey grandchild = cluster.accepted(at(2).useCases().apiKeys(second).create("b", 0, false));
+    NewApiKey grandchild =
+        cluster.accepted(at(2).useCases().apiKeys(second).create("b", 0, false, ""));
 
     assertThat(scoped.clientId()).isEqualTo(scoped.keyId());
     assertThat(second.clientId()).isEqualTo(scoped.keyId());
@@ -245,7 +246,7 @@ class AccessTest {
   void shouldRejectAnExpiredKeyAlsoIfTheClockGoesBack() {
     startAll();
     long now = cluster.scheduler.process().wallMillis();
-    NewApiKey key = cluster.accepted(admin().create("short", now + 10_000, false));
+    NewApiKey key = cluster.accepted(admin().create("short", now + 10_000, false, ""));
     Caller caller = cluster.accepted(callerAt(1, key.token()));
     assertThat(caller.refusal()).isNull();
 
@@ -276,7 +277,7 @@ class AccessTest {
   }
 
   private NewApiKey create(String name, boolean isSuperadmin, String... kinds) {
-    NewApiKey key = cluster.accepted(admin().create(name, 0, isSuperadmin));
+    NewApiKey key = cluster.accepted(admin().create(name, 0, isSuperadmin, ""));
     if (kinds.length > 0) {
       cluster.accepted(
           admin()

@@ -180,7 +180,8 @@ public final class SampleCommands {
             true,
             List.of(new Grant(Grant.Kind.PRODUCE, "*")),
             "key-2",
-            "key-3");
+            "key-3",
+            "");
     List<SetConfig> entries =
         Stream.of(
                 new ParsedConfigEntry.Text(),

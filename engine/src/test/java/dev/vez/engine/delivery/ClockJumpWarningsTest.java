@@ -3,9 +3,9 @@ package dev.vez.engine.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.message.Timing;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.delivery.RequestedTiming;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +93,6 @@ class ClockJumpWarningsTest {
     return new EnqueueBatch.Message(
         TestNode.message(Map.of(), TestNode.bytes("a")).content(),
         "",
-        new Timing(0, ttl.toMillis(), "", 0));
+        new RequestedTiming(0, ttl.toMillis(), "", 0));
   }
 }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.Timing;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.result.Rejection;
 import java.util.Collections;
@@ -30,7 +30,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldDeliverAfterTheDelayAlsoAfterACrash() {
-    send("reminder", new Timing(5_000, 0, "", 0));
+    send("reminder", new RequestedTiming(5_000, 0, "", 0));
     node.scheduler.advanceMillis(2_000);
     node.crashAndRestart();
     RecordingSink sink = node.consume(QUEUE, 10);
@@ -53,8 +53,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldCancelAndReportWhatWasDropped() {
-    send("first", new Timing(60_000, 0, "n", 0));
-    send("second", new Timing(60_000, 0, "n", 0));
+    send("first", new RequestedTiming(60_000, 0, "n", 0));
+    send("second", new RequestedTiming(60_000, 0, "n", 0));
 
     assertThat(cancel("n", "n", "other"))
         .containsExactly(
@@ -69,8 +69,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldFindAMessageByNameWhereverItIs() {
-    send("other", Timing.NONE);
-    send("named", new Timing(60_000, 30_000, "delayed", 0));
+    send("other", RequestedTiming.NONE);
+    send("named", new RequestedTiming(60_000, 30_000, "delayed", 0));
     assertThat(named("delayed"))
         .satisfies(
             it -> {
@@ -79,7 +79,7 @@ class TimedMessagesTest {
               assertThat(it.expiresInMillis()).isBetween(89_000L, 90_000L);
             });
 
-    send("named", new Timing(0, 0, "ready", 0));
+    send("named", new RequestedTiming(0, 0, "ready", 0));
     assertThat(named("ready").state()).isEqualTo(MessageState.PENDING);
     node.consume(QUEUE, 10);
     node.scheduler.runReady();
@@ -91,11 +91,16 @@ class TimedMessagesTest {
   void shouldUseTheScheduleOfTheScriptOnlyForWhatTheProducerHasNotSet() {
     node.hooks.deciding(
         "script",
-        _ -> new EnqueueVerdict("a", 1, List.of()).with(new Timing(60_000, 1_000, "of script", 0)));
+        _ ->
+            new EnqueueVerdict("a", 1, List.of())
+                .with(new RequestedTiming(60_000, 1_000, "of script", 0)));
     node.createQueue("scripted", "script");
 
-    send("scripted", "m1", Timing.NONE);
-    send("scripted", "m2", new Timing(0, 0, "of producer", 0));
+    send("scripted", "m1", RequestedTiming.NONE);
+    send(
+        "scripted",
+        "m2",
+        new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, "of producer", 0));
 
     assertThat(
             node.accepted(
@@ -145,16 +150,16 @@ class TimedMessagesTest {
             node.rejected(
                 node.engine()
                     .messaging()
-                    .cancel(new CancelRequest(QUEUE, Collections.nCopies(1_001, "n")))))
+                    .cancel(new CancelRequest(QUEUE, "", Collections.nCopies(1_001, "n")))))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(
             node.rejected(
-                node.engine().messaging().cancel(new CancelRequest("missing", List.of("n")))))
+                node.engine().messaging().cancel(new CancelRequest("missing", "", List.of("n")))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
   }
 
   private static CancelRequest request(String... names) {
-    return new CancelRequest(QUEUE, List.of(names));
+    return new CancelRequest(QUEUE, "", List.of(names));
   }
 
   private static EnqueueBatch.Message message(
@@ -162,14 +167,14 @@ class TimedMessagesTest {
     return new EnqueueBatch.Message(
         TestNode.message(Map.of(), TestNode.bytes(body)).content(),
         "",
-        new Timing(delay, ttl, name, maxDelay));
+        new RequestedTiming(delay, ttl, name, maxDelay));
   }
 
-  private void send(String body, Timing timing) {
+  private void send(String body, RequestedTiming timing) {
     send(QUEUE, body, timing);
   }
 
-  private void send(String queue, String body, Timing timing) {
+  private void send(String queue, String body, RequestedTiming timing) {
     EnqueueBatch.Message message =
         message(
             body, timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
@@ -182,7 +187,7 @@ class TimedMessagesTest {
 
   private List<CancelMessages.Result> cancelIn(String queue, String... names) {
     return node.accepted(
-        node.engine().messaging().cancel(new CancelRequest(queue, List.of(names))));
+        node.engine().messaging().cancel(new CancelRequest(queue, "", List.of(names))));
   }
 
   private PeekedMessage named(String name) {

@@ -221,6 +221,7 @@ public final class RandomRecords {
               random.nextBoolean(),
               List.of(new Grant(oneOf(List.of(Grant.Kind.values())), "orders.*")),
               oneOf(FAIRNESS_KEYS),
+              oneOf(FAIRNESS_KEYS),
               oneOf(FAIRNESS_KEYS));
       case 18 -> new AuthenticationRecord();
       default ->

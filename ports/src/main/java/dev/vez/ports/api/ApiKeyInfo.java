@@ -11,6 +11,7 @@ import java.util.List;
  * @param createdAtMillis time of creation, in milliseconds since 1970
  * @param expiresAtMillis when the key expires, in milliseconds since 1970; 0 for never
  * @param isSuperadmin whether the key may do everything
+ * @param tenant the tenant to which the key is bound; empty for none
  * @param grants what the key may do
  */
 public record ApiKeyInfo(
@@ -19,6 +20,7 @@ public record ApiKeyInfo(
     long createdAtMillis,
     long expiresAtMillis,
     boolean isSuperadmin,
+    String tenant,
     List<Grant> grants) {
 
   public ApiKeyInfo {

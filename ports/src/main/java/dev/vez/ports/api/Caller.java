@@ -27,6 +27,11 @@ public interface Caller {
     return keyId();
   }
 
+  /** The only tenant whose messages the caller may publish and cancel; empty for any. */
+  default String tenant() {
+    return "";
+  }
+
   /** What the caller may do now. */
   Permissions permissions();
 

@@ -1,7 +1,7 @@
 package dev.vez.ports.api;
 
-import dev.vez.domain.message.Timing;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.RequestedTiming;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param origin identifies the connection; batches from the same origin for the same queue are
  *     proposed in order of arrival
  * @param stream the stream that sends the batch, null for a unary call
+ * @param boundTenant the tenant to which the producer's API key is bound; empty if the producer may
+ *     name any
  */
 public record EnqueueBatch(
-    String queue, List<Message> messages, long origin, @Nullable BatchStream stream) {
+    String queue,
+    List<Message> messages,
+    long origin,
+    @Nullable BatchStream stream,
+    String boundTenant) {
 
   /** Maximum number of messages in one batch. */
   public static final int MESSAGES_MAX = 1_024;
@@ -23,23 +29,48 @@ public record EnqueueBatch(
   /** Maximum length of an idempotency key in bytes of UTF-8. */
   public static final int IDEMPOTENCY_KEY_BYTES_MAX = 128;
 
+  /** Maximum length of a tenant in bytes of UTF-8. */
+  public static final int TENANT_BYTES_MAX = 128;
+
   public EnqueueBatch {
     messages = List.copyOf(messages);
+  }
+
+  /** Creates a batch of a producer that may name any tenant. */
+  public EnqueueBatch(
+      String queue, List<Message> messages, long origin, @Nullable BatchStream stream) {
+    this(queue, messages, origin, stream, /* boundTenant= */ "");
+  }
+
+  /**
+   * Returns the batch of a producer that is bound to a tenant. Messages without a tenant get it.
+   */
+  public EnqueueBatch boundTo(String tenant) {
+    List<Message> filled =
+        messages.stream()
+            .map(
+                each ->
+                    each.content().tenant().isEmpty()
+                        ? new Message(
+                            each.content().withTenant(tenant), each.idempotencyKey(), each.timing())
+                        : each)
+            .toList();
+    return new EnqueueBatch(queue, filled, origin, stream, tenant);
   }
 
   /**
    * A message to enqueue.
    *
-   * @param content headers, payload, and fields that the broker does not know
+   * @param content headers, payload, tenant, limits, and fields that the broker does not know
    * @param idempotencyKey detects duplicates; at most {@link #IDEMPOTENCY_KEY_BYTES_MAX} bytes,
    *     empty for none
    * @param timing when it is delivered, and which earlier message it replaces
    */
-  public record Message(MessageContent content, String idempotencyKey, Timing timing) {
+  public record Message(MessageContent content, String idempotencyKey, RequestedTiming timing) {
 
-    /** Creates a message that can be delivered at once and for ever. */
+    /** Creates a message that leaves its timing to the queue. */
     public Message(MessageContent content, String idempotencyKey) {
-      this(content, idempotencyKey, Timing.NONE);
+      this(content, idempotencyKey, RequestedTiming.NONE);
     }
   }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param queue name of the queue
  * @param state only shows messages in this state; null for all
  * @param fairnessKey only shows messages with this key; null for all
- * @param name only shows the message with this name; empty for all
+ * @param name only shows the message with this name; empty for all. With a name, {@code
+ *     fairnessKey} is the tenant with which the message was published
  * @param pageToken from the previous page, empty for the first one
  * @param limit maximum number of messages, 1 to {@link #LIMIT_MAX}; 0 for {@link #LIMIT_DEFAULT}
  * @param hasBodies whether to include the bodies of the messages

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * What the producer of a message sends and its consumers get. It remains encoded from the request
  * to the delivery, so a new field needs no code in the broker.
  *
- * <p>The fields are those of {@code fila.v1.Message} in protobuf: headers (2), payload (3), and all
- * from 16 on. The broker sets the other fields of a delivery.
+ * <p>The fields are those of {@code vez.v1.NewMessage} in protobuf: headers (2), payload (3),
+ * tenant (11), limits (12), and all from 16 on. The broker sets the other fields of a delivery.
  *
  * @param encoded the fields, in any order
  */
@@ -24,6 +24,8 @@ public record MessageContent(Bytes encoded) {
 
   private static final int HEADERS = 2;
   private static final int PAYLOAD = 3;
+  private static final int TENANT = 11;
+  private static final int LIMITS = 12;
   private static final int FIRST_OF_CLIENTS = 16;
 
   /** Encodes headers and a payload. */
@@ -46,15 +48,27 @@ public record MessageContent(Bytes encoded) {
    * Returns the content of a message in a request. It shares the array of the request, unless other
    * fields lie in between.
    *
-   * @param message an encoded message with the field numbers of {@code fila.v1.Message}
+   * @param message an encoded {@code vez.v1.NewMessage}
    */
   public static MessageContent ofRequest(Bytes message) {
     return selected(
         message,
-        fields ->
-            fields.number >= FIRST_OF_CLIENTS
-                || fields.isContent(HEADERS)
-                || fields.isContent(PAYLOAD));
+        fields -> isShared(fields) || fields.isContent(TENANT) || fields.isContent(LIMITS));
+  }
+
+  /**
+   * Like {@link #ofRequest}, for a {@code fila.v1.EnqueueRequest}. That protocol has neither tenant
+   * nor limits, so fields with their numbers are unvalidated, and are dropped.
+   */
+  public static MessageContent ofFilaRequest(Bytes message) {
+    return selected(message, MessageContent::isShared);
+  }
+
+  /** Whether the current field is content in both protocols. */
+  private static boolean isShared(FieldScanner fields) {
+    return fields.number >= FIRST_OF_CLIENTS
+        || fields.isContent(HEADERS)
+        || fields.isContent(PAYLOAD);
   }
 
   /** Decodes the headers. Returns an immutable map. */
@@ -81,14 +95,74 @@ public record MessageContent(Bytes encoded) {
 
   /** Returns the payload, which shares the array. */
   public Bytes payload() {
-    Bytes payload = Bytes.EMPTY;
+    return last(PAYLOAD);
+  }
+
+  /** Returns the tenant as the producer has sent it; empty for none. */
+  public String tenant() {
+    Bytes tenant = last(TENANT);
+    return tenant.size() == 0
+        ? ""
+        : new String(tenant.array(), tenant.offset(), tenant.size(), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Decodes the amounts that the producer has given, by shared limit. They are unsigned. Returns an
+   * immutable map.
+   */
+  public Map<String, Integer> limits() {
+    Map<String, Integer> limits = null; // Most messages have none.
     FieldScanner fields = new FieldScanner(encoded);
     while (fields.next()) {
-      if (fields.isContent(PAYLOAD)) {
-        payload = fields.content();
+      if (fields.isContent(LIMITS)) {
+        String name = "";
+        int amount = 0;
+        FieldScanner limit = new FieldScanner(fields.content());
+        while (limit.next()) {
+          if (limit.isContent(1)) {
+            name = limit.text();
+          } else if (limit.isVarint(2)) {
+            amount = limit.value;
+          }
+        }
+        limits = limits == null ? new LinkedHashMap<>() : limits;
+        limits.put(name, amount);
       }
     }
-    return payload;
+    return limits == null ? Map.of() : Collections.unmodifiableMap(limits);
+  }
+
+  /** If a field occurs several times, the last value counts, as in protobuf. */
+  private Bytes last(int field) {
+    Bytes value = Bytes.EMPTY;
+    FieldScanner fields = new FieldScanner(encoded);
+    while (fields.next()) {
+      if (fields.isContent(field)) {
+        value = fields.content();
+      }
+    }
+    return value;
+  }
+
+  /** Returns a copy with another tenant. */
+  public MessageContent withTenant(String tenant) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    write(TENANT, Bytes.wrap(tenant.getBytes(StandardCharsets.UTF_8)), out);
+    return joined(List.of(encoded, Bytes.wrap(out.toByteArray())));
+  }
+
+  /** Returns a copy with more amounts. They replace those of the same shared limits. */
+  public MessageContent withLimits(Map<String, Integer> added) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    added.forEach(
+        (name, amount) -> {
+          ByteArrayOutputStream limit = new ByteArrayOutputStream();
+          write(1, Bytes.wrap(name.getBytes(StandardCharsets.UTF_8)), limit);
+          limit.write(2 << 3 | FieldScanner.VARINT);
+          writeVarint(amount, limit);
+          write(LIMITS, Bytes.wrap(limit.toByteArray()), out);
+        });
+    return joined(List.of(encoded, Bytes.wrap(out.toByteArray())));
   }
 
   /** Returns a copy with more headers. They replace those with the same names. */
@@ -131,13 +205,17 @@ public record MessageContent(Bytes encoded) {
 
   private static void write(int field, Bytes content, ByteArrayOutputStream out) {
     out.write(field << 3 | FieldScanner.LENGTH_PREFIXED);
-    int length = content.size();
-    while (length > 0x7F) {
-      out.write(length | 0x80);
-      length >>>= 7;
-    }
-    out.write(length);
+    writeVarint(content.size(), out);
     out.write(content.array(), content.offset(), content.size());
+  }
+
+  private static void writeVarint(int unsigned, ByteArrayOutputStream out) {
+    int rest = unsigned;
+    while ((rest & ~0x7F) != 0) {
+      out.write(rest | 0x80);
+      rest >>>= 7;
+    }
+    out.write(rest);
   }
 
   /** Reads the fields of a valid protobuf message, one after the other. */
@@ -160,6 +238,12 @@ public record MessageContent(Bytes encoded) {
     /** Number of the current field. */
     private int number;
 
+    /** Wire type of the current field. */
+    private int type;
+
+    /** Value of the current field if it is a varint. */
+    private int value;
+
     /** Where the text, bytes or message in the current field start; -1 if it is a number. */
     private int contentStart;
 
@@ -178,8 +262,9 @@ public record MessageContent(Bytes encoded) {
       contentStart = -1;
       int tag = varint();
       number = tag >>> 3;
-      switch (tag & 7) {
-        case VARINT -> varint();
+      type = tag & 7;
+      switch (type) {
+        case VARINT -> value = varint();
         case FIXED_64 -> at += Long.BYTES;
         case LENGTH_PREFIXED -> {
           int length = varint();
@@ -200,6 +285,10 @@ public record MessageContent(Bytes encoded) {
       return number == expectedNumber && contentStart >= 0;
     }
 
+    boolean isVarint(int expectedNumber) {
+      return number == expectedNumber && type == VARINT;
+    }
+
     Bytes content() {
       return Bytes.wrap(array, contentStart, at - contentStart);
     }
@@ -210,15 +299,15 @@ public record MessageContent(Bytes encoded) {
 
     /** Reads a number. Only its lower 32 bits are needed. */
     private int varint() {
-      int value = 0;
+      int result = 0;
       int shift = 0;
       byte next;
       do {
         next = array[at++];
-        value |= shift < Integer.SIZE ? (next & 0x7F) << shift : 0;
+        result |= shift < Integer.SIZE ? (next & 0x7F) << shift : 0;
         shift += 7;
       } while (next < 0);
-      return value;
+      return result;
     }
   }
 }

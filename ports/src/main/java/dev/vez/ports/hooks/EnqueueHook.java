@@ -1,5 +1,6 @@
 package dev.vez.ports.hooks;
 
+import dev.vez.ports.delivery.MessageContent;
 import java.util.Map;
 
 /** A compiled {@code on_enqueue} script of one queue. Thread-safe; keeps no state between calls. */
@@ -19,6 +20,24 @@ public interface EnqueueHook {
    * @param queue name of the queue
    * @param headers of the message
    * @param payloadSize in bytes
+   * @param tenant as the producer has sent it; empty for none
+   * @param limits the amounts that the producer has given, by shared limit
    */
-  record Input(String queue, Map<String, String> headers, int payloadSize) {}
+  record Input(
+      String queue,
+      Map<String, String> headers,
+      int payloadSize,
+      String tenant,
+      Map<String, Integer> limits) {
+
+    /** Creates the input for a message without tenant and limits. */
+    public Input(String queue, Map<String, String> headers, int payloadSize) {
+      this(queue, headers, payloadSize, "", Map.of());
+    }
+
+    /** Creates the input for a message, whose content may lack the payload. */
+    public static Input of(String queue, MessageContent content, int payloadSize) {
+      return new Input(queue, content.headers(), payloadSize, content.tenant(), content.limits());
+    }
+  }
 }

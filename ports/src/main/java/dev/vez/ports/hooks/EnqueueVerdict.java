@@ -1,13 +1,14 @@
 package dev.vez.ports.hooks;
 
 import dev.vez.domain.message.ThrottleAmount;
-import dev.vez.domain.message.Timing;
+import dev.vez.ports.delivery.RequestedTiming;
 import java.util.List;
 
 /**
  * The result of an {@code on_enqueue} script.
  *
- * @param fairnessKey determines the message's flow, at most {@link #KEY_BYTES_MAX} bytes
+ * @param fairnessKey determines the message's flow, at most {@link #KEY_BYTES_MAX} bytes. If the
+ *     script chooses none, it is {@link #keyOf} the message's tenant
  * @param weight weight of the fairness key, 1 or greater
  * @param throttleKeys names of the limits that apply to the message, at most {@link
  *     #THROTTLE_KEYS_MAX}, each at most {@link #KEY_BYTES_MAX} bytes
@@ -20,9 +21,9 @@ public record EnqueueVerdict(
     int weight,
     List<String> throttleKeys,
     List<Integer> amounts,
-    Timing timing) {
+    RequestedTiming timing) {
 
-  /** The fairness key if no script chooses one. */
+  /** The fairness key of a message without a tenant, if no script chooses one. */
   public static final String DEFAULT_FAIRNESS_KEY = "default";
 
   /** Maximum length of a fairness or throttle key, in bytes of UTF-8. */
@@ -31,10 +32,7 @@ public record EnqueueVerdict(
   /** Maximum number of throttle keys of a message. */
   public static final int THROTTLE_KEYS_MAX = 32;
 
-  /**
-   * Used if there is no script, or if it fails and the node is configured to accept messages
-   * nevertheless.
-   */
+  /** The verdict of a script that chooses nothing for a message without a tenant. */
   public static final EnqueueVerdict DEFAULT =
       new EnqueueVerdict(DEFAULT_FAIRNESS_KEY, 1, List.of());
 
@@ -46,12 +44,27 @@ public record EnqueueVerdict(
   /** A message without a delay, an expiry or a name. */
   public EnqueueVerdict(
       String fairnessKey, int weight, List<String> throttleKeys, List<Integer> amounts) {
-    this(fairnessKey, weight, throttleKeys, amounts, Timing.NONE);
+    this(fairnessKey, weight, throttleKeys, amounts, RequestedTiming.NONE);
+  }
+
+  /** Returns the fairness key of a tenant's messages if no script chooses one. */
+  public static String keyOf(String tenant) {
+    return tenant.isEmpty() ? DEFAULT_FAIRNESS_KEY : tenant;
+  }
+
+  /**
+   * Returns the verdict that applies if there is no script, or if it fails and the node is
+   * configured to accept messages nevertheless.
+   *
+   * @param tenant of the message; empty for none
+   */
+  public static EnqueueVerdict withoutScript(String tenant) {
+    return tenant.isEmpty() ? DEFAULT : new EnqueueVerdict(tenant, 1, List.of());
   }
 
   /** Returns a copy with another timing. */
-  public EnqueueVerdict with(Timing newSchedule) {
-    return new EnqueueVerdict(fairnessKey, weight, throttleKeys, amounts, newSchedule);
+  public EnqueueVerdict with(RequestedTiming newTiming) {
+    return new EnqueueVerdict(fairnessKey, weight, throttleKeys, amounts, newTiming);
   }
 
   public EnqueueVerdict {

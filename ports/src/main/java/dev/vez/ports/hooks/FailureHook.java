@@ -25,6 +25,8 @@ public interface FailureHook {
    * @param attempts number of failed attempts, including this one, 1 or greater
    * @param error the consumer's error text, or empty
    * @param reason how the attempt failed
+   * @param tenant as the producer has sent it; empty for none
+   * @param limits the amounts that the producer has given, by shared limit
    */
   record Input(
       String queue,
@@ -32,12 +34,14 @@ public interface FailureHook {
       Map<String, String> headers,
       int attempts,
       String error,
-      FailedAttempt.Kind reason) {
+      FailedAttempt.Kind reason,
+      String tenant,
+      Map<String, Integer> limits) {
 
-    /** Creates the input for a nack. */
+    /** Creates the input for a nack of a message without tenant and limits. */
     public Input(
         String queue, MessageId id, Map<String, String> headers, int attempts, String error) {
-      this(queue, id, headers, attempts, error, FailedAttempt.Kind.NACKED);
+      this(queue, id, headers, attempts, error, FailedAttempt.Kind.NACKED, "", Map.of());
     }
 
     public Input {

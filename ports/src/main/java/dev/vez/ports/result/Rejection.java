@@ -38,7 +38,15 @@ public sealed interface Rejection {
    *
    * @param problem the missing permission
    */
-  record PermissionDenied(String problem) implements Rejection {}
+  record PermissionDenied(String problem) implements Rejection {
+
+    /** The caller has named another tenant than the one to which its API key is bound. */
+    public static PermissionDenied boundTo(String tenant) {
+      return new PermissionDenied(
+          "this API key is bound to the tenant \"%s\": name this tenant, or none"
+              .formatted(tenant));
+    }
+  }
 
   /** There is no API key with this ID. */
   record ApiKeyNotFound(String keyId) implements Rejection {}

@@ -77,7 +77,7 @@ final class Gateway {
                                     new EnqueueBatch.Message(
                                         MessageContent.of(message.headers(), message.body()),
                                         message.idempotencyKey(),
-                                        message.timing())),
+                                        message.requestedTiming())),
                                 connection.number(),
                                 stream))
                         .thenApply(Result::single),
@@ -98,7 +98,7 @@ final class Gateway {
             call(
                 connection,
                 called,
-                () -> connection.node().messaging().cancel(new CancelRequest(queue, names)),
+                () -> connection.node().messaging().cancel(new CancelRequest(queue, "", names)),
                 _ -> {}));
   }
 

@@ -72,7 +72,7 @@ final class KeyAdministrator {
     if (node != null) {
       int incarnation = node.incarnation();
       world.listen(
-          admin(node).create("key", 0, true),
+          admin(node).create("key", 0, true, ""),
           result -> {
             if (node.isAlive(incarnation)
                 && result instanceof Result.Accepted<NewApiKey>(var created)) {

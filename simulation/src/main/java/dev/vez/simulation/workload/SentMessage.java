@@ -4,6 +4,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.simulation.audit.FailurePlan;
 import java.nio.ByteBuffer;
@@ -69,6 +70,11 @@ record SentMessage(
   SentMessage again(long newNumber) {
     return new SentMessage(
         newNumber, queue, key, amounts, failure, isPoison, isEndless, size, idempotencyKey, timing);
+  }
+
+  RequestedTiming requestedTiming() {
+    return new RequestedTiming(
+        timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
   }
 
   Map<String, String> headers() {

@@ -4,11 +4,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Failure;
@@ -55,14 +55,14 @@ public final class PublishCodec {
     return new EnqueueBatch(request.getQueue(), messages, origin, stream);
   }
 
-  private static Timing timing(NewMessage message) {
-    Timing timing =
-        new Timing(
-            WireTypes.count(message.getDelayMs()),
-            WireTypes.count(message.getTtlMs()),
+  private static RequestedTiming timing(NewMessage message) {
+    RequestedTiming timing =
+        new RequestedTiming(
+            message.hasDelayMs() ? WireTypes.count(message.getDelayMs()) : RequestedTiming.UNSET,
+            message.hasTtlMs() ? WireTypes.count(message.getTtlMs()) : RequestedTiming.UNSET,
             message.getName(),
             WireTypes.count(message.getMaxDelayMs()));
-    return timing.equals(Timing.NONE) ? Timing.NONE : timing;
+    return timing.equals(RequestedTiming.NONE) ? RequestedTiming.NONE : timing;
   }
 
   /** Finds the next message in an encoded request, without copying it. */

@@ -94,7 +94,8 @@ public final class FilaAdminMethods {
                     .create(
                         request.getName(),
                         WireTypes.count(request.getExpiresAtMs()),
-                        request.getIsSuperadmin()),
+                        request.getIsSuperadmin(),
+                        /* tenant= */ ""),
             ApiKeyTypes::created)
         .unary(
             FilaAdminGrpc.getRevokeApiKeyMethod(),

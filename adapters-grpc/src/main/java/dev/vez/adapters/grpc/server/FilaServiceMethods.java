@@ -71,7 +71,7 @@ public final class FilaServiceMethods {
       Understood<EnqueueRequest> arrived, CallOrigin origin) {
     EnqueueBatch.Message message =
         new EnqueueBatch.Message(
-            MessageContent.ofRequest(arrived.encoded()), /* idempotencyKey= */ "");
+            MessageContent.ofFilaRequest(arrived.encoded()), /* idempotencyKey= */ "");
     return useCases
         .messaging(origin.caller())
         .enqueueBatch(EnqueueBatch.of(arrived.request().getQueue(), message, origin.connection()))

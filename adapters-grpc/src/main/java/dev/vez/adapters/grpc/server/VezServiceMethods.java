@@ -57,7 +57,9 @@ final class VezServiceMethods {
                 (request, by) ->
                     useCases
                         .messaging(by.caller())
-                        .cancel(new CancelRequest(request.getQueue(), request.getNamesList())),
+                        .cancel(
+                            new CancelRequest(
+                                request.getQueue(), request.getTenant(), request.getNamesList())),
                 VezServiceMethods::cancelled)
             .stream(
                 VezServiceGrpc.getReceiveMethod(),

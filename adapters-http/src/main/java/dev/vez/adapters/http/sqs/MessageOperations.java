@@ -113,13 +113,17 @@ final class MessageOperations {
         deduplication.isEmpty() && QueueOperations.isFifo(queue)
             ? MessageAttributes.md5(body)
             : deduplication;
-    int delaySeconds = request.number("DelaySeconds", DELAY_SECONDS_MAX, 0);
-    return NewMessage.newBuilder()
-        .setPayload(ByteString.copyFromUtf8(body))
-        .putAllHeaders(headers)
-        .setIdempotencyKey(key)
-        .setDelayMs(TimeUnit.SECONDS.toMillis(delaySeconds))
-        .build();
+    NewMessage.Builder message =
+        NewMessage.newBuilder()
+            .setPayload(ByteString.copyFromUtf8(body))
+            .putAllHeaders(headers)
+            .setIdempotencyKey(key)
+            .setTenant(request.text("MessageGroupId"));
+    int delaySeconds = request.number("DelaySeconds", DELAY_SECONDS_MAX, -1);
+    if (delaySeconds >= 0) {
+      message.setDelayMs(TimeUnit.SECONDS.toMillis(delaySeconds));
+    }
+    return message.build();
   }
 
   /** Returns the digests of a message. Fails if it is invalid, so call this before publishing. */

@@ -5,6 +5,7 @@ import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.FailedAttempt;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.FailureHook;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  vez script run orders.lua --hook on_enqueue --header tenant=acme",
+      "  vez script run orders.lua --hook on_enqueue --tenant acme --header plan=gold",
       "  vez script run orders.lua --hook on_failure --attempts 3 --error 'HTTP 503'"
     })
 final class ScriptRunCommand extends ScriptSubcommand {
@@ -47,6 +48,15 @@ final class ScriptRunCommand extends ScriptSubcommand {
       paramLabel = "NAME=VALUE",
       description = "Header of the message; repeatable.")
   private Map<String, String> headers = new LinkedHashMap<>();
+
+  @Option(names = "--tenant", paramLabel = "NAME", description = "Tenant of the message.")
+  private String tenant = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "NAME=AMOUNT",
+      description = "Amount that the message takes from a shared limit; repeatable.")
+  private Map<String, Integer> limits = new LinkedHashMap<>();
 
   @Option(
       names = "--queue",
@@ -90,12 +100,22 @@ final class ScriptRunCommand extends ScriptSubcommand {
     switch (hook) {
       case ON_ENQUEUE ->
           show(
-              trial.onEnqueue(source(), new EnqueueHook.Input(queue, headers, payloadSize)),
+              trial.onEnqueue(
+                  source(), new EnqueueHook.Input(queue, headers, payloadSize, tenant, limits)),
               ScriptRunCommand::members);
       case ON_FAILURE ->
           show(
               trial.onFailure(
-                  source(), new FailureHook.Input(queue, SAMPLE_ID, headers, attempts, error)),
+                  source(),
+                  new FailureHook.Input(
+                      queue,
+                      SAMPLE_ID,
+                      headers,
+                      attempts,
+                      error,
+                      FailedAttempt.Kind.NACKED,
+                      tenant,
+                      limits)),
               ScriptRunCommand::members);
       default -> throw usageError("--hook: expected on_enqueue or on_failure");
     }

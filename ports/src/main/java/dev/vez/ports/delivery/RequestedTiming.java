@@ -1,0 +1,35 @@
+package dev.vez.ports.delivery;
+
+import dev.vez.domain.message.Timing;
+
+/**
+ * The {@link Timing} that a producer or a script asks for. It can leave the delay and the time to
+ * live open, which differs from asking for 0.
+ *
+ * @param delayMillis as in {@link Timing}, or {@link #UNSET}
+ * @param ttlMillis as in {@link Timing}, or {@link #UNSET}
+ * @param name at most {@link #NAME_BYTES_MAX} bytes; empty for none
+ * @param maxDelayMillis as in {@link Timing}
+ */
+public record RequestedTiming(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
+
+  /** Leaves a duration to the script or the queue. */
+  public static final long UNSET = -1;
+
+  /** Maximum length of a name in bytes of UTF-8. */
+  public static final int NAME_BYTES_MAX = 128;
+
+  /** Asks for nothing. */
+  public static final RequestedTiming NONE = new RequestedTiming(UNSET, UNSET, "", 0);
+
+  /** Returns a copy that takes what is not set from another timing. */
+  public RequestedTiming orElse(RequestedTiming other) {
+    return other.equals(NONE)
+        ? this
+        : new RequestedTiming(
+            delayMillis == UNSET ? other.delayMillis : delayMillis,
+            ttlMillis == UNSET ? other.ttlMillis : ttlMillis,
+            name.isEmpty() ? other.name : name,
+            maxDelayMillis == 0 ? other.maxDelayMillis : maxDelayMillis);
+  }
+}
