@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -46,7 +46,7 @@ class CrashProperties {
     private final SeededRandomSource chances;
     private final TestNode node;
     private final Map<String, CompletableFuture<Result<MessageId>>> enqueues = new HashMap<>();
-    private final Map<String, CompletableFuture<Result<Done>>> acks = new HashMap<>();
+    private final Map<String, CompletableFuture<Result<Settled>>> acks = new HashMap<>();
     private final Set<String> enqueued = new HashSet<>();
     private final Set<String> settled = new HashSet<>();
     private final Set<String> perhapsSettled = new HashSet<>();
@@ -136,7 +136,7 @@ class CrashProperties {
           });
       acks.forEach(
           (body, call) -> {
-            if (call.getNow(Result.rejected(UNANSWERED)) instanceof Result.Accepted<Done>) {
+            if (call.getNow(Result.rejected(UNANSWERED)) instanceof Result.Accepted<Settled>) {
               settled.add(body);
             } else {
               perhapsSettled.add(body);

@@ -7,8 +7,8 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -222,7 +222,7 @@ class DeadLettersTest {
   }
 
   private void nack(Delivery delivery, String error) {
-    Done _ =
+    Settled _ =
         node.accepted(node.nack(delivery.queue(), delivery.message().id(), LeaseId.NONE, error));
     node.scheduler.runReady();
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -53,7 +53,7 @@ class LossyLogProperties {
     private final SeededRandomSource chances;
     private final TestNode node;
     private final Map<String, CompletableFuture<Result<MessageId>>> enqueues = new HashMap<>();
-    private final Map<Delivery, CompletableFuture<Result<Done>>> acks = new HashMap<>();
+    private final Map<Delivery, CompletableFuture<Result<Settled>>> acks = new HashMap<>();
     private final List<Consumer> consumers = new ArrayList<>();
     private final List<RecordingSink> closed = new ArrayList<>();
     private boolean lossy;
@@ -108,16 +108,16 @@ class LossyLogProperties {
     /** Repeats an ack if its outcome is unknown. */
     private void ackAll() {
       for (Delivery delivery : deliveries()) {
-        CompletableFuture<Result<Done>> before = acks.get(delivery);
+        CompletableFuture<Result<Settled>> before = acks.get(delivery);
         if (before == null || isToBeTriedAgain(before)) {
           acks.put(delivery, node.ack(delivery));
         }
       }
     }
 
-    private static boolean isToBeTriedAgain(CompletableFuture<Result<Done>> ack) {
+    private static boolean isToBeTriedAgain(CompletableFuture<Result<Settled>> ack) {
       return ack.isDone()
-          && ack.join() instanceof Result.Rejected<Done>(var reason)
+          && ack.join() instanceof Result.Rejected<Settled>(var reason)
           && !(reason instanceof Rejection.LeaseNotFound)
           && !(reason instanceof Rejection.LeaseLost);
     }

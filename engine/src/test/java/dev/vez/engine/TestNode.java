@@ -29,11 +29,11 @@ import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.FakeHookCompiler;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -320,8 +320,8 @@ public final class TestNode {
   }
 
   /** Settles a message 1,500 times in one batch, and enqueues another one before the answer. */
-  public List<Result<Done>> settleManyAndEnqueue(String queue, Settlement settlement) {
-    CompletionStage<Result<List<Result<Done>>>> settled =
+  public List<Result<Settled>> settleManyAndEnqueue(String queue, Settlement settlement) {
+    CompletionStage<Result<List<Result<Settled>>>> settled =
         engine()
             .messaging()
             .settleBatch(new SettleBatch(queue, Collections.nCopies(1_500, settlement), false));
@@ -329,30 +329,30 @@ public final class TestNode {
     return accepted(settled);
   }
 
-  public CompletableFuture<Result<Done>> ack(Delivery delivery) {
+  public CompletableFuture<Result<Settled>> ack(Delivery delivery) {
     return ack(delivery.queue(), delivery.message().id(), delivery.lease());
   }
 
-  public CompletableFuture<Result<Done>> ack(String queue, MessageId message) {
+  public CompletableFuture<Result<Settled>> ack(String queue, MessageId message) {
     return ack(queue, message, LeaseId.NONE);
   }
 
-  public CompletableFuture<Result<Done>> ack(String queue, MessageId message, LeaseId lease) {
+  public CompletableFuture<Result<Settled>> ack(String queue, MessageId message, LeaseId lease) {
     return settle(queue, new Settlement.Ack(new LeasedMessage(message, lease)));
   }
 
-  public CompletableFuture<Result<Done>> nack(
+  public CompletableFuture<Result<Settled>> nack(
       String queue, MessageId message, LeaseId lease, String error) {
     return settle(queue, new Settlement.Nack(new LeasedMessage(message, lease), error));
   }
 
-  public CompletableFuture<Result<Done>> extend(
+  public CompletableFuture<Result<Settled>> extend(
       String queue, MessageId message, LeaseId lease, long durationMillis) {
     return settle(queue, new Settlement.Extend(new LeasedMessage(message, lease), durationMillis));
   }
 
   /** Settles a message as a unary call does. */
-  private CompletableFuture<Result<Done>> settle(String queue, Settlement settlement) {
+  private CompletableFuture<Result<Settled>> settle(String queue, Settlement settlement) {
     return engine
         .messaging()
         .settleBatch(SettleBatch.of(queue, settlement))

@@ -10,9 +10,9 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.audit.Violation;
@@ -91,7 +91,7 @@ class ShrinkingTest {
     }
 
     @Override
-    public CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch) {
+    public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
       return messaging.settleBatch(batch);
     }
   }

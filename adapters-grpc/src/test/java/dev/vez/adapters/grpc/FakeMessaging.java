@@ -8,9 +8,9 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Collections;
@@ -41,8 +41,8 @@ public final class FakeMessaging implements Messaging {
       () -> CompletableFuture.completedStage(Result.accepted(FIRST_ID));
   public volatile Function<EnqueueBatch, CompletionStage<Result<List<Result<MessageId>>>>> onBatch =
       batch -> each(onEnqueue.get(), batch.messages().size());
-  volatile Supplier<CompletionStage<Result<Done>>> onSettle =
-      () -> CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
+  volatile Supplier<CompletionStage<Result<Settled>>> onSettle =
+      () -> CompletableFuture.completedStage(Result.accepted(Settled.APPLIED));
   public volatile Function<FakeSubscription, CompletionStage<Result<Subscription>>> onSubscribe =
       subscription -> CompletableFuture.completedStage(Result.accepted(subscription));
 
@@ -88,7 +88,7 @@ public final class FakeMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
     settled.add(batch);
     return each(onSettle.get(), batch.settlements().size());
   }

@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
@@ -17,6 +18,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Records requests and returns what a test has set. */
 public final class FakeQueueMaintenance implements QueueMaintenance {
 
+  record Cancelled(String queue, String tenant) {}
+
+  record Stopped(String queue, MessageId message, boolean isDropped) {}
+
   final List<Record> requests = new CopyOnWriteArrayList<>();
   public volatile PeekedMessages peeked = new PeekedMessages(List.of(), "");
 
@@ -24,6 +29,18 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   public CompletionStage<Result<PeekedMessages>> peek(Peek peek) {
     requests.add(peek);
     return CompletableFuture.completedStage(Result.accepted(peeked));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> cancelAll(String queue, String tenant) {
+    requests.add(new Cancelled(queue, tenant));
+    return CompletableFuture.completedStage(Result.accepted(8L));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped) {
+    requests.add(new Stopped(queue, message, isDropped));
+    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
   }
 
   @Override

@@ -4,9 +4,9 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class FakeSubscription implements Subscription {
    * @param granted credit that was granted before this call
    */
   record Asked(
-      SettleBatch batch, long granted, CompletableFuture<Result<List<Result<Done>>>> answer) {}
+      SettleBatch batch, long granted, CompletableFuture<Result<List<Result<Settled>>>> answer) {}
 
   public final SubscribeRequest request;
   public final DeliverySink sink;
@@ -78,8 +78,8 @@ public final class FakeSubscription implements Subscription {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch) {
-    CompletableFuture<Result<List<Result<Done>>>> answer = new CompletableFuture<>();
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch) {
+    CompletableFuture<Result<List<Result<Settled>>>> answer = new CompletableFuture<>();
     settled.add(new Asked(batch, granted.get(), answer));
     return answer;
   }

@@ -12,9 +12,9 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Delivery;
@@ -172,7 +172,7 @@ class SubscribeTest {
     subscription.sink.deliver(Deliveries.delivery(1));
     subscription.sink.deliver(Deliveries.delivery(2, headers(100)));
     subscription.sink.deliver(Deliveries.delivery(3));
-    asked.answer().complete(Result.accepted(List.of(Result.accepted(Done.INSTANCE))));
+    asked.answer().complete(Result.accepted(List.of(Result.accepted(Settled.APPLIED))));
 
     SubscribeResponse first = Eventually.next(subscriber.responses);
     assertThat(first.getSettledCount()).isOne();
@@ -265,7 +265,7 @@ class SubscribeTest {
         .complete(
             Result.accepted(
                 List.of(
-                    Result.accepted(Done.INSTANCE),
+                    Result.accepted(Settled.APPLIED),
                     Result.rejected(new Rejection.LeaseLost("orders", "id")),
                     Result.rejected(new Rejection.LeaseNotFound("orders", "id")),
                     Result.rejected(new Rejection.InvalidArgument("duration_ms", "no")))));
@@ -346,7 +346,7 @@ class SubscribeTest {
     FakeSubscription.Asked asked = Eventually.next(subscription.settled);
     subscriber.finish();
     assertThat(subscription.timesClosed()).isZero();
-    asked.answer().complete(Result.accepted(List.of(Result.accepted(Done.INSTANCE))));
+    asked.answer().complete(Result.accepted(List.of(Result.accepted(Settled.APPLIED))));
 
     assertThat(Eventually.next(subscriber.responses).getSettledCount()).isEqualTo(1);
     assertThat(subscriber.end.get(30, TimeUnit.SECONDS).isOk()).isTrue();

@@ -45,7 +45,7 @@ final class StateMachineRules {
             .should()
             .bePrivate()
             .as("Only a flow changes its fields, because it must mark itself as dirty"),
-        onlyCalledBy(WaitingMessages.class, Backlog.class, "put|replace|remove|removeExpired"),
+        onlyCalledBy(WaitingMessages.class, Backlog.class, "put|replace|remove|removeFirst"),
         onlyCalledBy(WaitingMessages.class, Flow.class, "addDelayed|removeDelayed"),
         onlyCalledBy(EndedMessages.class, MutationBatch.class, "removePayload|removeFailures"));
   }

@@ -34,6 +34,7 @@ import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RevokeApiKeyRequest;
 import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
@@ -55,6 +56,7 @@ import dev.vez.protos.vez.v1.RemoveNodeRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.StartRekeyRequest;
+import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
@@ -305,6 +307,15 @@ final class MethodPermissionsIT {
             VezServiceGrpc.getCancelMethod(),
             Needs.PRODUCE,
             CancelRequest.newBuilder().setQueue("orders.vez").addNames("none").build()),
+        row(
+            VezServiceGrpc.getCancelAllMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            CancelAllRequest.newBuilder().setQueue("orders.vez").setTenant("nobody").build()),
+        row(
+            VezServiceGrpc.getStopJobMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            StopJobRequest.newBuilder().setQueue("orders.vez").setMessageId(UNKNOWN_ID).build(),
+            Status.Code.NOT_FOUND),
         row(VezServiceGrpc.getPublishMessagesMethod(), Needs.PRODUCE, publish),
         row(
             VezServiceGrpc.getReceiveMethod(),

@@ -175,7 +175,8 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
       for (int i = 0; i < sent.settlings().size(); i++) {
         Settling settling = sent.settlings().get(i);
         switch (settled.hasFailure() ? SettleStatus.SETTLE_STATUS_FAILED : settled.getResults(i)) {
-          case SETTLE_STATUS_SETTLED -> subscriber.settled(settling, SettleResult.SETTLED);
+          case SETTLE_STATUS_SETTLED, SETTLE_STATUS_CANCELLED ->
+              subscriber.settled(settling, SettleResult.SETTLED);
           case SETTLE_STATUS_LEASE_LOST -> refused(settling, SettleResult.LEASE_LOST, sent);
           case SETTLE_STATUS_NOT_FOUND -> refused(settling, SettleResult.NOT_FOUND, sent);
           case SETTLE_STATUS_UNSPECIFIED, SETTLE_STATUS_FAILED, UNRECOGNIZED ->

@@ -31,6 +31,7 @@ import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
+import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.command.UpdateQueue;
 import dev.vez.domain.config.ConfigLimits;
@@ -199,6 +200,8 @@ public final class CommandCodec {
         start(18, queue, out);
         names.forEach(name -> out.element(4, name));
       }
+      case StopJob(var queue, var message, var isDropped) ->
+          start(19, queue, message, out).flag(6, isDropped);
       case RekeyMessages c -> {
         start(17, c.queue(), out).position(4, c.sweep().index(), c.sweep().ordinal());
         for (Rekeyed message : c.messages()) {
@@ -317,6 +320,7 @@ public final class CommandCodec {
               in.integer(12),
               in.number(13, EnqueueMessages.UNLIMITED));
       case 18 -> new CancelMessages(queue(in), in.texts(4));
+      case 19 -> new StopJob(queue(in), message(in), in.flag(6));
       case 20 -> new CreateQueue(in.text(2), in.message(3, CatalogueCodec::readConfig));
       case 21 -> new DeleteQueue(in.text(2));
       case 22 ->

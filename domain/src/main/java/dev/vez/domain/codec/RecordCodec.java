@@ -211,7 +211,8 @@ public final class RecordCodec {
         out.end(message);
         out.number(5, r.consumer().term()).number(6, r.consumer().number());
         out.number(7, r.deadlineMicros()).number(10, numberOf(r.state()));
-        out.number(12, r.startMicros()).number(14, r.chargedMicros()).flag(16, r.isLast());
+        out.number(12, r.startMicros()).number(14, r.chargedMicros());
+        out.number(16, numberOf(r.fate())).number(18, r.stopMicros(), LeaseRecord.NOT_STOPPED);
       }
       case DelayedMessageRecord r -> {
         int message = out.begin(2);
@@ -323,7 +324,8 @@ public final class RecordCodec {
             in.constant(10, LeaseRecord.State.values(), RecordCodec::numberOf),
             in.number(12),
             in.number(14),
-            in.flag(16));
+            in.constant(16, LeaseRecord.Fate.values(), RecordCodec::numberOf),
+            in.number(18, LeaseRecord.NOT_STOPPED));
       }
       case RecordKey.OfDelayed(var queue, var fairnessKey, var dueMicros, var position) ->
           new DelayedMessageRecord(
@@ -484,6 +486,14 @@ public final class RecordCodec {
       case NACKED -> 1;
       case EXPIRED -> 2;
       case DISCONNECTED -> 3;
+    };
+  }
+
+  private static int numberOf(LeaseRecord.Fate fate) {
+    return switch (fate) {
+      case KEPT -> 0;
+      case REPLACED -> 1;
+      case CANCELLED -> 2;
     };
   }
 

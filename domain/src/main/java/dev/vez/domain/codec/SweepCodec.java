@@ -21,7 +21,7 @@ final class SweepCodec {
     out.number(4, numberOf(sweep.state()));
     write(5, sweep.next(), out);
     out.number(9, sweep.nextMicros()).number(10, sweep.changed()).number(11, sweep.failed());
-    out.number(12, sweep.endIndex());
+    out.number(12, sweep.endIndex()).number(14, sweep.startMicros());
   }
 
   static Sweep read(FieldReader in) {
@@ -33,13 +33,17 @@ final class SweepCodec {
         in.number(9),
         in.number(10),
         in.number(11),
-        in.number(12));
+        in.number(12),
+        in.number(14));
   }
 
   static void write(SweepTask task, FieldWriter out) {
     switch (task) {
-      case SweepTask.Purge(var fairnessKey, var enqueuedBeforeMillis) ->
-          out.number(1, 1).optional(2, fairnessKey).number(3, enqueuedBeforeMillis, Long.MAX_VALUE);
+      case SweepTask.Purge(var fairnessKey, var enqueuedBeforeMillis, var isCancellation) ->
+          out.number(1, 1)
+              .optional(2, fairnessKey)
+              .number(3, enqueuedBeforeMillis, Long.MAX_VALUE)
+              .flag(4, isCancellation);
       case SweepTask.Redrive(
               var parent,
               var count,
@@ -58,7 +62,7 @@ final class SweepCodec {
 
   static SweepTask readTask(FieldReader in) {
     return switch (in.integer(1)) {
-      case 1 -> new SweepTask.Purge(in.optional(2), in.number(3, Long.MAX_VALUE));
+      case 1 -> new SweepTask.Purge(in.optional(2), in.number(3, Long.MAX_VALUE), in.flag(4));
       case 2 -> {
         String fairnessKey = in.optional(2);
         QueueId parent = in.position(3, QueueId::new);

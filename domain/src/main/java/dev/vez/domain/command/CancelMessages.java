@@ -19,7 +19,7 @@ public record CancelMessages(QueueId queue, List<String> names) implements Messa
   public enum Result {
     /** The message has waited in the queue and is removed. */
     CANCELLED,
-    /** A consumer has the message. It will not be delivered again. */
+    /** A consumer has the message. Its job is told to stop, and it will not be delivered again. */
     IN_FLIGHT,
     /** No message has this name. */
     NOT_FOUND

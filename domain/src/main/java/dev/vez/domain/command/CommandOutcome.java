@@ -22,6 +22,7 @@ public sealed interface CommandOutcome
         GrantCredit.Outcome,
         StartSweep.Outcome,
         CancelMessages.Outcome,
+        StopJob.Outcome,
         CreateQueue.Outcome,
         DeleteQueue.Outcome,
         UpdateQueue.Outcome,
@@ -45,11 +46,15 @@ public sealed interface CommandOutcome
    * has expired.
    */
   record LeaseNotFound()
-      implements AckMessages.MessageOutcome, NackMessage.Outcome, ExtendLease.Outcome {}
+      implements StopJob.Outcome,
+          AckMessages.MessageOutcome,
+          NackMessage.Outcome,
+          ExtendLease.Outcome {}
 
   /** The queue does not exist. */
   record QueueNotFound()
-      implements EnqueueMessages.Outcome,
+      implements StopJob.Outcome,
+          EnqueueMessages.Outcome,
           AckMessages.Outcome,
           NackMessage.Outcome,
           ExtendLease.Outcome,

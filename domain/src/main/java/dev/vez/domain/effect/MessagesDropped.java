@@ -17,7 +17,7 @@ public record MessagesDropped(QueueId queue, Reason reason, int messages) implem
     EXPIRED,
     /** A newer message has the same name. */
     REPLACED,
-    /** A producer has cancelled it. */
+    /** It was cancelled: by name, with all messages of its tenant, or by stopping its job. */
     CANCELLED
   }
 }

@@ -21,6 +21,7 @@ import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
+import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.effect.CloseConsumer;
 import dev.vez.domain.effect.ScheduleTick;
@@ -209,6 +210,7 @@ public class QueueStateMachine implements StateMachine {
       case PauseRedrive c -> parts.sweeps.pause(c);
       case RekeyMessages c -> parts.rekeys.apply(c);
       case CancelMessages c -> parts.timedMessages.cancel(c);
+      case StopJob c -> parts.settlements.stop(c);
     };
   }
 }

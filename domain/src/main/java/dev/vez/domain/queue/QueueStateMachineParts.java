@@ -79,7 +79,7 @@ final class QueueStateMachineParts {
     waiting = new WaitingMessages(group, backlog, names, endedMessages);
     deadLetters = new DeadLetters(group, waiting, names, endedMessages);
     delayedMessages = new DelayedMessages(group, backlog, waiting, deadLetters);
-    timedMessages = new TimedMessages(group, waiting, names, endedMessages);
+    timedMessages = new TimedMessages(group, waiting, names, endedMessages, leases);
     failedDeliveries =
         new FailedDeliveries(group, leases, limitTable, waiting, deadLetters, endedMessages);
     leaseExpiry = new LeaseExpiry(group, leases, failedDeliveries);
@@ -90,7 +90,7 @@ final class QueueStateMachineParts {
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin = new DeficitRoundRobin(group, backlog, waiting, leases, throttler, workerTime);
     messageBrowser = new MessageBrowser(group);
-    sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters);
+    sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases);
     rekeys = new Rekeys(group, waiting);
     catalogue = new Catalogue(group.entry, group.changes, group::rest, this::apply);
 

@@ -20,8 +20,9 @@ import dev.vez.domain.message.MessageMetadata;
  * @param state what has happened to it
  * @param startMicros log time at which it started, 0 if its worker time is not charged
  * @param chargedMicros worker time that its flow has been charged for it so far
- * @param isLast whether the message was replaced or cancelled, so that it does not return to the
- *     queue however the lease ends
+ * @param fate whether the message was replaced or cancelled during the lease
+ * @param stopMicros log time at which the lease ends at the latest, because its job was stopped or
+ *     cancelled; {@link #NOT_STOPPED} otherwise
  */
 public record LeaseRecord(
     QueueId queue,
@@ -34,8 +35,25 @@ public record LeaseRecord(
     State state,
     long startMicros,
     long chargedMicros,
-    boolean isLast)
+    Fate fate,
+    long stopMicros)
     implements StateRecord {
+
+  /** Value of {@code stopMicros} for a job that may run as long as its worker extends the lease. */
+  public static final long NOT_STOPPED = Long.MAX_VALUE;
+
+  /** How long a job that was stopped or cancelled can keep its lease, in microseconds. */
+  public static final long STOP_GRACE_MICROS = 30_000_000;
+
+  /** What happens to the message if the lease ends without an ack. */
+  public enum Fate {
+    /** The message returns to its queue, or becomes a dead letter. */
+    KEPT,
+    /** The message is dropped, because a newer one has its name. Its job is not told to stop. */
+    REPLACED,
+    /** The message is dropped, because it was cancelled. */
+    CANCELLED
+  }
 
   /**
    * What has happened to a lease. The consumer can ack the message in every state, and extend the
@@ -83,7 +101,13 @@ public record LeaseRecord(
         State.ACTIVE,
         0,
         0,
-        /* isLast= */ false);
+        Fate.KEPT,
+        NOT_STOPPED);
+  }
+
+  /** Whether the message does not return to its queue, however the lease ends. */
+  public boolean isLast() {
+    return fate != Fate.KEPT;
   }
 
   @Override

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed number of messages that it has changed, moved or removed
  * @param failed number of messages that it could not change
  * @param endIndex log index at which it finished, 0 if it is in progress
+ * @param startMicros log time in microseconds at which it started
  */
 public record Sweep(
     SweepTask task,
@@ -28,11 +29,12 @@ public record Sweep(
     long nextMicros,
     long changed,
     long failed,
-    long endIndex) {
+    long endIndex,
+    long startMicros) {
 
   /** Creates a sweep that has not examined any message. */
-  public Sweep(SweepTask task, SweepId id, MessageState state, long nextMicros) {
-    this(task, id, state, MessageCursor.START, nextMicros, 0, 0, 0);
+  public Sweep(SweepTask task, SweepId id, MessageState state, long startMicros) {
+    this(task, id, state, MessageCursor.START, startMicros, 0, 0, 0, startMicros);
   }
 
   /** Whether it is in progress. */
@@ -43,6 +45,14 @@ public record Sweep(
   /** Only messages with this key are concerned; null for all. */
   public @Nullable String fairnessKey() {
     return task.fairnessKey();
+  }
+
+  /** Whether it is in progress and cancels all messages of this fairness key. */
+  public boolean isCancelling(String key) {
+    return isRunning()
+        && task instanceof SweepTask.Purge purge
+        && purge.isCancellation()
+        && key.equals(purge.fairnessKey());
   }
 
   /** Whether a message had this position before the sweep started. */
@@ -61,23 +71,40 @@ public record Sweep(
         nextMicros,
         changed + newlyChanged,
         failed + newlyFailed,
-        endIndex);
+        endIndex,
+        startMicros);
   }
 
   /** Returns a copy that continues with the first message of another state. */
   public Sweep continuedWith(MessageState newState) {
     return new Sweep(
-        task, id, newState, MessageCursor.START, nextMicros, changed, failed, endIndex);
+        task,
+        id,
+        newState,
+        MessageCursor.START,
+        nextMicros,
+        changed,
+        failed,
+        endIndex,
+        startMicros);
   }
 
   /** Returns a copy that does not continue before this log time in microseconds. */
   public Sweep restingUntil(long micros) {
-    return new Sweep(task, id, state, next, micros, changed, failed, endIndex);
+    return new Sweep(task, id, state, next, micros, changed, failed, endIndex, startMicros);
   }
 
   /** Returns a copy that has finished, without what only a running sweep needs. */
   public Sweep finished(long index) {
     return new Sweep(
-        task.withoutTexts(), id, state, MessageCursor.START, nextMicros, changed, failed, index);
+        task.withoutTexts(),
+        id,
+        state,
+        MessageCursor.START,
+        nextMicros,
+        changed,
+        failed,
+        index,
+        startMicros);
   }
 }

@@ -17,13 +17,26 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Removes the pending and delayed messages that have arrived before. Leased messages remain.
+   * Removes the pending and delayed messages that have arrived before.
    *
    * @param fairnessKey only removes messages with this key; null for all
    * @param enqueuedBeforeMillis only removes messages that were enqueued before this wall-clock
    *     time in epoch milliseconds; {@link Long#MAX_VALUE} for all
+   * @param isCancellation whether none of these messages may be delivered meanwhile, and leased
+   *     ones are cancelled, too. Otherwise, leased messages remain
    */
-  record Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis) implements SweepTask {
+  record Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis, boolean isCancellation)
+      implements SweepTask {
+
+    /** Creates a purge that leaves leased messages alone. */
+    public Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis) {
+      this(fairnessKey, enqueuedBeforeMillis, false);
+    }
+
+    /** Returns the task that cancels all messages of a tenant. */
+    public static Purge cancelling(String tenant) {
+      return new Purge(tenant, Long.MAX_VALUE, true);
+    }
 
     public Purge {
       if (enqueuedBeforeMillis < 0) {
@@ -34,7 +47,7 @@ public sealed interface SweepTask {
 
     @Override
     public Purge withoutTexts() {
-      return new Purge(null, enqueuedBeforeMillis);
+      return new Purge(null, enqueuedBeforeMillis, isCancellation);
     }
   }
 

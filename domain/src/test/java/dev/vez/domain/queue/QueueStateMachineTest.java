@@ -372,7 +372,7 @@ class QueueStateMachineTest {
     assertThat(
             group.outcome(
                 new ExtendLease(QUEUE, deliver.message().id(), deliver.lease(), 2_000, true)))
-        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 2 * SECOND));
+        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 2 * SECOND, false));
     group.advance(3 * SECOND);
     group.expire();
     assertThat(group.counts().inFlight()).isZero();
@@ -385,9 +385,9 @@ class QueueStateMachineTest {
     Deliver deliver = group.takeDelivered().getFirst();
     MessageId message = deliver.message().id();
     assertThat(group.outcome(new ExtendLease(QUEUE, message, deliver.lease(), 60_000)))
-        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 60 * SECOND));
+        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 60 * SECOND, false));
     assertThat(group.outcome(new ExtendLease(QUEUE, message, deliver.lease(), 1)))
-        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 60 * SECOND));
+        .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 60 * SECOND, false));
     group.advance(31 * SECOND);
     group.expire();
     assertThat(group.counts().inFlight()).isEqualTo(1);

@@ -9,9 +9,9 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
@@ -52,7 +52,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
     return AccessControl.ifPermitted(
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.CONSUME, batch.queue()),

@@ -1,6 +1,7 @@
 package dev.vez.engine.access;
 
 import dev.vez.domain.access.Grant;
+import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
@@ -50,6 +51,22 @@ record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenan
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, purge.queue()),
         () -> maintenance.purge(purge));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> cancelAll(String queue, String tenant) {
+    return access.lasting(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
+        () -> maintenance.cancelAll(queue, tenant));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped) {
+    return access.run(
+        caller,
+        permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
+        () -> maintenance.stopJob(queue, message, isDropped));
   }
 
   /** Scripts of callers who may not read the whole runtime configuration cannot read it either. */

@@ -40,16 +40,24 @@ final class PurgeService {
    * when it has ended.
    */
   void run(Purge purge, CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
-    QueueDescriptor queue = group.catalogue().queues().find(purge.queue());
-    if (queue == null) {
-      answer.complete(Result.rejected(new Rejection.QueueNotFound(purge.queue())));
-      return;
-    }
+
     long enqueuedBeforeMillis =
         purge.olderThanMillis() == 0
             ? Long.MAX_VALUE
             : Math.max(0, clock.wallMillis() - purge.olderThanMillis());
-    SweepTask task = new SweepTask.Purge(purge.fairnessKey(), enqueuedBeforeMillis);
+    start(purge.queue(), new SweepTask.Purge(purge.fairnessKey(), enqueuedBeforeMillis), answer);
+  }
+
+  /** Starts a purge or a cancellation, and completes the answer as {@link #run} does. */
+  void start(
+      String name,
+      SweepTask.Purge task,
+      CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
+    QueueDescriptor queue = group.catalogue().queues().find(name);
+    if (queue == null) {
+      answer.complete(Result.rejected(new Rejection.QueueNotFound(name)));
+      return;
+    }
     new SweepRequest<>(queue, task, group::whenSwept).submitTo(group, answer);
   }
 }

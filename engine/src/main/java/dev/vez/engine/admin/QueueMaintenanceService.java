@@ -1,7 +1,9 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
+import dev.vez.domain.record.SweepTask;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.RequestLimits;
@@ -35,6 +37,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
 
   private final OperationLimit readers = new OperationLimit(READERS_MAX);
   private final AdminCalls calls;
+  private final QueueGroup group;
   private final RequestValidator checks;
   private final MessagePeeker peeker;
   private final PurgeService purging;
@@ -58,6 +61,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
       Clock clock,
       Executor executor) {
     this.calls = calls;
+    this.group = group;
     this.checks = new RequestValidator(limits);
     this.peeker = new MessagePeeker(group);
     this.purging = new PurgeService(group, clock);
@@ -82,6 +86,21 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   public CompletionStage<Result<Long>> purge(Purge purge) {
     return admitUntilStarted(
         PurgeService.check(purge, checks), answer -> purging.run(purge, answer));
+  }
+
+  @Override
+  public CompletionStage<Result<Long>> cancelAll(String queue, String tenant) {
+    Rejection problem = RequestValidator.existingQueue("queue", queue);
+    return admitUntilStarted(
+        problem == null ? checks.effectiveTenant(tenant) : problem,
+        answer -> purging.start(queue, SweepTask.Purge.cancelling(tenant), answer));
+  }
+
+  @Override
+  public CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped) {
+    return calls.admit(
+        RequestValidator.existingQueue("queue", queue),
+        answer -> StopRequest.submit(group, queue, message, isDropped, answer));
   }
 
   @Override

@@ -199,6 +199,14 @@ public final class RequestValidator {
     return key == null ? null : size("fairness_key", key, limits.keyBytesMax());
   }
 
+  /** Checks a required tenant, which a producer or a script may have chosen. */
+  public @Nullable InvalidArgument effectiveTenant(String tenant) {
+    return tenant.isEmpty()
+        ? new InvalidArgument(
+            "tenant", "Expected a tenant, or \"default\" for messages without one, but got none")
+        : size("tenant", tenant, limits.keyBytesMax());
+  }
+
   /** Checks the keys and the weight that a script has chosen. */
   public @Nullable InvalidArgument verdict(EnqueueVerdict verdict) {
     InvalidArgument problem = fairnessKey(verdict.fairnessKey());

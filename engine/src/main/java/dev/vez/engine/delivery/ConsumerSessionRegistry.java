@@ -11,9 +11,9 @@ import dev.vez.engine.group.InternalCommand;
 import dev.vez.engine.group.LeaderTask;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.HashSet;
@@ -85,7 +85,7 @@ final class ConsumerSessionRegistry {
       SubscribeRequest request,
       int maxPerConsumer,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settling) {
+      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settling) {
     ConsumerId id = new ConsumerId(term, lastNumber.incrementAndGet());
     ConsumerSubscription subscription = new ConsumerSubscription(id, request, sink, settling, this);
     ConsumerSession session =

@@ -6,10 +6,10 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Collection;
@@ -35,7 +35,7 @@ final class ConsumerSubscription implements Subscription {
 
   private final ConsumerId id;
   private final SubscribeRequest request;
-  private final Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler;
+  private final Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settler;
   private final ConsumerSessionRegistry consumers;
   private final ConsumerOutput output;
   private final DeliveryCredit credit;
@@ -53,7 +53,7 @@ final class ConsumerSubscription implements Subscription {
       ConsumerId id,
       SubscribeRequest request,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settler,
+      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settler,
       ConsumerSessionRegistry consumers) {
     this.id = id;
     this.request = request;
@@ -131,7 +131,7 @@ final class ConsumerSubscription implements Subscription {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch) {
     for (Settlement each : batch.settlements()) {
       LeaseId lease = each.message().lease();
       if (!(each instanceof Settlement.Extend)) {

@@ -9,6 +9,7 @@ import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.effect.SchedulingRounds;
+import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.effect.ThrottleDecisions;
 import dev.vez.domain.effect.VerdictNeeded;
@@ -71,6 +72,7 @@ record DeliveryBatch(List<Step> steps, Map<MessagePosition, Bytes> readAhead) {
             MessagesDropped _,
             LeaseOverdue _,
             VerdictNeeded _,
+            StoppedAttemptFailed _,
             SchedulingRounds _,
             ThrottleDecisions _ -> {
           // Does not affect consumers.

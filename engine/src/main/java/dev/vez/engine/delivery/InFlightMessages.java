@@ -2,8 +2,10 @@ package dev.vez.engine.delivery;
 
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
+import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.ApplyResult;
@@ -105,6 +107,13 @@ final class InFlightMessages {
           meter.delivered(deliver.fairnessKey());
           messages.put(
               deliver.lease(), new InFlight(session, meter, deliver.fairnessKey(), logTimeMicros));
+        }
+      } else if (effect instanceof StoppedAttemptFailed(_, var lease, var kind, _)
+          && kind == FailedAttempt.Kind.EXPIRED) {
+        ConsumerSession session = holder(lease);
+        if (session != null) {
+          // The consumer has not settled the message, so it has not moved on to the next one.
+          var _ = session.progress().hasStartedExpired(lease);
         }
       }
     }

@@ -38,9 +38,9 @@ import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.WorkerUse;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SerialExecutor;
@@ -266,7 +266,7 @@ public final class QueueGroup {
       QueueId queue,
       SubscribeRequest request,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Done>>>>> settling) {
+      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settling) {
     LeaderTerm current = leaderTerm;
     return current == null
         ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))

@@ -6,10 +6,12 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.StopJob;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.SchedulingRounds;
+import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.effect.ThrottleDecisions;
 import dev.vez.domain.id.QueueId;
@@ -73,6 +75,8 @@ public final class QueueMetrics {
           && sweep.task() instanceof SweepTask.Redrive
           && sweep.changed() > 0) {
         add(of(queue, tallies), QueueEvent.REDRIVEN, sweep.changed());
+      } else if (effect instanceof StoppedAttemptFailed failed) {
+        addFailed(of(failed.queue(), tallies), failed.kind(), 1, failed.isDeadLetter() ? 1 : 0);
       } else if (effect instanceof SchedulingRounds taken) {
         turns.add(taken);
       } else if (effect instanceof ThrottleDecisions asked) {
@@ -155,6 +159,8 @@ public final class QueueMetrics {
       addFailed(of(nack.queue(), tallies), nack.kind(), 1, 0);
     } else if (command instanceof NackMessage nack && outcome instanceof NackMessage.DeadLettered) {
       addFailed(of(nack.queue(), tallies), nack.kind(), 1, 1);
+    } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {
+      add(of(stop.queue(), tallies), QueueEvent.STOPPED, 1);
     } else if (command instanceof FailLeases fail
         && outcome instanceof FailLeases.Failed(var counted, var deadLettered)
         && counted > 0) {

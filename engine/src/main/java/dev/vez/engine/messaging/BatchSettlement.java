@@ -1,7 +1,7 @@
 package dev.vez.engine.messaging;
 
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -24,23 +24,23 @@ final class BatchSettlement {
    * @param acks settles all acks
    * @param one settles any other item
    */
-  static CompletionStage<Result<List<Result<Done>>>> settle(
+  static CompletionStage<Result<List<Result<Settled>>>> settle(
       List<Settlement> settlements,
-      Function<List<Settlement.Ack>, CompletionStage<Result<List<Result<Done>>>>> acks,
-      Function<Settlement, CompletionStage<Result<Done>>> one) {
+      Function<List<Settlement.Ack>, CompletionStage<Result<List<Result<Settled>>>>> acks,
+      Function<Settlement, CompletionStage<Result<Settled>>> one) {
     List<Settlement.Ack> acked =
         settlements.stream()
             .filter(Settlement.Ack.class::isInstance)
             .map(Settlement.Ack.class::cast)
             .toList();
-    CompletableFuture<Result<List<Result<Done>>>> ofAcks =
+    CompletableFuture<Result<List<Result<Settled>>>> ofAcks =
         acked.isEmpty()
             ? CompletableFuture.completedFuture(Result.accepted(List.of()))
             : acks.apply(acked).toCompletableFuture();
     if (acked.size() == settlements.size()) {
       return ofAcks;
     }
-    List<CompletableFuture<Result<Done>>> each = new ArrayList<>(settlements.size());
+    List<CompletableFuture<Result<Settled>>> each = new ArrayList<>(settlements.size());
     int ackCount = 0;
     for (Settlement settlement : settlements) {
       int ack = ackCount;
@@ -50,8 +50,8 @@ final class BatchSettlement {
             ofAcks.thenApply(
                 all ->
                     switch (all) {
-                      case Result.Accepted<List<Result<Done>>>(var results) -> results.get(ack);
-                      case Result.Rejected<List<Result<Done>>>(var reason) ->
+                      case Result.Accepted<List<Result<Settled>>>(var results) -> results.get(ack);
+                      case Result.Rejected<List<Result<Settled>>>(var reason) ->
                           Result.rejected(reason);
                     }));
       } else {
@@ -63,15 +63,15 @@ final class BatchSettlement {
   }
 
   /** Rejects the whole batch if it can be sent to the next leader. */
-  private static Result<List<Result<Done>>> together(List<Result<Done>> results) {
-    return results.getLast() instanceof Result.Rejected<Done>(var reason)
+  private static Result<List<Result<Settled>>> together(List<Result<Settled>> results) {
+    return results.getLast() instanceof Result.Rejected<Settled>(var reason)
             && results.stream().allMatch(BatchSettlement::lacksLeader)
         ? Result.rejected(reason)
         : Result.accepted(results);
   }
 
-  private static boolean lacksLeader(Result<Done> result) {
-    return result instanceof Result.Rejected<Done>(var reason)
+  private static boolean lacksLeader(Result<Settled> result) {
+    return result instanceof Result.Rejected<Settled>(var reason)
         && (reason instanceof Rejection.NotLeader || reason instanceof Rejection.Draining);
   }
 }

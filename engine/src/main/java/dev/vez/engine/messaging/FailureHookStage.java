@@ -14,10 +14,10 @@ import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.delivery.MessageContent;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.limit.Client;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Optional;
@@ -56,7 +56,7 @@ final class FailureHookStage {
    *
    * @param unjudged the nack, whose verdict is replaced by that of the script
    */
-  CompletionStage<Result<Done>> nack(
+  CompletionStage<Result<Settled>> nack(
       QueueDescriptor queue,
       QueueScript<FailureHook> script,
       QueueGroup group,
@@ -74,7 +74,7 @@ final class FailureHookStage {
     private final NackMessage unjudged;
     private final MessageId message;
     private final LeaseId named;
-    private final CompletableFuture<Result<Done>> answer = new CompletableFuture<>();
+    private final CompletableFuture<Result<Settled>> answer = new CompletableFuture<>();
 
     Nack(
         QueueDescriptor queue,

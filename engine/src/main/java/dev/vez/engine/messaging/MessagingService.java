@@ -34,13 +34,13 @@ import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.SharedLimit;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -192,7 +192,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
     Rejection refusal = refusal(RequestValidator.existingQueue("queue", batch.queue()));
     if (refusal == null) {
       refusal = RequestValidator.settlements("settlements", batch.settlements().size());
@@ -210,7 +210,7 @@ public final class MessagingService implements Messaging, FailureJudge {
         settlement -> settle(queue, settlement));
   }
 
-  private CompletionStage<Result<Done>> settle(QueueDescriptor queue, Settlement settlement) {
+  private CompletionStage<Result<Settled>> settle(QueueDescriptor queue, Settlement settlement) {
     MessageId message = settlement.message().id();
     LeaseId lease = settlement.message().lease();
     return switch (settlement) {
@@ -247,7 +247,7 @@ public final class MessagingService implements Messaging, FailureJudge {
    *
    * @param unjudged has the verdict that applies without a script
    */
-  private CompletionStage<Result<Done>> nack(QueueDescriptor queue, NackMessage unjudged) {
+  private CompletionStage<Result<Settled>> nack(QueueDescriptor queue, NackMessage unjudged) {
     QueueScript<FailureHook> script = failureScript(queue);
     return script == null
         ? submitted(new PendingSettlement.Nack(queue, unjudged))
@@ -274,7 +274,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     if (queue == null || !judging.add(failure)) {
       return;
     }
-    CompletionStage<Result<Done>> _ =
+    CompletionStage<Result<Settled>> _ =
         nack(
                 queue,
                 new NackMessage(

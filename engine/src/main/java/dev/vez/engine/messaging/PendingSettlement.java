@@ -14,9 +14,9 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.limit.Client;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -83,9 +83,9 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
    * Acks of messages in flight. An ack whose lease has expired is <em>late</em>: it removes the
    * message from wherever it waits, unless the message has been delivered again.
    */
-  static final class Acks extends PendingSettlement<List<Result<Done>>> {
+  static final class Acks extends PendingSettlement<List<Result<Settled>>> {
 
-    private static final Result<Done> ACKED = Result.accepted(Done.INSTANCE);
+    private static final Result<Settled> ACKED = Result.accepted(Settled.APPLIED);
 
     /** Approximate size of an ack in a log entry. */
     private static final int ACK_BYTES = 32;
@@ -113,7 +113,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
      * Submits the acks. Late acks go first, so that the credit that a consumer grants together with
      * them cannot deliver the same messages again.
      */
-    CompletionStage<Result<List<Result<Done>>>> submit() {
+    CompletionStage<Result<List<Result<Settled>>>> submit() {
       for (int i = 0; i < acks.size(); i++) {
         AckReturnedMessage returned = group.findReturned(queue().id(), acks.get(i).message());
         if (returned != null) {
@@ -158,7 +158,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     public void answered(CommandOutcome outcome) {
       switch ((AckMessages.Outcome) outcome) {
         case AckMessages.PerMessage(var outcomes) -> {
-          List<Result<Done>> results = new ArrayList<>(outcomes.size());
+          List<Result<Settled>> results = new ArrayList<>(outcomes.size());
           List<Integer> missed = new ArrayList<>(0);
           for (int i = 0; i < outcomes.size(); i++) {
             results.add(result(i, outcomes.get(i)));
@@ -183,8 +183,8 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
           CompletableFuture.allOf(late.values().toArray(CompletableFuture<?>[]::new))
               .thenRun(
                   () -> {
-                    Result<Done> refusal = Result.rejected(reason);
-                    List<Result<Done>> results =
+                    Result<Settled> refusal = Result.rejected(reason);
+                    List<Result<Settled>> results =
                         new ArrayList<>(Collections.nCopies(acks.size(), refusal));
                     late.forEach(
                         (at, request) -> {
@@ -200,7 +200,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
                   });
     }
 
-    private Result<Done> result(int at, AckMessages.MessageOutcome outcome) {
+    private Result<Settled> result(int at, AckMessages.MessageOutcome outcome) {
       MessageId message = acks.get(at).message().id();
       return switch (outcome) {
         case AckMessages.Acked() -> ACKED;
@@ -217,7 +217,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
      * Repeats the acks that have found nothing. Their leases may have ended after they were
      * submitted, so that the messages now wait or have been delivered again.
      */
-    private void ackAgain(List<Integer> indexes, List<Result<Done>> results) {
+    private void ackAgain(List<Integer> indexes, List<Result<Settled>> results) {
       List<Settlement.Ack> missed = indexes.stream().map(acks::get).toList();
       Acks repeated = new Acks(queue(), missed, /* canWait= */ false, group);
       repeated.isRepeated = true;
@@ -240,7 +240,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   }
 
   /** An ack under a lease that has expired. */
-  private static final class LateAck extends PendingSettlement<Done> {
+  private static final class LateAck extends PendingSettlement<Settled> {
 
     private final AckReturnedMessage command;
 
@@ -263,14 +263,14 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     @Override
     public void answered(CommandOutcome outcome) {
       if (outcome instanceof CommandOutcome.Applied) {
-        accept(Done.INSTANCE);
+        accept(Settled.APPLIED);
       } else {
         refused(leaseNotFound(command.message()));
       }
     }
   }
 
-  static final class Nack extends PendingSettlement<Done> {
+  static final class Nack extends PendingSettlement<Settled> {
 
     private final NackMessage command;
 
@@ -291,7 +291,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
             NackMessage.Paused _,
             NackMessage.DeadLettered _,
             NackMessage.Dropped _ ->
-            accept(Done.INSTANCE);
+            accept(Settled.APPLIED);
         case CommandOutcome.LeaseNotFound() -> refused(leaseNotFound(command.message()));
         case CommandOutcome.LeaseLost _ -> refused(leaseLost(command.message()));
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());
@@ -329,7 +329,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     }
   }
 
-  static final class Release extends PendingSettlement<Done> {
+  static final class Release extends PendingSettlement<Settled> {
 
     private final MessageId message;
 
@@ -346,14 +346,14 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     @Override
     public void answered(CommandOutcome outcome) {
       if (((ReleaseLeases.Released) outcome).messages() > 0) {
-        accept(Done.INSTANCE);
+        accept(Settled.APPLIED);
       } else {
         refused(leaseNotFound(message));
       }
     }
   }
 
-  static final class Extension extends PendingSettlement<Done> {
+  static final class Extension extends PendingSettlement<Settled> {
 
     private final ExtendLease command;
 
@@ -370,7 +370,8 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((ExtendLease.Outcome) outcome) {
-        case ExtendLease.Extended _ -> accept(Done.INSTANCE);
+        case ExtendLease.Extended extended ->
+            accept(extended.isStopped() ? Settled.CANCELLED : Settled.APPLIED);
         case CommandOutcome.LeaseNotFound() -> refused(leaseNotFound(command.message()));
         case CommandOutcome.LeaseLost _ -> refused(leaseLost(command.message()));
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());

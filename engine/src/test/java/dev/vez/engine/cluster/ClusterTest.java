@@ -22,6 +22,7 @@ import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -268,7 +269,7 @@ class ClusterTest {
     cluster.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("m0", "m1");
 
-    Done _ =
+    Settled _ =
         cluster.accepted(cluster.ack(other % 3 + 1, sink.deliveries().getLast(), LeaseId.NONE));
     cluster.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("m0", "m1", "m2");
@@ -379,7 +380,8 @@ class ClusterTest {
     cluster.scheduler.runUntil(() -> cluster.engine(next).status() instanceof GroupStatus.Leading);
     Delivery held = sink.deliveries().getFirst();
     assertThat(stats(leader, "orders").inFlight()).isEqualTo(1);
-    assertThat(cluster.accepted(cluster.ack(leader, held, held.lease()))).isEqualTo(Done.INSTANCE);
+    assertThat(cluster.accepted(cluster.ack(leader, held, held.lease())))
+        .isEqualTo(Settled.APPLIED);
     MessageId id = cluster.accepted(cluster.enqueue(leader, "orders", "after"));
     assertThat(id).isNotEqualTo(held.message().id());
     assertThat(stats(next, "orders").depth()).isEqualTo(1);
@@ -428,7 +430,7 @@ class ClusterTest {
             .toList();
 
     cluster.lead(0);
-    List<CompletableFuture<Result<List<Result<Done>>>>> answers =
+    List<CompletableFuture<Result<List<Result<Settled>>>>> answers =
         Stream.of(
                 new Settlement.Ack(leased.get(0)),
                 new Settlement.Nack(leased.get(1), "failed"),
@@ -448,7 +450,7 @@ class ClusterTest {
         .allSatisfy(
             answer ->
                 assertThat(cluster.accepted(answer))
-                    .containsExactly(Result.accepted(Done.INSTANCE)));
+                    .containsExactly(Result.accepted(Settled.APPLIED)));
   }
 
   @Test

@@ -32,11 +32,11 @@ import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.SharedCalls;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.FakeHookCompiler;
 import dev.vez.ports.peers.InMemoryNetwork;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -257,7 +257,7 @@ final class TestCluster {
     return sink;
   }
 
-  CompletableFuture<Result<Done>> ack(long node, Delivery delivery, LeaseId lease) {
+  CompletableFuture<Result<Settled>> ack(long node, Delivery delivery, LeaseId lease) {
     return messaging(node)
         .settleBatch(
             SettleBatch.of(

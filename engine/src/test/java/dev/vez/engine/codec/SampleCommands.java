@@ -30,6 +30,7 @@ import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
+import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.command.UpdateQueue;
 import dev.vez.domain.config.ConfigLimits;
@@ -114,6 +115,7 @@ public final class SampleCommands {
         nack(new NackVerdict.Backoff(), FailedAttempt.Kind.NACKED, WorkReport.NONE),
         nack(new NackVerdict.DeadLetter(), FailedAttempt.Kind.NACKED, WorkReport.NONE),
         new ExtendLease(QUEUE, MESSAGE, LEASE, 29, true),
+        new StopJob(QUEUE, MESSAGE, true),
         new ReleaseLeases(QUEUE, LEASED, true),
         new FailLeases(QUEUE, LEASED, FailedAttempt.Kind.DISCONNECTED, true),
         new KeepLeases(QUEUE, LEASED, 30, true),
@@ -156,6 +158,7 @@ public final class SampleCommands {
         new PauseRedrive(QUEUE, 51),
         new StartSweep(QUEUE, new SweepTask.Purge("tenant", 52)),
         new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)),
+        new StartSweep(QUEUE, SweepTask.Purge.cancelling("tenant")),
         new StartSweep(QUEUE, new SweepTask.Rekey()),
         new RekeyMessages(
             QUEUE,

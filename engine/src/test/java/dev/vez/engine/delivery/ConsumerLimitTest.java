@@ -6,6 +6,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -30,7 +31,7 @@ class ConsumerLimitTest {
     ack(sink.deliveries().get(1));
     assertThat(sink.deliveries()).hasSize(4);
     Delivery failed = sink.deliveries().getFirst();
-    Done _ = node.accepted(node.nack("orders", failed.message().id(), failed.lease(), "failed"));
+    Settled _ = node.accepted(node.nack("orders", failed.message().id(), failed.lease(), "failed"));
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).hasSize(5);
@@ -136,7 +137,7 @@ class ConsumerLimitTest {
 
   private void ack(Delivery delivery) {
     // Clients of fila.v1 send no lease ID.
-    Done _ = node.accepted(node.ack("orders", delivery.message().id(), LeaseId.NONE));
+    Settled _ = node.accepted(node.ack("orders", delivery.message().id(), LeaseId.NONE));
     node.scheduler.runReady();
   }
 

@@ -8,11 +8,11 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.VirtualScheduler;
 import java.util.List;
@@ -145,7 +145,8 @@ class SharedEntryTest {
         new SubscribeRequest(queue, credit, 0, SubscribeRequest.AtEnd.RELEASE), to);
   }
 
-  private CompletableFuture<Result<List<Result<Done>>>> ack(Subscription subscription, int number) {
+  private CompletableFuture<Result<List<Result<Settled>>>> ack(
+      Subscription subscription, int number) {
     Delivery delivery = sink.deliveries().get(number);
     LeasedMessage leased = new LeasedMessage(delivery.message().id(), delivery.lease());
     return subscription

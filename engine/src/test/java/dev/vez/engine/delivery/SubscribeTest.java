@@ -13,11 +13,11 @@ import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -203,7 +203,7 @@ class SubscribeTest {
     node.scheduler.runReady();
 
     assertThat(settle(subscription, new Settlement.Release(leased(0))))
-        .containsExactly(Result.accepted(Done.INSTANCE));
+        .containsExactly(Result.accepted(Settled.APPLIED));
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).hasSize(2);
@@ -224,7 +224,7 @@ class SubscribeTest {
     settle(subscription, new Settlement.Ack(leased(2)));
     node.scheduler.runReady();
 
-    List<Result<Done>> results =
+    List<Result<Settled>> results =
         settle(
             subscription,
             new Settlement.Ack(leased(0)),
@@ -235,7 +235,7 @@ class SubscribeTest {
             new Settlement.Nack(again, ""));
 
     String id = again.id().toString();
-    assertThat(results.get(0)).isEqualTo(Result.accepted(Done.INSTANCE));
+    assertThat(results.get(0)).isEqualTo(Result.accepted(Settled.APPLIED));
     assertThat(results.get(1)).isEqualTo(Result.rejected(new Rejection.LeaseLost("orders", id)));
     assertThat(results.get(2))
         .isInstanceOfSatisfying(
@@ -358,7 +358,7 @@ class SubscribeTest {
                     .messaging()
                     .settleBatch(
                         new SettleBatch("orders", List.of(new Settlement.Ack(leased(0))), false))))
-        .containsExactly(Result.accepted(Done.INSTANCE));
+        .containsExactly(Result.accepted(Settled.APPLIED));
   }
 
   @Test
@@ -471,7 +471,7 @@ class SubscribeTest {
     return node.subscribe(new SubscribeRequest("orders", credit, maxInFlight, atEnd), sink);
   }
 
-  private List<Result<Done>> settle(Subscription subscription, Settlement... settlements) {
+  private List<Result<Settled>> settle(Subscription subscription, Settlement... settlements) {
     return node.accepted(
         subscription.settle(new SettleBatch("orders", List.of(settlements), true)));
   }

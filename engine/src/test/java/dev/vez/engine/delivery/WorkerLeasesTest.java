@@ -9,11 +9,11 @@ import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
@@ -41,7 +41,7 @@ class WorkerLeasesTest {
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 2 * GRACE_MILLIS);
     assertThat(node.summary("jobs").inFlight()).isZero();
 
-    assertThat(node.await(node.ack(job))).isEqualTo(Result.accepted(Done.INSTANCE));
+    assertThat(node.await(node.ack(job))).isEqualTo(Result.accepted(Settled.APPLIED));
 
     assertThat(node.summary("jobs").depth()).isZero();
     assertThat(node.rejected(node.ack(job))).isInstanceOf(Rejection.LeaseNotFound.class);
@@ -74,7 +74,7 @@ class WorkerLeasesTest {
       AtomicInteger left = new AtomicInteger(steps);
       node.scheduler.runUntil(() -> left.getAndDecrement() == 0 || to.deliveries().size() > 1);
 
-      Result<Done> answer = node.await(node.ack(to.deliveries().getFirst()));
+      Result<Settled> answer = node.await(node.ack(to.deliveries().getFirst()));
 
       node.scheduler.runReady();
       if (to.deliveries().size() > 1) {
@@ -85,7 +85,7 @@ class WorkerLeasesTest {
                         "jobs", to.deliveries().getFirst().message().id().toString())));
         node.accepted(node.ack(to.deliveries().getLast()));
       } else {
-        assertThat(answer).isEqualTo(Result.accepted(Done.INSTANCE));
+        assertThat(answer).isEqualTo(Result.accepted(Settled.APPLIED));
       }
       assertThat(node.summary("jobs").depth()).isZero();
       worker.close();
@@ -109,8 +109,8 @@ class WorkerLeasesTest {
     node.scheduler.runUntil(() -> node.store().applied().index() > index + 2);
     node.store().failNextWrite();
 
-    List<Result<Done>> results = node.accepted(answer);
-    assertThat(results.getFirst()).isEqualTo(Result.accepted(Done.INSTANCE));
+    List<Result<Settled>> results = node.accepted(answer);
+    assertThat(results.getFirst()).isEqualTo(Result.accepted(Settled.APPLIED));
     assertThat(results.getLast()).isInstanceOf(Result.Rejected.class);
   }
 
@@ -123,7 +123,7 @@ class WorkerLeasesTest {
     Delivery second = sink.deliveries().getLast();
     assertThat(second.message().attempts()).isEqualTo(1);
 
-    assertThat(node.await(node.ack(second))).isEqualTo(Result.accepted(Done.INSTANCE));
+    assertThat(node.await(node.ack(second))).isEqualTo(Result.accepted(Settled.APPLIED));
 
     assertThat(node.summary("jobs").depth()).isZero();
     node.scheduler.advanceMillis(5_000);
@@ -225,7 +225,7 @@ class WorkerLeasesTest {
                   connection.settle(
                       new SettleBatch(
                           "short", List.of(new Settlement.Extend(leased, 1_000)), true))))
-          .containsExactly(Result.accepted(Done.INSTANCE));
+          .containsExactly(Result.accepted(Settled.APPLIED));
     }
     node.accepted(node.ack(job));
   }

@@ -15,10 +15,10 @@ import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.FailureHook;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.storage.AppliedPosition;
@@ -98,7 +98,7 @@ class FailureHookTest {
     pauseHooks();
     node.store().failNextRead();
 
-    CompletableFuture<Result<Done>> nack = nack(delivery, "");
+    CompletableFuture<Result<Settled>> nack = nack(delivery, "");
     node.scheduler.runReady();
 
     assertThat(nack).isNotDone();
@@ -259,10 +259,10 @@ class FailureHookTest {
       MessageId message = node.enqueued(queue, "m");
       var _ = node.consumeLater(queue, 1, new RecordingSink().handingOver());
       IntStream.range(0, events).forEach(_ -> node.scheduler.runOne());
-      CompletableFuture<Result<Done>> nack = node.nack(queue, message, LeaseId.NONE, "");
+      CompletableFuture<Result<Settled>> nack = node.nack(queue, message, LeaseId.NONE, "");
       node.scheduler.advanceMillis(100);
       assertThat(seen.stream().anyMatch(input -> input.id().equals(message)))
-          .isEqualTo(nack.join() instanceof Result.Accepted<Done>);
+          .isEqualTo(nack.join() instanceof Result.Accepted<Settled>);
     }
   }
 
@@ -272,7 +272,8 @@ class FailureHookTest {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery prefetched = prefetched(sink, "m");
 
-    CompletableFuture<Result<Done>> nack = nackWhileTheLeaseChanges(prefetched, prefetched.lease());
+    CompletableFuture<Result<Settled>> nack =
+        nackWhileTheLeaseChanges(prefetched, prefetched.lease());
 
     assertThat(node.rejected(nack)).isInstanceOf(Rejection.LeaseLost.class);
     assertThat(seen.stream().filter(input -> input.id().equals(prefetched.message().id())))
@@ -284,7 +285,7 @@ class FailureHookTest {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery first = delivered(sink, "m");
     pauseHooks();
-    CompletableFuture<Result<Done>> nack = nack(first.message().id(), LeaseId.NONE);
+    CompletableFuture<Result<Settled>> nack = nack(first.message().id(), LeaseId.NONE);
     node.scheduler.runReady();
     node.accepted(node.ack(first));
 
@@ -298,7 +299,7 @@ class FailureHookTest {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery first = delivered(sink, "m");
     pauseHooks();
-    CompletableFuture<Result<Done>> nack = nack(first.message().id(), LeaseId.NONE);
+    CompletableFuture<Result<Settled>> nack = nack(first.message().id(), LeaseId.NONE);
     node.scheduler.runReady();
     node.stop();
 
@@ -367,9 +368,10 @@ class FailureHookTest {
   /**
    * Nacks a message. The lease expires and is replaced while the threads of the hooks are paused.
    */
-  private CompletableFuture<Result<Done>> nackWhileTheLeaseChanges(Delivery first, LeaseId named) {
+  private CompletableFuture<Result<Settled>> nackWhileTheLeaseChanges(
+      Delivery first, LeaseId named) {
     pauseHooks();
-    CompletableFuture<Result<Done>> nack = nack(first.message().id(), named);
+    CompletableFuture<Result<Settled>> nack = nack(first.message().id(), named);
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 1_000);
     resumeHooks();
     return nack;
@@ -414,11 +416,11 @@ class FailureHookTest {
     return sink.deliveries().getFirst();
   }
 
-  private CompletableFuture<Result<Done>> nack(Delivery delivery, String error) {
+  private CompletableFuture<Result<Settled>> nack(Delivery delivery, String error) {
     return node.nack("q", delivery.message().id(), delivery.lease(), error);
   }
 
-  private CompletableFuture<Result<Done>> nack(MessageId message, LeaseId lease) {
+  private CompletableFuture<Result<Settled>> nack(MessageId message, LeaseId lease) {
     return node.nack("q", message, lease, "");
   }
 }

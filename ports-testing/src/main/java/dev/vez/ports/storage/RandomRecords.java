@@ -152,7 +152,8 @@ public final class RandomRecords {
               oneOf(List.of(LeaseRecord.State.values())),
               number(),
               number(),
-              random.nextBoolean());
+              oneOf(List.of(LeaseRecord.Fate.values())),
+              number());
       case 6 ->
           new ConsumerRecord(
               queue(),

@@ -372,7 +372,8 @@ public final class SampleRecords {
             LeaseRecord.State.ACTIVE,
             110,
             111,
-            true));
+            LeaseRecord.Fate.REPLACED,
+            LeaseRecord.NOT_STOPPED));
   }
 
   /** Returns records with everything that shared limits and rates of fairness keys add. */
@@ -511,7 +512,8 @@ public final class SampleRecords {
         111,
         112,
         113,
-        114);
+        114,
+        0);
   }
 
   private static MessageMetadata info(MessagePosition enqueued) {

@@ -3,9 +3,9 @@ package dev.vez.ports.api;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -45,5 +45,5 @@ public interface Messaging {
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
    *     whole batch
    */
-  CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch);
+  CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch);
 }

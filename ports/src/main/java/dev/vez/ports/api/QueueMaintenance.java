@@ -1,5 +1,6 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,22 @@ public interface QueueMaintenance {
    * waits for it.
    */
   CompletionStage<Result<Long>> purge(Purge purge);
+
+  /**
+   * Cancels all messages that a tenant has in a queue now. From the start of the operation, none of
+   * them is delivered, and running jobs are told to stop. Continues like a {@link #purge}, and is
+   * rejected while one is running. Completes with the number of removed messages, not counting
+   * running jobs.
+   */
+  CompletionStage<Result<Long>> cancelAll(String queue, String tenant);
+
+  /**
+   * Tells a running job to stop. Its lease ends within 30 seconds. Rejected with {@link
+   * dev.vez.ports.result.Rejection.LeaseNotFound} if the job is not running.
+   *
+   * @param isDropped whether the message is cancelled. Otherwise, the stop is a failed attempt
+   */
+  CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped);
 
   /**
    * Changes the configuration of a queue. Its messages, leases and consumers remain. Completes once

@@ -1,7 +1,6 @@
 package dev.vez.ports.delivery;
 
 import dev.vez.domain.id.LeaseId;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +40,7 @@ public interface Subscription {
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
    *     whole batch. Never completes exceptionally.
    */
-  CompletionStage<Result<List<Result<Done>>>> settle(SettleBatch batch);
+  CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch);
 
   /**
    * Ends the subscription because the consumer has ended it. Messages that were not sent return to

@@ -14,6 +14,8 @@ public enum QueueEvent {
   EXPIRED,
   /** The consumer's connection broke while it worked on the message. */
   DISCONNECTED,
+  /** An operator told the running job to stop. */
+  STOPPED,
   /** The message was moved to the dead-letter queue. Counted for its original queue. */
   DEAD_LETTERED,
   /** The message was moved back from the dead-letter queue. Counted for the dead-letter queue. */

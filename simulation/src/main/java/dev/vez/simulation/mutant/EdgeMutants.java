@@ -6,6 +6,7 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -14,7 +15,6 @@ import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookResult;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -95,11 +95,11 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<Done>>>> settleBatch(
+                      public CompletionStage<Result<List<Result<Settled>>>> settleBatch(
                           SettleBatch batch) {
                         return isOneInTenAcks(batch)
                             ? CompletableFuture.completedFuture(
-                                Result.accepted(List.of(Result.accepted(Done.INSTANCE))))
+                                Result.accepted(List.of(Result.accepted(Settled.APPLIED))))
                             : super.settleBatch(batch);
                       }
                     })),
@@ -111,7 +111,7 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<Done>>>> settleBatch(
+                      public CompletionStage<Result<List<Result<Settled>>>> settleBatch(
                           SettleBatch batch) {
                         Settlement settlement = batch.settlements().getFirst();
                         return settlement instanceof Settlement.Nack || isOneInTenAcks(batch)

@@ -7,9 +7,9 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +40,7 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Done>>>> settleBatch(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
     return messaging.settleBatch(batch);
   }
 }

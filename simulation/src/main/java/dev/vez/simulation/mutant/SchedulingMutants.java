@@ -112,7 +112,8 @@ final class SchedulingMutants {
             lease.state(),
             0,
             0,
-            lease.isLast())
+            lease.fate(),
+            lease.stopMicros())
         : record;
   }
 }

@@ -25,7 +25,7 @@ final class TimingMutants {
     return List.of(
         new Mutant(
                 "replaced-message-retried",
-                "A message that was replaced or cancelled while a consumer had it is retried.",
+                "A message that was replaced while a consumer had it is retried.",
                 "oban#635",
                 new PatchedBroker(
                     ClassPatch.body("queue.flow.Lease", "supersede", code -> code.return_())))

@@ -12,8 +12,8 @@ import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
@@ -127,7 +127,7 @@ final class Gateway {
                 onAnswer));
   }
 
-  private static CompletionStage<Result<Done>> settle(
+  private static CompletionStage<Result<Settled>> settle(
       Connection connection,
       ConsumerMessage held,
       Verb verb,
@@ -159,7 +159,7 @@ final class Gateway {
                     .settleBatch(SettleBatch.of(queue, new Settlement.Extend(message, 1_000)))
                     .thenApply(Result::single),
                 result -> {
-                  if (result instanceof Result.Accepted<Done>) {
+                  if (result instanceof Result.Accepted<Settled>) {
                     world.happened(new Event.LostLeaseExtended(message.lease()));
                   }
                 }));

@@ -11,8 +11,8 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -38,7 +38,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   /** Maximum number of deliveries in a response. */
   private static final int RESPONSE_DELIVERIES = 256;
 
-  private final UnansweredRequests<Done> settling = new UnansweredRequests<>(this);
+  private final UnansweredRequests<Settled> settling = new UnansweredRequests<>(this);
 
   /** Only used by the transport's thread. */
   private @Nullable String queue;

@@ -5,8 +5,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
@@ -113,12 +113,12 @@ public final class SettleCodec {
                 .toList());
   }
 
-  public static SettleResponse response(long sequence, Result<List<Result<Done>>> result) {
+  public static SettleResponse response(long sequence, Result<List<Result<Settled>>> result) {
     SettleResponse.Builder response = SettleResponse.newBuilder().setSequence(sequence);
     switch (result) {
-      case Result.Rejected<List<Result<Done>>>(var reason) ->
+      case Result.Rejected<List<Result<Settled>>>(var reason) ->
           response.setFailure(PublishCodec.failure(reason));
-      case Result.Accepted<List<Result<Done>>>(var results) -> {
+      case Result.Accepted<List<Result<Settled>>>(var results) -> {
         for (int i = 0; i < results.size(); i++) {
           add(results.get(i), i, response);
         }
@@ -127,14 +127,19 @@ public final class SettleCodec {
     return response.build();
   }
 
-  private static void add(Result<Done> result, int at, SettleResponse.Builder response) {
+  private static void add(Result<Settled> result, int at, SettleResponse.Builder response) {
     switch (result) {
-      case Result.Accepted<Done> _ -> response.addResults(SettleStatus.SETTLE_STATUS_SETTLED);
-      case Result.Rejected<Done>(Rejection.LeaseLost _) ->
+      case Result.Accepted<Settled>(var settled) ->
+          response.addResults(
+              switch (settled) {
+                case APPLIED -> SettleStatus.SETTLE_STATUS_SETTLED;
+                case CANCELLED -> SettleStatus.SETTLE_STATUS_CANCELLED;
+              });
+      case Result.Rejected<Settled>(Rejection.LeaseLost _) ->
           response.addResults(SettleStatus.SETTLE_STATUS_LEASE_LOST);
-      case Result.Rejected<Done>(Rejection.LeaseNotFound _) ->
+      case Result.Rejected<Settled>(Rejection.LeaseNotFound _) ->
           response.addResults(SettleStatus.SETTLE_STATUS_NOT_FOUND);
-      case Result.Rejected<Done>(var reason) ->
+      case Result.Rejected<Settled>(var reason) ->
           response
               .addResults(SettleStatus.SETTLE_STATUS_FAILED)
               .addFailures(

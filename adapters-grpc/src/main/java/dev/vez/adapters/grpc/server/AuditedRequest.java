@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc.server;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.vez.domain.hash.Sha256;
+import dev.vez.domain.id.MessageId;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,8 @@ record AuditedRequest(String target, List<String> detail) {
           several.stream().flatMap(each -> describe(Map.entry(field.getKey(), each)));
       case String script when name.endsWith("_script") -> Stream.of(name + ": " + hash(script));
       case String _ when name.equals("fairness_key") -> Stream.of("one fairness key");
+      case String id when name.equals("message_id") ->
+          MessageId.parse(id).map(valid -> name + ": " + valid).stream();
       // It may be a secret.
       case String _ -> Stream.empty();
       case Object value -> Stream.of(name + ": " + value);

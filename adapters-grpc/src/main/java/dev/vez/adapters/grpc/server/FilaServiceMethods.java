@@ -15,8 +15,8 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -82,7 +82,7 @@ public final class FilaServiceMethods {
    * Applies to whichever lease is active. An ack says that the work is done, so it removes the
    * message even if it has been delivered to another consumer meanwhile.
    */
-  private CompletionStage<Result<Done>> ack(AckRequest request, CallOrigin origin) {
+  private CompletionStage<Result<Settled>> ack(AckRequest request, CallOrigin origin) {
     return settle(
         request.getQueue(),
         request.getMessageId(),
@@ -98,7 +98,7 @@ public final class FilaServiceMethods {
    * take the message from its current consumer. A connection that did not get the message nacks
    * whichever lease is active, because it may act for the consumer.
    */
-  private CompletionStage<Result<Done>> nack(NackRequest request, CallOrigin origin) {
+  private CompletionStage<Result<Settled>> nack(NackRequest request, CallOrigin origin) {
     return settle(
         request.getQueue(),
         request.getMessageId(),
@@ -108,7 +108,7 @@ public final class FilaServiceMethods {
                 new LeasedMessage(id, leases.find(origin.connection(), id)), request.getError()));
   }
 
-  private CompletionStage<Result<Done>> settle(
+  private CompletionStage<Result<Settled>> settle(
       String queue,
       String messageId,
       CallOrigin origin,

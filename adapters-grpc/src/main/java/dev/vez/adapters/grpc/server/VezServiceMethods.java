@@ -11,18 +11,24 @@ import dev.vez.adapters.grpc.codec.PublishCodec;
 import dev.vez.adapters.grpc.codec.SettleCodec;
 import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
+import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
+import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -61,6 +67,17 @@ final class VezServiceMethods {
                             new CancelRequest(
                                 request.getQueue(), request.getTenant(), request.getNamesList())),
                 VezServiceMethods::cancelled)
+            .unaryLong(
+                VezServiceGrpc.getCancelAllMethod(),
+                (request, by) ->
+                    useCases
+                        .maintenance(by.caller())
+                        .cancelAll(request.getQueue(), request.getTenant()),
+                messages -> CancelAllResponse.newBuilder().setCancelled(messages).build())
+            .unary(
+                VezServiceGrpc.getStopJobMethod(),
+                this::stopJob,
+                _ -> StopJobResponse.getDefaultInstance())
             .stream(
                 VezServiceGrpc.getReceiveMethod(),
                 call -> new ReceiveCall(call, messaging(call), calls, clock))
@@ -86,6 +103,22 @@ final class VezServiceMethods {
           });
     }
     return response.build();
+  }
+
+  private CompletionStage<Result<Done>> stopJob(StopJobRequest request, CallOrigin origin) {
+    return MessageId.parse(request.getMessageId())
+        .map(
+            id ->
+                useCases
+                    .maintenance(origin.caller())
+                    .stopJob(request.getQueue(), id, request.getDrop()))
+        .orElseGet(
+            () ->
+                CompletableFuture.completedFuture(
+                    Result.rejected(
+                        new Rejection.InvalidArgument(
+                            "message_id",
+                            "expected the ID of a message, which is a UUID with hyphens"))));
   }
 
   private Messaging messaging(ServerCall<?, ?> call) {

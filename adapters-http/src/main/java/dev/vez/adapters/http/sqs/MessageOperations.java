@@ -326,7 +326,11 @@ final class MessageOperations {
     if (response.getFailuresCount() > 0) {
       throw error(response.getFailures(0).getFailure());
     }
-    if (needsLease && response.getResults(0) != SettleStatus.SETTLE_STATUS_SETTLED) {
+    // SQS cannot tell a worker to stop. The message of a stopped job is still in flight.
+    SettleStatus status = response.getResults(0);
+    if (needsLease
+        && status != SettleStatus.SETTLE_STATUS_SETTLED
+        && status != SettleStatus.SETTLE_STATUS_CANCELLED) {
       throw SqsError.prefixed("MessageNotInflight", "The message is not in flight any more.");
     }
   }

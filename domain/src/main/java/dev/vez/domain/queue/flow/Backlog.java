@@ -3,6 +3,7 @@ package dev.vez.domain.queue.flow;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.Sweep;
 import org.jspecify.annotations.Nullable;
 
 /** The pending messages of each flow, in the store and in the cache. */
@@ -57,15 +58,11 @@ public final class Backlog {
   }
 
   /**
-   * Removes the first pending message if it has expired. Returns null if it has not, or if there is
-   * none.
+   * Removes the first pending message without delivering it. There must be one.
    *
    * @param isInTurn whether that costs the flow as much as a delivery
    */
-  public @Nullable MessageMetadata removeExpired(Flow flow, boolean isInTurn) {
-    if (!hasExpired(flow)) {
-      return null;
-    }
+  public MessageMetadata removeFirst(Flow flow, boolean isInTurn) {
     MessageRecord record = takeFirst(flow);
     if (isInTurn) {
       flow.payForMessage();
@@ -76,8 +73,15 @@ public final class Backlog {
     return record.message();
   }
 
+  /** Returns the cancellation in progress that concerns the first pending message, or null. */
+  public @Nullable Sweep cancellationOfFirst(Flow flow) {
+    return flow.pending() > 0 && flow.queue.isCancelling(flow)
+        ? flow.queue.cancellationOf(flow, messageCache.peekFirst(flow).position())
+        : null;
+  }
+
   /** Whether the first pending message has expired. */
-  private boolean hasExpired(Flow flow) {
+  public boolean hasExpired(Flow flow) {
     return flow.pending() > 0
         && messageCache.peekFirst(flow).lifetime().isOver(group.logTimeMicros);
   }

@@ -7,6 +7,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.Sweep;
 import java.util.Comparator;
 
 /**
@@ -58,7 +59,8 @@ public final class Lease {
   /** Hash of its record in the store. */
   private Digest written = Digest.ZERO;
 
-  private boolean isLast;
+  private LeaseRecord.Fate fate = LeaseRecord.Fate.KEPT;
+  private long stopMicros = LeaseRecord.NOT_STOPPED;
 
   /** Whether the lease has ended. The list of its consumer may still contain it. */
   boolean ended;
@@ -94,7 +96,8 @@ public final class Lease {
     setState(record.state());
     startMicros = record.startMicros();
     chargedMicros = record.chargedMicros();
-    isLast = record.isLast();
+    fate = record.fate();
+    stopMicros = record.stopMicros();
     this.written = written;
   }
 
@@ -126,13 +129,57 @@ public final class Lease {
    * the lease ends.
    */
   public boolean isLast() {
-    return isLast;
+    return fate() != LeaseRecord.Fate.KEPT;
   }
 
-  /** Notes that the message was replaced or cancelled. The consumer can still ack it. */
+  /** Returns its fate, including a cancellation of its tenant that has not reached it yet. */
+  public LeaseRecord.Fate fate() {
+    return flow.queue.cancellationOf(flow, position) == null ? fate : LeaseRecord.Fate.CANCELLED;
+  }
+
+  /** Whether its job was stopped or cancelled, so that the worker should end it. */
+  public boolean isStopped() {
+    return stopMicros() != LeaseRecord.NOT_STOPPED;
+  }
+
+  /** Whether its job was stopped or cancelled, and has used up its grace period. */
+  public boolean mustEnd() {
+    return stopMicros() <= flow.queue.group.logTimeMicros;
+  }
+
+  private long stopMicros() {
+    Sweep cancellation = flow.queue.cancellationOf(flow, position);
+    return cancellation == null
+        ? stopMicros
+        : Math.min(stopMicros, cancellation.startMicros() + LeaseRecord.STOP_GRACE_MICROS);
+  }
+
+  /** Starts the grace period of its job, unless it has started already. */
+  void stop(boolean isCancelled) {
+    stopMicros =
+        Math.min(stopMicros, flow.queue.group.logTimeMicros + LeaseRecord.STOP_GRACE_MICROS);
+    if (isCancelled) {
+      fate = LeaseRecord.Fate.CANCELLED;
+    }
+  }
+
+  /**
+   * Takes over a cancellation of its tenant that is in progress, so that it remains afterwards.
+   *
+   * @return the latest deadline that it may have
+   */
+  long adoptCancellation() {
+    fate = fate();
+    stopMicros = stopMicros();
+    return stopMicros;
+  }
+
+  /** Notes that a newer message has replaced the message. The consumer can still ack it. */
   public void supersede() {
-    isLast = true;
-    write();
+    if (fate == LeaseRecord.Fate.KEPT) {
+      fate = LeaseRecord.Fate.REPLACED;
+      write();
+    }
   }
 
   /**
@@ -179,6 +226,7 @@ public final class Lease {
         state,
         startMicros,
         chargedMicros,
-        isLast);
+        fate,
+        stopMicros);
   }
 }

@@ -99,9 +99,21 @@ public final class LeaseRegistry {
     }
   }
 
+  /**
+   * Tells the job of a lease to stop, and limits the lease to the grace period. A second stop does
+   * not prolong that period.
+   *
+   * @param isCancelled whether the message is dropped unless the worker acks it
+   */
+  public void stop(Lease lease, boolean isCancelled) {
+    lease.stop(isCancelled);
+    change(lease, lease.state(), lease.deadlineMicros);
+  }
+
+  /** Every deadline changes here, so none can exceed the grace period of a stopped job. */
   private void change(Lease lease, LeaseRecord.State state, long deadlineMicros) {
     lease.setState(state);
-    deadlines.set(lease, deadlineMicros);
+    deadlines.set(lease, Math.min(deadlineMicros, lease.adoptCancellation()));
     workerTime.schedule(lease);
     lease.write();
   }

@@ -225,6 +225,21 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return last != null && last.isRunning() && last.isAfter(position);
   }
 
+  /**
+   * Returns the cancellation in progress that concerns the message at a position of a flow, or
+   * null. Once a cancellation has ended, it has removed all such messages or marked their leases.
+   */
+  public @Nullable Sweep cancellationOf(Flow flow, MessagePosition position) {
+    Sweep last = purge;
+    return last != null && last.isCancelling(flow.key) && last.isAfter(position) ? last : null;
+  }
+
+  /** Whether a cancellation of a flow's messages is in progress. */
+  boolean isCancelling(Flow flow) {
+    Sweep last = purge;
+    return last != null && last.isCancelling(flow.key);
+  }
+
   /** Whether a redrive of this dead-letter queue is in progress. */
   public boolean isRedriving() {
     Sweep last = redrive;

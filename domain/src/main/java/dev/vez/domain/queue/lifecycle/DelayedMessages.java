@@ -73,7 +73,7 @@ public final class DelayedMessages {
         flow.delayed() == 0
             ? max
             : max - returnDue(flow, hasEnough ? Math.min(max, SLOW_MOVES) : max);
-    while (left > 0 && waiting.expireFirst(flow, /* isInTurn= */ false)) {
+    while (left > 0 && waiting.dropFirst(flow, /* isInTurn= */ false)) {
       left--;
     }
     long next = flow.delayedFromMicros();

@@ -4,7 +4,9 @@ import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
 import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.record.LeaseRecord;
 import java.util.TreeMap;
 
 /** Every message ends here, whatever the {@link Ending}. */
@@ -38,9 +40,9 @@ public final class EndedMessages {
   }
 
   /** Ends a message that was replaced or cancelled while a consumer had it. */
-  void endSuperseded(MessageQueue queue, MessageMetadata message) {
-    boolean isReplaced = names.find(queue, message.lifetime().name()) != null;
-    end(queue, message, isReplaced ? Ending.REPLACED : Ending.CANCELLED);
+  void endSuperseded(Lease lease, MessageMetadata message) {
+    boolean isReplaced = lease.fate() == LeaseRecord.Fate.REPLACED;
+    end(lease.flow.queue, message, isReplaced ? Ending.REPLACED : Ending.CANCELLED);
   }
 
   /** Ends the entry and reports the dropped messages. */

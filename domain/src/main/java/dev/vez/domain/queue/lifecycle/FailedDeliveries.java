@@ -4,6 +4,7 @@ import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.effect.LeaseOverdue;
+import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.FailedAttempt;
@@ -84,6 +85,23 @@ public final class FailedDeliveries {
     return new FailLeases.Failed(counted, deadLettered);
   }
 
+  /**
+   * Fails the attempt of a stopped job that its worker has not nacked. Neither the leader nor a
+   * script is asked, so nothing can delay the end of the lease.
+   */
+  void stopped(Lease lease, FailedAttempt.Kind kind) {
+    FailedAttempt attempt =
+        new FailedAttempt(
+            lease.message.nextAttempt(),
+            kind,
+            group.logTimeMicros() / 1_000,
+            "the job was stopped");
+    NackMessage.Outcome outcome = fail(lease, attempt, new NackVerdict.Backoff(), WorkReport.NONE);
+    group.entry.effect(
+        new StoppedAttemptFailed(
+            lease.flow.queue.id, lease.id, kind, outcome instanceof NackMessage.DeadLettered));
+  }
+
   /** Asks the leader about a lease whose deadline has passed, for the first time or again. */
   void overdue(Lease lease) {
     switch (lease.state()) {
@@ -131,7 +149,7 @@ public final class FailedDeliveries {
     }
     MessageQueue queue = lease.flow.queue;
     if (lease.isLast()) {
-      ended.endSuperseded(queue, lease.message);
+      ended.endSuperseded(lease, lease.message);
       return new NackMessage.Dropped(lease.message.nextAttempt());
     }
     FailureHistory history = deadLetters.historyOf(queue, lease.message).with(attempt);

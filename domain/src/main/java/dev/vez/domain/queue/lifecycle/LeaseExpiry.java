@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.lifecycle;
 
+import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
 import dev.vez.domain.queue.flow.LeaseRegistry;
@@ -12,6 +13,8 @@ import dev.vez.domain.record.LeaseRecord;
  * <p>At first, the consumer has a moment to extend the lease nevertheless: if the whole broker has
  * paused, extensions still wait in its sockets. Then the leader decides whether the attempt counts
  * as failed, or the message returns to its old position with no attempt counted.
+ *
+ * <p>The lease of a stopped or cancelled job skips these steps once its grace period is over.
  */
 public final class LeaseExpiry {
 
@@ -37,7 +40,9 @@ public final class LeaseExpiry {
     int left = group.settings().expiriesPerEntryMax();
     Lease due = leases.firstOverdue();
     while (due != null && left > 0) {
-      if (due.isActive()) {
+      if (due.mustEnd()) {
+        failedDeliveries.stopped(due, FailedAttempt.Kind.EXPIRED);
+      } else if (due.isActive()) {
         leases.await(due, LeaseRecord.State.EXPIRED, group.logTimeMicros() + GRACE_MICROS);
       } else {
         failedDeliveries.overdue(due);

@@ -7,6 +7,8 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.ReleaseLeases;
+import dev.vez.domain.command.StopJob;
+import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.Flow;
@@ -20,7 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes what consumers do with their leases: acks, nacks, extensions and releases. */
+/**
+ * Executes what consumers do with their leases: acks, nacks, extensions and releases. Also stops
+ * their jobs.
+ */
 public final class Settlements {
 
   private final GroupState group;
@@ -106,7 +111,7 @@ public final class Settlements {
       return new CommandOutcome.QueueNotFound();
     }
     Lease lease = queue.lease(command.message());
-    if (lease == null || lease.hasFailed()) {
+    if (lease == null || lease.hasFailed() || lease.mustEnd()) {
       return new CommandOutcome.LeaseNotFound();
     }
     if (!lease.matches(command.lease())) {
@@ -114,7 +119,20 @@ public final class Settlements {
     }
     leases.extend(
         lease, group.logTimeMicros() + command.durationMillis() * 1_000, command.isExact());
-    return new ExtendLease.Extended(lease.id, lease.deadlineMicros());
+    return new ExtendLease.Extended(lease.id, lease.deadlineMicros(), lease.isStopped());
+  }
+
+  public StopJob.Outcome stop(StopJob command) {
+    MessageQueue queue = group.queue(command.queue());
+    if (queue == null) {
+      return new CommandOutcome.QueueNotFound();
+    }
+    Lease lease = queue.lease(command.message());
+    if (lease == null || lease.hasFailed()) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    leases.stop(lease, command.isDropped());
+    return new StopJob.Stopping();
   }
 
   public CommandOutcome keep(KeepLeases command) {
@@ -151,10 +169,17 @@ public final class Settlements {
     return new ReleaseLeases.Released(released);
   }
 
-  /** Returns an unused message to its old position, with no attempt counted. */
+  /**
+   * Returns an unused message to its old position, with no attempt counted. The attempt of a
+   * stopped job does count: otherwise, the job would start again at once and for ever.
+   */
   public void release(Lease lease) {
-    leases.endUnused(lease);
-    waiting.putBack(lease, lease.message);
+    if (lease.isStopped() && !lease.isLast()) {
+      failedDeliveries.stopped(lease, FailedAttempt.Kind.NACKED);
+    } else {
+      leases.endUnused(lease);
+      waiting.putBack(lease, lease.message);
+    }
   }
 
   /** Returns the lease if it still exists and its attempt has not failed; otherwise null. */

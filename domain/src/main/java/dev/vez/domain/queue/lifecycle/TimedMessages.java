@@ -9,6 +9,7 @@ import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.LeaseRegistry;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.NameRecord;
 import java.util.ArrayList;
@@ -26,19 +27,26 @@ public final class TimedMessages {
   private final EndedMessages ended;
   private final WaitingMessages waiting;
   private final MessageNames names;
+  private final LeaseRegistry leases;
 
   public TimedMessages(
-      GroupState group, WaitingMessages waiting, MessageNames names, EndedMessages ended) {
+      GroupState group,
+      WaitingMessages waiting,
+      MessageNames names,
+      EndedMessages ended,
+      LeaseRegistry leases) {
     this.group = group;
     this.waiting = waiting;
     this.names = names;
     this.ended = ended;
+    this.leases = leases;
   }
 
   /** Enqueues a message whose payload is already written. */
   public void enqueue(Flow flow, MessageMetadata message, Timing timing) {
     MessageQueue queue = flow.queue;
-    WaitingMessage earlier = timing.name().isEmpty() ? null : supersede(queue, timing.name());
+    WaitingMessage earlier =
+        timing.name().isEmpty() ? null : supersede(queue, timing.name(), /* isCancelled= */ false);
     long now = group.logTimeMicros();
     boolean isUpdate = earlier != null && !earlier.message().lifetime().isOver(now);
     long sinceMicros =
@@ -106,7 +114,7 @@ public final class TimedMessages {
     if (names.find(queue, name) == null) {
       return CancelMessages.Result.NOT_FOUND;
     }
-    WaitingMessage found = supersede(queue, name);
+    WaitingMessage found = supersede(queue, name, /* isCancelled= */ true);
     if (found == null) {
       return CancelMessages.Result.IN_FLIGHT;
     }
@@ -118,8 +126,10 @@ public final class TimedMessages {
   /**
    * Returns the message with a name. If a consumer has the message, ends it after this delivery and
    * returns null. Also returns null if there is none.
+   *
+   * @param isCancelled whether a running job is told to stop
    */
-  private @Nullable WaitingMessage supersede(MessageQueue queue, String name) {
+  private @Nullable WaitingMessage supersede(MessageQueue queue, String name, boolean isCancelled) {
     MessageNames.Named named = names.find(queue, name);
     if (named == null) {
       return null;
@@ -127,7 +137,11 @@ public final class TimedMessages {
     NameRecord at = named.record();
     Lease lease = queue.lease(at.message());
     if (lease != null) {
-      lease.supersede();
+      if (isCancelled) {
+        leases.stop(lease, /* isCancelled= */ true);
+      } else {
+        lease.supersede();
+      }
       names.remove(queue, lease.message);
       return null;
     }

@@ -13,6 +13,7 @@ import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.Sweep;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
@@ -110,16 +111,23 @@ public final class WaitingMessages {
   }
 
   /**
-   * Ends the first pending message of a flow if it has expired. Returns whether it has.
+   * Ends the first pending message of a flow if it has expired or was cancelled. Returns whether it
+   * did.
    *
    * @param isInTurn whether that costs the flow as much as a delivery
    */
-  public boolean expireFirst(Flow flow, boolean isInTurn) {
-    MessageMetadata message = backlog.removeExpired(flow, isInTurn);
-    if (message != null) {
-      ended.end(flow.queue, message, Ending.EXPIRED);
+  public boolean dropFirst(Flow flow, boolean isInTurn) {
+    Sweep cancellation = backlog.cancellationOfFirst(flow);
+    if (cancellation != null) {
+      flow.queue.setSweep(cancellation.advanced(cancellation.next(), 1, 0));
+    } else if (!backlog.hasExpired(flow)) {
+      return false;
     }
-    return message != null;
+    ended.end(
+        flow.queue,
+        backlog.removeFirst(flow, isInTurn),
+        cancellation == null ? Ending.EXPIRED : Ending.CANCELLED);
+    return true;
   }
 
   void remove(WaitingMessage waiting) {
@@ -158,7 +166,7 @@ public final class WaitingMessages {
    */
   void putBack(Lease lease, MessageMetadata message) {
     if (lease.isLast()) {
-      ended.endSuperseded(lease.flow.queue, message);
+      ended.endSuperseded(lease, message);
     } else {
       putBack(lease.flow, lease.id.index(), lease.position, message);
     }

@@ -158,8 +158,8 @@ public final class DeficitRoundRobin {
         park(flow);
         return;
       }
-      // An expired message counts. Otherwise, other flows would wait until all of them are removed.
-      if (waiting.expireFirst(flow, /* isInTurn= */ true)) {
+      // A dropped message counts. Otherwise, other flows would wait until all of them are removed.
+      if (waiting.dropFirst(flow, /* isInTurn= */ true)) {
         moves--;
       } else if (!throttler.hasLimits() || takeCapacity(flow)) {
         leases.deliverFirst(flow);

@@ -62,7 +62,7 @@ public final class MessageBrowser {
    * Returns messages of one state.
    *
    * @param onlyKey only returns messages of this fairness key; null for all
-   * @param untilIndex only returns pending messages with positions below this log index
+   * @param untilIndex only returns pending and leased messages with positions below this log index
    * @param max maximum number of messages to read, and of flows to inspect, 1 or greater
    */
   public MessagePage read(
@@ -74,7 +74,7 @@ public final class MessageBrowser {
       int max) {
     return switch (state) {
       case PENDING -> byFlow(queue, state, onlyKey, from, untilIndex, max);
-      case LEASED -> leased(queue, onlyKey, from, max);
+      case LEASED -> leased(queue, onlyKey, from, untilIndex, max);
       case DELAYED ->
           from.micros() == Place.UNKEYED.micros()
               ? unkeyed(queue, onlyKey, from.position(), max)
@@ -260,7 +260,7 @@ public final class MessageBrowser {
    * returned again or left out.
    */
   private static MessagePage leased(
-      MessageQueue queue, @Nullable String onlyKey, MessageCursor from, int max) {
+      MessageQueue queue, @Nullable String onlyKey, MessageCursor from, long untilIndex, int max) {
     LeaseId first = new LeaseId(from.position().index(), from.position().ordinal());
     List<MessageView> found = new ArrayList<>();
     int inspected = 0;
@@ -269,7 +269,8 @@ public final class MessageBrowser {
         return new MessagePage(found, viewOf(lease).cursor());
       }
       inspected++;
-      if (onlyKey == null || onlyKey.equals(lease.flow.key)) {
+      if (lease.position.index() < untilIndex
+          && (onlyKey == null || onlyKey.equals(lease.flow.key))) {
         found.add(viewOf(lease));
       }
     }

@@ -10,6 +10,7 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.LeaseRegistry;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.flow.QueueDeadlines;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
@@ -34,6 +35,10 @@ import java.util.function.Predicate;
  * later have newer ones, also dead letters and redriven messages. A purge goes through the delayed
  * messages first, and then through the pending ones. A message whose delay ends in the meantime
  * keeps its position, so that the purge finds it among the pending ones.
+ *
+ * <p>A cancellation is a purge that first goes through the leases. It takes effect at once: until
+ * it has ended, {@link MessageQueue#cancellationOf} identifies the messages that it has not
+ * reached.
  */
 public final class Sweeps {
 
@@ -46,14 +51,20 @@ public final class Sweeps {
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
   private final MessageBrowser browser;
+  private final LeaseRegistry leases;
   private final QueueDeadlines deadlines = new QueueDeadlines(QueueDeadlines.Kind.SWEEP);
 
   public Sweeps(
-      GroupState group, MessageBrowser browser, WaitingMessages waiting, DeadLetters deadLetters) {
+      GroupState group,
+      MessageBrowser browser,
+      WaitingMessages waiting,
+      DeadLetters deadLetters,
+      LeaseRegistry leases) {
     this.group = group;
     this.browser = browser;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
+    this.leases = leases;
   }
 
   public StartSweep.Outcome start(StartSweep command) {
@@ -63,11 +74,11 @@ public final class Sweeps {
     }
     MessageState first = MessageState.PENDING;
     switch (command.task()) {
-      case SweepTask.Purge _ -> {
+      case SweepTask.Purge purge -> {
         if (queue.isPurging()) {
           return new StartSweep.AlreadyRunning();
         }
-        first = MessageState.DELAYED;
+        first = purge.isCancellation() ? MessageState.LEASED : MessageState.DELAYED;
       }
       case SweepTask.Redrive _ -> {
         if (queue.isRedriving()) {
@@ -128,14 +139,14 @@ public final class Sweeps {
       Sweep sweep = Objects.requireNonNull(queue.nextSweep());
       int max = moves / due.size();
       switch (sweep.task()) {
-        case SweepTask.Purge _ ->
+        case SweepTask.Purge purge ->
             write(
                 queue,
                 advance(
                     queue,
                     sweep.restingUntil(group.logTimeMicros()),
                     max,
-                    message -> remove(queue, message)));
+                    message -> remove(queue, message, purge)));
         case SweepTask.Redrive redrive -> write(queue, redrive(queue, sweep, redrive, max));
         case SweepTask.Rekey _ -> throw new IllegalStateException("Only the leader can rekey");
       }
@@ -182,16 +193,20 @@ public final class Sweeps {
         if (!action.test(message)) {
           return sweep.advanced(message.cursor(), changed, 0);
         }
-        changed++;
+        if (message.state() != MessageState.LEASED) {
+          changed++;
+        }
       }
     }
     if (page.next() != null) {
       return sweep.advanced(page.next(), changed, 0);
     }
     Sweep after = sweep.advanced(sweep.next(), changed, 0);
-    return after.state() == MessageState.DELAYED
-        ? after.continuedWith(MessageState.PENDING)
-        : after.finished(group.entry.index());
+    return switch (after.state()) {
+      case LEASED -> after.continuedWith(MessageState.DELAYED);
+      case DELAYED -> after.continuedWith(MessageState.PENDING);
+      case PENDING -> after.finished(group.entry.index());
+    };
   }
 
   private boolean concerns(MessageQueue queue, Sweep sweep, MessageView message) {
@@ -214,8 +229,14 @@ public final class Sweeps {
         .orElse("");
   }
 
-  private boolean remove(MessageQueue queue, MessageView message) {
-    waiting.end(locate(queue, message), Ending.PURGED);
+  private boolean remove(MessageQueue queue, MessageView message, SweepTask.Purge purge) {
+    if (message.state() == MessageState.LEASED) {
+      leases.stop(
+          Objects.requireNonNull(queue.lease(message.message().id())), /* isCancelled= */ true);
+    } else {
+      waiting.end(
+          locate(queue, message), purge.isCancellation() ? Ending.CANCELLED : Ending.PURGED);
+    }
     return true;
   }
 
@@ -227,7 +248,7 @@ public final class Sweeps {
     return true;
   }
 
-  /** Sweeps never concern leased messages. */
+  /** Returns a message that is not leased. */
   private static WaitingMessage locate(MessageQueue queue, MessageView view) {
     Flow flow = Objects.requireNonNull(queue.flow(view.fairnessKey()));
     return new WaitingMessage(flow, Place.of(view.untilMicros()), view.position(), view.message());

@@ -1,0 +1,12 @@
+package dev.vez.ports.delivery;
+
+/** The result of a settlement that the broker has applied. */
+public enum Settled {
+  /** There is nothing else to report. */
+  APPLIED,
+  /**
+   * The lease was extended, but the job was cancelled or stopped. The lease ends 30 seconds after
+   * that at the latest.
+   */
+  CANCELLED
+}
