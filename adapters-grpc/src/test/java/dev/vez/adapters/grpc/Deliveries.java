@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc;
 
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -26,16 +27,21 @@ public final class Deliveries {
   }
 
   public static Delivery delivery(int number, Bytes body, long leaseMillis) {
-    return delivery(number, Map.of("content-type", "text/plain"), body, leaseMillis);
+    return delivery(number, Map.of("content-type", "text/plain"), body, leaseMillis, Settings.NONE);
   }
 
   /** Creates a delivery without payload. */
   static Delivery delivery(int number, Map<String, String> headers) {
-    return delivery(number, headers, Bytes.EMPTY, LEASE_MILLIS);
+    return delivery(number, headers, Bytes.EMPTY, LEASE_MILLIS, Settings.NONE);
+  }
+
+  /** Creates a delivery from a queue with these settings. */
+  static Delivery delivery(int number, Settings settings) {
+    return delivery(number, Map.of(), Bytes.EMPTY, LEASE_MILLIS, settings);
   }
 
   private static Delivery delivery(
-      int number, Map<String, String> headers, Bytes body, long leaseMillis) {
+      int number, Map<String, String> headers, Bytes body, long leaseMillis, Settings settings) {
     return new Delivery(
         "orders",
         lease(number),
@@ -52,7 +58,8 @@ public final class Deliveries {
         MessageContent.of(headers, body),
         1_700_000_001_456L,
         leaseMillis,
-        false);
+        false,
+        settings);
   }
 
   public static LeaseId lease(int number) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.adapters.grpc.server.CallLimits;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
@@ -86,7 +87,8 @@ class LimitsTest {
                 withFailures(MessageContent.ofFilaRequest(Bytes.wrap(largest.toByteArray()))),
                 Long.MAX_VALUE / 2,
                 1,
-                false));
+                false,
+                Settings.NONE));
 
     assertThat(largest.getSerializedSize())
         .isEqualTo(CallLimits.maxEnqueueBytes(SMALL.maxMessageBytes()));

@@ -1,5 +1,6 @@
 package dev.vez.domain.effect;
 
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
@@ -16,6 +17,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param message the message without its payload
  * @param deadlineMicros deadline of the lease, in microseconds of log time
  * @param isTimed whether the queue charges the worker time for the message
+ * @param settings the settings of the queue, some of which the consumer enforces
  */
 public record Deliver(
     QueueId queue,
@@ -25,5 +27,6 @@ public record Deliver(
     String fairnessKey,
     MessageMetadata message,
     long deadlineMicros,
-    boolean isTimed)
+    boolean isTimed,
+    Settings settings)
     implements Effect {}

@@ -160,7 +160,8 @@ final class DeliveryEffectRunner {
         DeadLetterHeaders.with(content, failures),
         clock.wallMillis(),
         millisLeft(deliver.deadlineMicros()),
-        deliver.isTimed());
+        deliver.isTimed(),
+        deliver.settings());
   }
 
   private long millisLeft(long deadlineMicros) {

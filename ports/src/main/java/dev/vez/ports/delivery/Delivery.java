@@ -1,5 +1,6 @@
 package dev.vez.ports.delivery;
 
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.MessageMetadata;
 
@@ -15,6 +16,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param leaseMillis remaining duration of the lease in milliseconds
  * @param isTimed whether the queue charges the worker time for the message, so that the consumer
  *     should report it
+ * @param settings the settings of the queue, some of which the consumer enforces
  * @param bytes its {@link MessageSize}, with all keys
  */
 public record Delivery(
@@ -26,6 +28,7 @@ public record Delivery(
     long leasedAtMillis,
     long leaseMillis,
     boolean isTimed,
+    Settings settings,
     int bytes) {
 
   /** Creates a delivery and computes its size. */
@@ -37,7 +40,8 @@ public record Delivery(
       MessageContent content,
       long leasedAtMillis,
       long leaseMillis,
-      boolean isTimed) {
+      boolean isTimed,
+      Settings settings) {
     this(
         queue,
         lease,
@@ -47,6 +51,7 @@ public record Delivery(
         leasedAtMillis,
         leaseMillis,
         isTimed,
+        settings,
         MessageSize.of(content, fairnessKey, message.throttleKeys()));
   }
 }

@@ -54,7 +54,8 @@ public final class LeaseRegistry {
             flow.key,
             lease.message,
             lease.deadlineMicros,
-            lease.startMicros != 0));
+            lease.startMicros != 0,
+            queue.settings()));
     flow.restIfEmpty();
   }
 
