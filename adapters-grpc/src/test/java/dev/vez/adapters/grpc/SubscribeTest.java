@@ -7,6 +7,8 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.adapters.grpc.codec.LeaseToken;
 import dev.vez.adapters.grpc.codec.Subscriber;
 import dev.vez.adapters.grpc.connection.WireLimits;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
@@ -98,6 +100,17 @@ class SubscribeTest {
         .isEqualTo(new LeasedMessage(Deliveries.id(1), Deliveries.lease(1)));
     Eventually.until("all is handed over", () -> subscription.handedOverCount() == 3);
     assertThat(subscription.sent().getLast()).isEqualTo(Deliveries.lease(3));
+  }
+
+  @Test
+  void shouldDeliverTheTimeLimitOfTheQueue() throws Exception {
+    Subscriber subscriber = open().read(1);
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+    subscription.sink.deliver(Deliveries.delivery(1, Settings.of(Setting.TIMEOUT, 90_000)));
+    subscription.sink.flush();
+
+    assertThat(Eventually.next(subscriber.responses).getDeliveries(0).getTimeoutMs())
+        .isEqualTo(90_000);
   }
 
   @Test

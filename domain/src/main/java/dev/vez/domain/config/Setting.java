@@ -24,6 +24,13 @@ public enum Setting {
       30_000L,
       Scope.QUEUE,
       "Duration of a lease. Clients extend the lease while a job runs."),
+  TIMEOUT(
+      2,
+      "timeout_ms",
+      duration(0, Timing.MILLIS_MAX),
+      0L,
+      Scope.QUEUE,
+      "How long a job may run before its client stops it as a failed attempt; 0 for no limit."),
   MAX_ATTEMPTS(
       3,
       "max_attempts",

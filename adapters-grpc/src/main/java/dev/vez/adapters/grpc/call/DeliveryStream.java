@@ -8,6 +8,7 @@ import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.adapters.grpc.connection.ClientMemory;
 import dev.vez.domain.access.Grant;
+import dev.vez.domain.config.Setting;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.Delivery;
@@ -57,6 +58,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
           .setLeaseMs(Math.max(0, TimeUnit.NANOSECONDS.toMillis(leaseEndNanos - nowNanos)))
           .setDeadlineMs(delivery.leasedAtMillis() + delivery.leaseMillis())
           .setTimed(delivery.isTimed())
+          .setTimeoutMs(delivery.settings().number(Setting.TIMEOUT))
           .build();
     }
   }
