@@ -36,9 +36,15 @@ public final class InMemoryNetwork {
     this.wire = wire;
   }
 
-  /** Registers the service of a node under an address, for all lanes. */
+  /**
+   * Registers the service of a node under an address, for all lanes. Replacing a service is a
+   * restart, which breaks the node's connections. Requests have no timeouts here, so one that the
+   * old service never answers would otherwise block its sender forever.
+   */
   public void serve(String address, PeerService service) {
-    services.put(address, service);
+    if (services.put(address, service) != null) {
+      breakOff(address);
+    }
   }
 
   /** Removes the service of an address, and breaks all connections to it. */

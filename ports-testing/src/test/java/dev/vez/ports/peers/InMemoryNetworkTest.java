@@ -2,8 +2,11 @@ package dev.vez.ports.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.message.Bytes;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 
 class InMemoryNetworkTest extends PeerTransportContract {
 
@@ -40,5 +43,18 @@ class InMemoryNetworkTest extends PeerTransportContract {
       assertThat(wire).isNotEmpty();
       wire.remove().run();
     }
+  }
+
+  @Test
+  void shouldEndRequestsThatARestartedNodeHasNotAnswered() {
+    PeerService neverAnswers = (_, _) -> new CompletableFuture<>();
+    String address = serve(neverAnswers);
+    var response = peers.ask(address, PeerTransport.Lane.ENTRIES, Bytes.EMPTY, 3_000);
+    wire.remove().run();
+    assertThat(response).isNotDone();
+
+    network.serve(address, neverAnswers);
+
+    assertThat(response).isCompletedWithValueMatching(PeerResponse.Unknown.class::isInstance);
   }
 }
