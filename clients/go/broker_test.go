@@ -10,8 +10,6 @@ import (
 	"log"
 	"net"
 	"net/http"
-	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,52 +17,28 @@ import (
 	"time"
 
 	"example.com/vez"
+	"example.com/vez/veztest"
 )
 
 // patience is how long a test waits for something that should happen.
 const patience = time.Minute
 
 var (
-	brokerAddress = freeAddress()
-	httpAddress   = freeAddress()
-	logged        syncBuffer
-	queues        int32
-	background    = context.Background()
+	broker     *veztest.Broker
+	logged     syncBuffer
+	queues     int32
+	background = context.Background()
 )
 
 // TestMain starts the broker of all tests, with the lowest limit on the size of a request.
 func TestMain(m *testing.M) {
-	if os.Getenv("VEZ") == "" {
-		log.Fatal("VEZ must name the vez command, which starts a broker for the tests")
-	}
-	data, err := os.MkdirTemp("", "vez")
-	if err != nil {
+	var err error
+	if broker, err = veztest.Start("--set", "server.max_message_bytes=65536"); err != nil {
 		log.Fatal(err)
 	}
-	defer os.RemoveAll(data)
-	broker := exec.Command(os.Getenv("VEZ"), "server", "--data-dir", data, "--set", "server.max_message_bytes=65536",
-		"--set", "server.listen_addr="+brokerAddress, "--set", "http.listen_addr="+httpAddress)
-	var output syncBuffer
-	broker.Stderr = &output
-	if err := broker.Start(); err != nil {
-		log.Fatal(err)
-	}
-	defer broker.Wait()
-	defer broker.Process.Kill()
-	if !holdsSoon(func() bool { return call("fila.v1.FilaAdmin/ListQueues", object{}, nil) == nil }) {
-		log.Panic("The broker has not started: ", output.String())
-	}
+	defer broker.Close()
 	log.SetOutput(&logged)
 	m.Run()
-}
-
-func freeAddress() string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().String()
 }
 
 type syncBuffer struct {
@@ -99,7 +73,7 @@ type object map[string]interface{}
 // call uses the broker's JSON API.
 func call(method string, request object, response interface{}) error {
 	body, _ := json.Marshal(request)
-	answer, err := http.Post("http://"+httpAddress+"/api/"+method, "application/json", bytes.NewReader(body))
+	answer, err := http.Post(broker.Console+"/api/"+method, "application/json", bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -149,15 +123,14 @@ func queueName() string {
 	return fmt.Sprintf("queue-%d-", atomic.AddInt32(&queues, 1))
 }
 
+// createQueue creates a queue whose messages are dead letters after one failed attempt.
 func createQueue(t testing.TB, name string) {
-	must(t, call("fila.v1.FilaAdmin/CreateQueue", object{"name": name}, nil))
+	must(t, broker.Client.DeclareQueue(background, name, vez.Settings{MaxAttempts: vez.Int(1)}))
 }
 
-// newQueue creates a queue whose messages are dead letters after one failed attempt.
 func newQueue(t testing.TB) string {
 	name := queueName()
 	createQueue(t, name)
-	must(t, call("fila.v1.FilaAdmin/SetConfig", object{"key": "queue." + name + ".max_attempts", "value": "1"}, nil))
 	return name
 }
 
@@ -181,7 +154,7 @@ func awaitDepth(t testing.TB, queue string, depth int) {
 
 func newClient(t testing.TB, options vez.Options) *vez.Client {
 	if options.Address == "" {
-		options.Address = brokerAddress
+		options.Address = broker.Address
 	}
 	client, err := vez.NewClient(options)
 	must(t, err)
@@ -191,15 +164,13 @@ func newClient(t testing.TB, options vez.Options) *vez.Client {
 
 func publish(t testing.TB, client *vez.Client, queue, payload string) string {
 	t.Helper()
-	published, err := client.Publish(background, queue, vez.Message{Payload: []byte(payload)})
+	published, err := client.Publish(background, queue, payload)
 	must(t, err)
 	return published.ID
 }
 
-type handler = func(context.Context, *vez.Job) error
-
 // consume starts a worker. It returns how to stop it, and what Consume returns.
-func consume(t testing.TB, client *vez.Client, queue string, concurrency int, handle handler) (func(), <-chan error) {
+func consume(t testing.TB, client *vez.Client, queue string, concurrency int, handle vez.Handler) (func(), <-chan error) {
 	ctx, stop := context.WithCancel(background)
 	t.Cleanup(stop)
 	ended := make(chan error, 1)
@@ -251,7 +222,7 @@ func newProxy(t testing.TB) *proxy {
 }
 
 func (p *proxy) forward(client net.Conn) {
-	broker, err := net.Dial("tcp", brokerAddress)
+	broker, err := net.Dial("tcp", strings.TrimPrefix(broker.Address, "http://"))
 	if err != nil {
 		return
 	}

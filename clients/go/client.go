@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	protobuf "google.golang.org/protobuf/proto"
+
 	"example.com/vez/internal/proto"
 )
 
@@ -29,16 +31,21 @@ type Options struct {
 	// VEZ_TLS_CA_CERT, or those of the system.
 	TLS *tls.Config
 
-	// Timeout is how long the client tries to publish or cancel a message, including connecting, retries and waiting for the
-	// answer; 30 seconds by default.
+	// Timeout is how long the client tries to publish a message or to make another call, including connecting,
+	// retries and waiting for the answer; 30 seconds by default.
 	Timeout time.Duration
 
 	// Idempotent gives every message an idempotency key. The client can then send a message again if the outcome is unknown,
 	// and the broker accepts it only once. By default, the broker has room for the keys of 1,666 messages per second.
 	Idempotent bool
 
-	// ShutdownTimeout is how long Consume waits for running handlers after its context has ended; 20 seconds by default.
+	// ShutdownTimeout is how long running handlers may continue after the context of Consume has ended. Then they are
+	// told to stop. 20 seconds by default.
 	ShutdownTimeout time.Duration
+
+	// Logger receives warnings: failed handlers, lost leases, outages, and failed messages for which nobody waits. By
+	// default, they go to the package log.
+	Logger Logger
 
 	// Inject adds the trace of the context to the headers of a message, and Extract returns a context with the trace in
 	// the headers. The README shows both for OpenTelemetry.
@@ -70,14 +77,29 @@ func NewClient(options Options) (*Client, error) {
 	if options.ShutdownTimeout == 0 {
 		options.ShutdownTimeout = 20 * time.Second
 	}
+	if options.Logger == nil {
+		options.Logger = standardLogger{}
+	}
 	if strings.IndexFunc(options.APIKey, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
 		return nil, invalid("APIKey: expected printable ASCII characters, but got another one, such as a line break")
 	}
-	nodes, err := newNodes(options.Address, options.APIKey, options.TLS)
+	nodes, err := newNodes(options.Address, options.APIKey, options.TLS, options.Logger)
 	if err != nil {
 		return nil, err
 	}
-	return &Client{options: options, nodes: nodes, publisher: newPublisher(nodes, options.Timeout)}, nil
+	return &Client{options: options, nodes: nodes, publisher: newPublisher(nodes, options.Timeout, options.Logger)}, nil
+}
+
+func (c *Client) warn(format string, values ...any) {
+	c.options.Logger.Warn(fmt.Sprintf(format, values...))
+}
+
+func (c *Client) call(
+	ctx context.Context, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
+	defer cancel()
+	return c.nodes.call(ctx, method, request, response, shouldRepeat)
 }
 
 func first(values ...string) string {
@@ -105,10 +127,13 @@ func trust(file string) (*tls.Config, error) {
 	return &tls.Config{RootCAs: authorities}, nil
 }
 
-// Publish publishes a message and waits until it is durable. If the outcome is unknown, it returns an Error with the reason
-// OUTCOME_UNKNOWN. After any other error, the message is not in the queue and will not be sent, also if ctx has ended.
-func (c *Client) Publish(ctx context.Context, queue string, message Message) (Published, error) {
-	encoded, err := c.encode(ctx, queue, message)
+// Publish publishes a message and waits until it is durable. A payload of type []byte or string is sent unchanged, and nil is
+// an empty payload. Anything else is encoded with encoding/json, and gets the header content-type.
+//
+// If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
+// not in the queue and will not be sent, also if ctx has ended.
+func (c *Client) Publish(ctx context.Context, queue string, payload any, options ...Option) (Published, error) {
+	encoded, err := c.encode(ctx, queue, Message{payload, options})
 	if err != nil {
 		return Published{}, err
 	}
@@ -155,8 +180,8 @@ func (c *Client) PublishAll(ctx context.Context, queue string, messages []Messag
 // The client sends a message again if it was certainly not accepted and a retry can help: while a cluster elects a leader,
 // a broker restarts, or a limit is reached. If the outcome is unknown, for example because a connection breaks, it does so
 // only if the message has an idempotency key. Otherwise, the broker might store it twice.
-func (c *Client) Send(ctx context.Context, queue string, message Message) (*Result, error) {
-	encoded, err := c.encode(ctx, queue, message)
+func (c *Client) Send(ctx context.Context, queue string, payload any, options ...Option) (*Result, error) {
+	encoded, err := c.encode(ctx, queue, Message{payload, options})
 	if err != nil {
 		return nil, err
 	}
@@ -165,25 +190,20 @@ func (c *Client) Send(ctx context.Context, queue string, message Message) (*Resu
 
 // encode returns a copy of a message as the broker gets it, or an error if it is invalid.
 func (c *Client) encode(ctx context.Context, queue string, message Message) (*proto.NewMessage, error) {
-	headers := make(map[string]string, len(message.Headers))
-	for name, value := range message.Headers {
-		headers[name] = value
-	}
-	if c.options.Inject != nil {
-		c.options.Inject(ctx, headers)
-	}
-	message.Headers = headers
-	if c.options.Idempotent && message.IdempotencyKey == "" {
-		key := make([]byte, 16)
-		if _, err := rand.Read(key); err != nil {
-			return nil, err
-		}
-		message.IdempotencyKey = hex.EncodeToString(key)
-	}
 	if err := checkText("queue", queue); err != nil {
 		return nil, err
 	}
-	return message.encode()
+	var inject func(map[string]string)
+	if c.options.Inject != nil {
+		inject = func(headers map[string]string) { c.options.Inject(ctx, headers) }
+	}
+	encoded, err := message.encode(inject)
+	if err == nil && c.options.Idempotent && encoded.IdempotencyKey == "" {
+		key := make([]byte, 16)
+		_, err = rand.Read(key)
+		encoded.IdempotencyKey = hex.EncodeToString(key)
+	}
+	return encoded, err
 }
 
 // CancelResult tells what became of a cancelled message.
@@ -193,24 +213,38 @@ const (
 	// Cancelled means that the message was removed.
 	Cancelled CancelResult = "CANCELLED"
 
-	// InFlight means that a worker has the message and may finish it.
-	InFlight CancelResult = "IN_FLIGHT"
+	// Running means that a worker has the message. Its handler is told to stop within 5 seconds, but may still finish.
+	Running CancelResult = "RUNNING"
 
-	// NotFound means that no message has this name.
+	// NotFound means that the tenant has no message with this name.
 	NotFound CancelResult = "NOT_FOUND"
 )
 
-// Cancel cancels the message with a name. It is never delivered again, also after a leader change.
-func (c *Client) Cancel(ctx context.Context, queue, name string) (CancelResult, error) {
-	if err := checkText("queue", queue); err != nil {
+// Cancel cancels the message that was published with a tenant and a Name. The tenant is empty if the message has none. The
+// message is never delivered again, also after a leader change.
+func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (CancelResult, error) {
+	request, response := &proto.CancelRequest{Queue: queue, Tenant: tenant, Names: []string{name}}, &proto.CancelResponse{}
+	if err := c.call(ctx, "VezService/Cancel", request, response, isHarmless); err != nil {
 		return "", err
 	}
-	if err := checkText("name", name); err != nil {
-		return "", err
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
-	defer cancel()
-	return c.nodes.cancelMessage(ctx, queue, name)
+	return CancelResult(strings.TrimPrefix(response.Results[0].String(), "CANCEL_RESULT_")), nil
+}
+
+// CancelAll cancels all messages that a tenant has in a queue, and tells its running jobs to stop. It returns the number of
+// removed messages, without running jobs. While the queue is being purged, it waits. It requires admin permission for the
+// queue.
+func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, error) {
+	response := &proto.CancelAllResponse{}
+	err := c.call(ctx, "VezService/CancelAll", &proto.CancelAllRequest{Queue: queue, Tenant: tenant}, response,
+		func(e *Error) bool { return isHarmless(e) || e.Reason == "ALREADY_RUNNING" })
+	return int(response.Cancelled), err
+}
+
+// StopJob tells the running job with a message ID to stop. This is a failed attempt, unless drop discards the message. If the
+// job is not running, the Error has the reason LEASE_NOT_FOUND. It requires admin permission for the queue.
+func (c *Client) StopJob(ctx context.Context, queue, id string, drop bool) error {
+	request := &proto.StopJobRequest{Queue: queue, MessageId: id, Drop: drop}
+	return c.call(ctx, "VezService/StopJob", request, &proto.StopJobResponse{}, (*Error).Retryable)
 }
 
 // Close waits until every message that was sent has succeeded or failed, and closes the connections. Calls of Consume

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"log"
 	"math"
 	"math/rand"
 	"net"
@@ -21,6 +20,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
+	protobuf "google.golang.org/protobuf/proto"
 
 	"example.com/vez/internal/proto"
 )
@@ -60,6 +60,13 @@ func (d *delays) next() time.Duration {
 
 func min(a, b time.Duration) time.Duration {
 	if a < b {
+		return a
+	}
+	return b
+}
+
+func max(a, b time.Duration) time.Duration {
+	if a > b {
 		return a
 	}
 	return b
@@ -112,7 +119,7 @@ type nodes struct {
 	connections map[string]*grpc.ClientConn
 }
 
-func newNodes(addresses, apiKey string, config *tls.Config) (*nodes, error) {
+func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nodes, error) {
 	targets, isSecure, err := parse(addresses)
 	if err != nil {
 		return nil, err
@@ -146,7 +153,7 @@ func newNodes(addresses, apiKey string, config *tls.Config) (*nodes, error) {
 	default:
 		options = append(options, grpc.WithInsecure())
 		if apiKey != "" && !areLoopback(targets) {
-			log.Printf("The API key is sent in clear text to %s. Use https:// to protect it", addresses)
+			logger.Warn(fmt.Sprintf("The API key is sent in clear text to %s. Use https:// to protect it", addresses))
 		}
 	}
 	return &nodes{
@@ -184,23 +191,28 @@ func (n *nodes) publish() (*stream, *Error) {
 	return nil, err
 }
 
-// cancelMessage cancels a message. It returns an error if no node has done it before the end of the context.
-func (n *nodes) cancelMessage(ctx context.Context, queue, name string) (CancelResult, error) {
-	request := &proto.CancelRequest{Queue: queue, Names: []string{name}}
+// call makes a unary call, and repeats it after errors for which shouldRepeat holds, until the context ends.
+func (n *nodes) call(
+	ctx context.Context, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool,
+) error {
+	if _, err := protobuf.Marshal(request); err != nil {
+		return invalid("expected strings in UTF-8: %v", err)
+	}
 	for retry := (delays{}); ; {
 		target, connection, err := n.current()
 		if err != nil {
-			return "", err
+			return err
 		}
-		response := &proto.CancelResponse{}
-		if err = connection.Invoke(n.authorized(ctx), "/vez.v1.VezService/Cancel", request, response); err == nil {
-			return CancelResult(strings.TrimPrefix(response.Results[0].String(), "CANCEL_RESULT_")), nil
+		if err = connection.Invoke(n.authorized(ctx), "/vez.v1."+method, request, response); err == nil {
+			return nil
 		}
 		failure := errorOfCall(err)
-		if failure.cause = ctx.Err(); failure.cause != nil || !failure.Retryable() {
-			return "", failure
+		if failure.cause = ctx.Err(); failure.cause != nil || !shouldRepeat(failure) {
+			return failure
 		}
-		n.leaveTarget(target)
+		if failure.Code == codes.Unavailable {
+			n.leaveTarget(target)
+		}
 		delay := failure.RetryAfter
 		if delay == 0 {
 			delay = retry.next()
@@ -209,9 +221,13 @@ func (n *nodes) cancelMessage(ctx context.Context, queue, name string) (CancelRe
 		case <-time.After(delay):
 		case <-ctx.Done():
 			failure.cause = ctx.Err()
-			return "", failure
+			return failure
 		}
 	}
+}
+
+func isEmpty(message protobuf.Message) bool {
+	return protobuf.Size(message) == 0
 }
 
 // authorized returns a context with the API key.

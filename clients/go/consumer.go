@@ -3,7 +3,6 @@ package vez
 import (
 	"context"
 	"fmt"
-	"log"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -21,6 +20,9 @@ const (
 	// How long a consumer that stops waits for the last answers of the broker.
 	endTime = 5 * time.Second
 
+	// How long a handler has to stop before its message is settled without it.
+	graceTime = 5 * time.Second
+
 	// More messages than this are rarely late at the same time.
 	ackedMax = 1_000
 
@@ -36,17 +38,14 @@ const (
 //
 // If the handler returns nil, the message is acked. If it returns an error, panics or calls runtime.Goexit, this is a
 // failed attempt: the broker delivers the message again later, and after 20 attempts moves it to the dead-letter queue
-// QUEUE.dlq. A message stays leased as long as its handler runs.
+// QUEUE.dlq. A Verdict changes this. A message stays leased as long as its handler runs.
 //
 // The concurrency is the number of handlers that run in parallel, 1 to 100,000. If they take only a few milliseconds, use
 // 10 or more, because each fetches its next message after it has finished the last one.
 //
-// The context of a handler does not end with ctx, so that the handler can finish. It ends after Options.ShutdownTimeout.
-// Jobs that still run then are abandoned: they are logged and never acked, and the broker delivers them again as after a
-// crash.
-func (c *Client) Consume(
-	ctx context.Context, queue string, concurrency int, handler func(context.Context, *Job) error,
-) error {
+// The context of a handler does not end with ctx, so that the handler can finish. It ends for the reasons that StopReason
+// lists, one of which is Options.ShutdownTimeout.
+func (c *Client) Consume(ctx context.Context, queue string, concurrency int, handler Handler) error {
 	if concurrency < 1 || concurrency > concurrencyMax {
 		return invalid("concurrency: expected 1 to %d, but got %d", concurrencyMax, concurrency)
 	}
@@ -65,7 +64,6 @@ func (c *Client) Consume(
 		acked:       map[string]bool{},
 	}
 	consumer.news = sync.NewCond(&consumer.mutex)
-	consumer.handling, consumer.cancelHandlers = context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	defer close(ended)
 	go consumer.look(ctx.Done(), ended)
@@ -74,7 +72,7 @@ func (c *Client) Consume(
 	return err
 }
 
-// settlement is an ack, nack or extension that the broker has not answered.
+// settlement is an ack, nack, release or extension that the broker has not answered.
 type settlement struct {
 	task        *task
 	lease       *proto.Delivery // The one that it names.
@@ -84,30 +82,28 @@ type settlement struct {
 // consumer gives the broker credit for exactly as many messages as there are free handlers. So no message waits in the
 // client while another worker has nothing to do.
 type consumer struct {
-	client         *Client
-	queue          string
-	concurrency    int
-	handler        func(context.Context, *Job) error
-	handling       context.Context // of the handlers
-	cancelHandlers context.CancelFunc
+	client      *Client
+	queue       string
+	concurrency int
+	handler     Handler
 
-	mutex        sync.Mutex
-	news         *sync.Cond // for the next request
-	stream       *stream
-	credit       int              // Messages that the broker may still send over the stream.
-	running      map[string]*task // By message ID, until they are acked or abandoned, or the broker confirms their nack.
-	started      *task            // The last one, until the broker knows.
-	acked        map[string]bool  // IDs whose ack is not confirmed, or came too late.
-	settled      []*task          // To ack or nack with the next request.
-	failed       []*task          // To ack or nack again soon.
-	unanswered   [][]settlement   // For each request.
-	isStopping   bool
-	hasAbandoned bool
-	endAt        time.Time // When settlements that are not answered are given up; zero while handlers run.
+	mutex      sync.Mutex
+	news       *sync.Cond // for the next request
+	stream     *stream
+	credit     int              // Messages that the broker may still send over the stream.
+	running    map[string]*task // By message ID, until they are acked, or the broker confirms their nack or release.
+	started    *task            // The last one, until the broker knows.
+	acked      map[string]bool  // IDs whose ack is not confirmed, or came too late.
+	settled    []*task          // To ack or nack with the next request.
+	failed     []*task          // To ack or nack again soon.
+	unanswered [][]settlement   // For each request.
+	isStopping bool
+	ignoring   int       // Handlers that still run although their messages are settled. They keep their slots.
+	endAt      time.Time // When settlements that are not answered are given up; zero while handlers run.
 }
 
 func (c *consumer) warn(format string, values ...interface{}) {
-	log.Printf("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
+	c.client.warn("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
 }
 
 // work runs a handler. Only a handler that returns nil is acked: recover cannot tell runtime.Goexit and panic(nil) from that.
@@ -116,14 +112,7 @@ func (c *consumer) work(task *task, job *Job) {
 	stack := ""
 	defer func() {
 		recover() // Printing the reason of a panic has panicked.
-		if result.isFailed {
-			c.warn("the handler failed for message %s: %s%s", task.id, result.failure, stack)
-		}
-		c.mutex.Lock()
-		defer c.mutex.Unlock()
-		if c.running[task.id] == task { // Otherwise, it was abandoned.
-			c.settle(task, result)
-		}
+		c.finish(task, result, stack)
 	}()
 	defer func() {
 		if reason := recover(); reason != nil {
@@ -131,7 +120,7 @@ func (c *consumer) work(task *task, job *Job) {
 			result = failed(fmt.Sprint("panic: ", reason))
 		}
 	}()
-	ctx := c.handling
+	ctx := task.signal.ctx
 	if c.client.options.Extract != nil {
 		ctx = c.client.options.Extract(ctx, job.Headers)
 	}
@@ -142,7 +131,50 @@ func (c *consumer) work(task *task, job *Job) {
 	}
 }
 
+// finish settles the message of a handler that has ended, unless the consumer has given the handler up.
+func (c *consumer) finish(task *task, result report, stack string) {
+	defer task.signal.cancel()
+	if verdict := result.verdict; verdict != nil {
+		if err := verdict.check(); err != nil {
+			result.failure, result.verdict = err.Error(), nil
+		} else if verdict.Duration > verdictTimeMax {
+			c.warn("the verdict for message %s is shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
+		}
+	}
+	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {
+		if reason := task.signal.reason(); reason != "" {
+			result.failure = fmt.Sprintf("stopped (%s): %s", reason, result.failure)
+		}
+		c.warn("the handler failed for message %s: %s%s", task.id, result.failure, stack)
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if task.isGivenUp {
+		c.ignoring--
+		c.news.Broadcast()
+	} else if c.running[task.id] == task { // Otherwise, the consumer has ended.
+		c.settle(task, result)
+	}
+}
+
+// watch stops a handler whose time is up, and settles the message of one that ignores its stop signal.
+func (c *consumer) watch(task *task) {
+	task.checkTime()
+	if task.stopReason == "" || task.isIgnoring || time.Since(task.stoppedAt) < graceTime {
+		return
+	}
+	task.isIgnoring = true
+	c.warn("the handler of message %s ignores the stop signal (%s), and may overlap with the next delivery. "+
+		"Let it return when its context ends", task.id, task.stopReason)
+	if task.stopReason != StopLeaseLost { // The broker accepts a late ack if nobody else has the job.
+		task.isGivenUp = true
+		c.ignoring++
+		c.settle(task, failed(fmt.Sprintf("stopped (%s): the handler ignored the stop signal", task.stopReason)))
+	}
+}
+
 func (c *consumer) settle(task *task, result report) {
+	result.isReleased = result.isFailed && (task.stopReason == StopShutdown || task.stopReason == StopLeaseLost)
 	task.report, task.isSettled, task.worked = result, true, time.Since(task.startedAt)
 	if !task.isFailed {
 		delete(c.running, task.id)
@@ -155,22 +187,6 @@ func (c *consumer) settle(task *task, result report) {
 	c.news.Broadcast()
 }
 
-// abandon gives up the jobs that are running, and ends their context.
-func (c *consumer) abandon(why string) {
-	var ids []string
-	for id, task := range c.running {
-		if !task.isSettled {
-			ids = append(ids, id)
-			delete(c.running, id)
-		}
-	}
-	c.cancelHandlers()
-	if len(ids) > 0 {
-		c.hasAbandoned = true
-		c.warn("abandoned the running jobs %v, which will be delivered again: %s", ids, why)
-	}
-}
-
 // end logs what the consumer leaves behind.
 func (c *consumer) end(err error) {
 	c.mutex.Lock()
@@ -178,8 +194,17 @@ func (c *consumer) end(err error) {
 	if err != nil {
 		c.warn("the worker has ended and takes no more jobs: %v", err)
 	}
-	c.abandon("the worker has ended")
-	var ids []string
+	var abandoned, ids []string
+	for id, task := range c.running {
+		if !task.isSettled {
+			abandoned = append(abandoned, id)
+			delete(c.running, id)
+			task.stop(StopLeaseLost)
+		}
+	}
+	if len(abandoned) > 0 {
+		c.warn("abandoned the running jobs %v, which will be delivered again when their leases expire", abandoned)
+	}
 	for _, task := range c.settled {
 		if !task.isFailed {
 			ids = append(ids, task.id)
@@ -208,11 +233,7 @@ func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 			return request
 		}
 		if c.isStopping && len(c.running) == 0 && len(c.failed) == 0 && len(c.unanswered) == 0 {
-			if c.hasAbandoned {
-				stream.cancel() // After CloseSend, another worker would start the abandoned jobs at once.
-			} else {
-				stream.call.CloseSend() // Messages that were not started return to the queue.
-			}
+			stream.call.CloseSend() // Messages that were not started return to the queue.
 			return nil
 		}
 		c.news.Wait()
@@ -224,7 +245,7 @@ func (c *consumer) awaitRequest(stream *stream) *proto.SubscribeRequest {
 func (c *consumer) nextRequest() *proto.SubscribeRequest {
 	now := time.Now()
 	settle := &proto.SettleRequest{}
-	var nacked, extended, acked []settlement
+	var nacked, extended, acked, released []settlement
 	size := 0
 	for _, task := range c.running {
 		if size < requestBytes && !task.isSettled && !task.isLost && !task.extendAt.After(now) {
@@ -236,7 +257,11 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		}
 	}
 	for ; size < requestBytes && len(c.settled) > 0; c.settled = c.settled[1:] {
-		if task := c.settled[0]; task.isFailed {
+		if task := c.settled[0]; task.isReleased {
+			settle.Releases = append(settle.Releases, task.lease.LeaseId)
+			released = append(released, settlement{task, task.lease, false})
+			size += len(task.lease.LeaseId)
+		} else if task.isFailed {
 			nack := task.nack()
 			settle.Nacks = append(settle.Nacks, nack)
 			nacked = append(nacked, settlement{task, task.lease, false})
@@ -249,7 +274,8 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		}
 	}
 	request := &proto.SubscribeRequest{}
-	if answers := append(append(nacked, extended...), acked...); len(answers) > 0 { // The broker answers in this order.
+	// The broker answers in this order.
+	if answers := append(append(append(nacked, extended...), acked...), released...); len(answers) > 0 {
 		request.Settle = settle
 		c.unanswered = append(c.unanswered, answers)
 	}
@@ -259,7 +285,7 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		c.started = nil
 	}
 	// Credit comes last, or the broker could deliver messages that later requests settle.
-	if free := c.concurrency - len(c.running) - c.credit; free > 0 && !c.isStopping && size < requestBytes {
+	if free := c.concurrency - len(c.running) - c.ignoring - c.credit; free > 0 && !c.isStopping && size < requestBytes {
 		request.Credit = uint64(free)
 		c.credit += free
 	}
@@ -286,16 +312,17 @@ func (c *consumer) receive(response *proto.SubscribeResponse) {
 }
 
 func (c *consumer) deliver(delivery *proto.Delivery) {
-	task := newTask(delivery)
-	before := c.running[task.id]
-	if c.acked[task.id] {
-		c.settle(task, report{}) // The work was done, but took longer than its lease.
+	id := delivery.Message.Id
+	before := c.running[id]
+	if c.acked[id] {
+		c.settle(&task{id: id, lease: delivery, startedAt: time.Now()}, report{}) // The work was done, but outlasted its lease.
 	} else if before != nil && !before.isSettled {
 		before.continueUnder(delivery)
 	} else if !c.isStopping {
-		c.running[task.id] = task
+		task := newTask(delivery)
+		c.running[id] = task
 		c.started = task
-		go c.work(task, newJob(delivery.Message))
+		go c.work(task, jobOf(delivery, task.signal))
 	}
 }
 
@@ -307,11 +334,14 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 	}
 	if status == proto.SettleStatus_SETTLE_STATUS_SETTLED {
 		task.confirmedAt = time.Now()
+	} else if status == proto.SettleStatus_SETTLE_STATUS_CANCELLED {
+		task.confirmedAt = time.Now()
+		task.stop(StopCancelled)
 	} else if status != proto.SettleStatus_SETTLE_STATUS_FAILED {
 		c.refused(sent)
 	}
 	if sent.isExtension {
-		return // Without a valid lease, a job still finishes: the broker accepts its ack if nobody else has it.
+		return // Without a valid lease, a job may still finish: the broker accepts its ack if nobody else has it.
 	}
 	if status == proto.SettleStatus_SETTLE_STATUS_FAILED {
 		failure := response.Failure
@@ -321,9 +351,15 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 			}
 		}
 		err := errorOfFailure(failure)
-		if err.Retryable() || err.Reason == outcomeUnknown {
+		if isHarmless(err) {
 			task.isRepeated = true
 			c.failed = append(c.failed, task) // A retry is harmless, because it names the lease.
+			return
+		}
+		if task.verdict != nil {
+			c.warn("the verdict for message %s is invalid, so this is an ordinary failure: %v", task.id, err)
+			task.verdict = nil
+			c.settled = append(c.settled, task)
 			return
 		}
 		c.warn("cannot settle message %s, so it may run again: %v", task.id, err)
@@ -346,12 +382,13 @@ func (c *consumer) refused(sent settlement) {
 		return
 	}
 	task.isLost = true
+	task.stop(StopLeaseLost)
 	c.warn("lost the lease of message %s, so the job may run twice. If this worker was paused or cut off from the broker, "+
 		"raise the queue's visibility timeout", task.id)
 }
 
-// look stops the consumer when its context ends. It looks regularly for leases to extend, and for settlements to repeat
-// or to give up.
+// look stops the consumer when its context ends. It looks regularly for leases to extend, handlers to stop, and
+// settlements to repeat or to give up.
 func (c *consumer) look(stop, ended <-chan struct{}) {
 	ticker := time.NewTicker(lookTime)
 	defer ticker.Stop()
@@ -367,11 +404,18 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 			c.isStopping = true
 		case <-tooLate:
 			c.mutex.Lock()
-			c.abandon("the shutdown timeout has ended; raise it to let such jobs finish")
+			for _, task := range c.running {
+				task.stop(StopShutdown)
+			}
 		case now := <-ticker.C:
 			c.mutex.Lock()
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil
+			for _, task := range c.running {
+				if !task.isSettled {
+					c.watch(task)
+				}
+			}
 			if c.endAt.IsZero() && c.isStopping && !c.isWorking() {
 				c.endAt = now.Add(endTime)
 			}
@@ -384,7 +428,7 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 	}
 }
 
-// isWorking returns whether a handler runs whose job is not abandoned.
+// isWorking returns whether a handler runs whose message is not settled.
 func (c *consumer) isWorking() bool {
 	for _, task := range c.running {
 		if !task.isSettled {

@@ -3,6 +3,7 @@ package vez_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"runtime"
 	"strings"
@@ -20,14 +21,18 @@ func (u unprintable) Error() string { panic(u) }
 
 func TestFaultOfAHandlerFailsOnlyItsJob(t *testing.T) {
 	faults := map[string]func(*vez.Job) error{
-		"panic":        func(*vez.Job) error { panic("oops") },
-		"nil panic":    func(*vez.Job) error { panic(nil) },
-		"Goexit":       func(*vez.Job) error { runtime.Goexit(); return nil },
-		"typed nil":    func(*vez.Job) error { return (*os.PathError)(nil) },
-		"unprintable":  func(*vez.Job) error { return unprintable{} },
-		"empty text":   func(*vez.Job) error { return errors.New("") },
-		"invalid text": func(*vez.Job) error { return errors.New("Ann \xed\xa0\xbd") },
-		"huge text":    func(*vez.Job) error { return errors.New(strings.Repeat("€", 1_000_000)) },
+		"panic":         func(*vez.Job) error { panic("oops") },
+		"nil panic":     func(*vez.Job) error { panic(nil) },
+		"Goexit":        func(*vez.Job) error { runtime.Goexit(); return nil },
+		"typed nil":     func(*vez.Job) error { return (*os.PathError)(nil) },
+		"unprintable":   func(*vez.Job) error { return unprintable{} },
+		"empty text":    func(*vez.Job) error { return errors.New("") },
+		"invalid text":  func(*vez.Job) error { return errors.New("Ann \xed\xa0\xbd") },
+		"unknown limit": func(*vez.Job) error { return vez.Pause(time.Second, "unknown") },
+		"invalid limit": func(*vez.Job) error { return vez.Pause(time.Second, "\xff") },
+		"no unit":       func(*vez.Job) error { return vez.RetryAfter(60) },
+		"nil verdict":   func(*vez.Job) error { return fmt.Errorf("%w", (*vez.Verdict)(nil)) },
+		"huge text":     func(*vez.Job) error { return errors.New(strings.Repeat("€", 1_000_000)) },
 	}
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	consume(t, client, queue, 1, func(_ context.Context, job *vez.Job) error {
@@ -118,15 +123,66 @@ func startJob(t *testing.T, client *vez.Client, queue string) (id string, finish
 	return id, finished, stop, ended
 }
 
-func TestAbandonedJobIsNeitherAckedNorReleased(t *testing.T) {
+func TestShutdownReleasesAJobWhateverItsVerdict(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{ShutdownTimeout: 100 * time.Millisecond})
-	id, _, stop, ended := startJob(t, client, queue)
+	publish(t, client, queue, "job")
+	started := make(chan *vez.Job, 1)
+	stop, ended := consume(t, client, queue, 1, func(ctx context.Context, job *vez.Job) error {
+		started <- job
+		<-ctx.Done()
+		return vez.Permanent(ctx.Err())
+	})
+	job := next(t, started)
 
 	stop()
 
 	must(t, next(t, ended))
-	if _, leased := stats(t, queue); leased != 1 || warnings("abandoned", id) != 1 {
-		t.Errorf("Expected that the job is still leased and logged, but got %d leases and:\n%s", leased, logged.String())
+	if again := next(t, receive(t, client, queue)); job.StopReason() != vez.StopShutdown || again.Attempts != 0 {
+		t.Errorf("Expected a shutdown and no attempt, but got %q and %d", job.StopReason(), again.Attempts)
+	}
+}
+
+func TestHandlerThatIgnoresItsTimeoutKeepsItsSlotAndIsNotAcked(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{Timeout: time.Millisecond, MaxAttempts: vez.Int(1)}))
+	id := publish(t, client, queue, "hangs")
+	publish(t, client, queue, "next")
+	finish := make(chan bool)
+	consume(t, client, queue, 1, func(context.Context, *vez.Job) error {
+		<-finish
+		return nil
+	})
+
+	awaitDepth(t, queue+".dlq", 1)
+	awaitDepth(t, queue, 1)
+	close(finish)
+
+	awaitDepth(t, queue, 0)
+	awaitDepth(t, queue+".dlq", 1)
+	if warnings("ignores the stop signal", id) != 1 {
+		t.Errorf("Expected a warning, but got:\n%s", logged.String())
+	}
+}
+
+func TestWrappedAndExcessiveVerdictsApply(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{MaxRetryDelay: vez.Duration(0)}))
+	for _, payload := range []any{1, 2, "not JSON"} {
+		_, err := client.Publish(background, queue, payload)
+		must(t, err)
+	}
+
+	jobs := broker.Drain(t, queue, vez.JSON(func(_ context.Context, _ *vez.Job, number int) error {
+		if number == 1 {
+			return fmt.Errorf("status 400: %w", vez.Permanent(nil))
+		}
+		return vez.RetryAfter(30 * 24 * time.Hour)
+	}))
+
+	awaitDepth(t, queue, 1)
+	awaitDepth(t, queue+".dlq", 2)
+	if jobs != 3 || warnings(queue, "7 days") != 1 {
+		t.Errorf("Expected 3 jobs and a warning, but got %d and:\n%s", jobs, logged.String())
 	}
 }
 

@@ -40,6 +40,7 @@ type Error struct {
 	cause   error
 }
 
+// Error returns a description for people.
 func (e *Error) Error() string {
 	return e.message
 }
@@ -56,6 +57,11 @@ func (e *Error) Retryable() bool {
 		return true
 	}
 	return e.Code == codes.Unavailable && e.Reason == ""
+}
+
+// isHarmless returns whether a call that may safely be executed twice should be repeated.
+func isHarmless(e *Error) bool {
+	return e.Retryable() || e.Reason == outcomeUnknown
 }
 
 // isRejected returns whether any stream would end with the same error.
@@ -75,6 +81,15 @@ func checkText(field, text string) error {
 	}
 	if !utf8.ValidString(text) {
 		return invalid("%s: expected valid UTF-8, but got %.40q", field, text)
+	}
+	return nil
+}
+
+func firstError(errs ...error) error {
+	for _, err := range errs {
+		if err != nil {
+			return err
+		}
 	}
 	return nil
 }

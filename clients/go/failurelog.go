@@ -1,6 +1,7 @@
 package vez
 
 import (
+	"fmt"
 	"log"
 	"sync"
 	"time"
@@ -8,8 +9,20 @@ import (
 
 const warningInterval = 10 * time.Second
 
+// Logger receives the warnings of a client, possibly from several goroutines at once. A *slog.Logger is one.
+type Logger interface {
+	Warn(message string, args ...any)
+}
+
+type standardLogger struct{}
+
+func (standardLogger) Warn(message string, _ ...any) {
+	log.Print(message)
+}
+
 // failureLog logs failed messages for which nobody waits: one every 10 seconds, and the number of the others.
 type failureLog struct {
+	logger     Logger
 	mutex      sync.Mutex
 	next       time.Time
 	suppressed int
@@ -24,7 +37,7 @@ func (f *failureLog) add(queue string, err error) {
 	}
 	f.next = time.Now().Add(warningInterval)
 	f.flushLocked()
-	log.Printf("Queue %s: publishing a message failed: %v", queue, err)
+	f.logger.Warn(fmt.Sprintf("Queue %s: publishing a message failed: %v", queue, err))
 }
 
 func (f *failureLog) flush() {
@@ -35,7 +48,7 @@ func (f *failureLog) flush() {
 
 func (f *failureLog) flushLocked() {
 	if f.suppressed > 0 {
-		log.Printf("Publishing failed for %d more messages since the last warning", f.suppressed)
+		f.logger.Warn(fmt.Sprintf("Publishing failed for %d more messages since the last warning", f.suppressed))
 		f.suppressed = 0
 	}
 }

@@ -45,22 +45,16 @@ func FuzzMessages(f *testing.F) {
 		return (<-handlers)(job)
 	})
 	f.Fuzz(func(t *testing.T, payload []byte, header, value, key, name string, delay, ttl int64, failure, used string, amount uint64) {
-		message := vez.Message{
-			Payload:        payload,
-			Headers:        map[string]string{header: value},
-			IdempotencyKey: key,
-			Name:           name,
-			Delay:          time.Duration(delay),
-			TTL:            time.Duration(ttl),
-		}
+		headers, due, life := map[string]string{header: value}, time.Duration(delay), time.Duration(ttl)
 		// The test neither waits for long delays, nor races with short lives.
-		if year := 365 * 24 * time.Hour; message.Delay > 0 && message.Delay < 11*year {
-			message.Delay %= time.Millisecond
+		if year := 365 * 24 * time.Hour; due > 0 && due < 11*year {
+			due %= time.Millisecond
 		}
-		if message.TTL > 0 && message.TTL < time.Hour {
-			message.TTL += time.Hour
+		if life > 0 && life < time.Hour {
+			life += time.Hour
 		}
-		published, err := client.Publish(background, queue, message)
+		published, err := client.Publish(background, queue, payload,
+			vez.Headers(headers), vez.IdempotencyKey(key), vez.Name(name), vez.Delay(due), vez.TTL(life))
 		if err != nil {
 			texts := header + " " + value + " " + key + " " + name
 			isPlain := utf8.ValidString(texts) && len(texts) < 100 && header != "" && len(payload) < 50_000
@@ -80,8 +74,8 @@ func FuzzMessages(f *testing.F) {
 			return nil
 		}
 		job := next(t, jobs)
-		if job.ID != published.ID || !bytes.Equal(job.Payload, payload) || !reflect.DeepEqual(job.Headers, message.Headers) {
-			t.Fatalf("Expected %s with %q, but got %s with %q", published.ID, message.Headers, job.ID, job.Headers)
+		if job.ID != published.ID || !bytes.Equal(job.Payload, payload) || !reflect.DeepEqual(job.Headers, headers) {
+			t.Fatalf("Expected %s with %q, but got %s with %q", published.ID, headers, job.ID, job.Headers)
 		}
 	})
 	awaitDepth(f, queue, 0)

@@ -1,6 +1,9 @@
 package vez
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -20,51 +23,115 @@ const (
 	amountMax       = 1_000_000_000
 )
 
+// Handler processes a job. Returning nil acks the message. An error is a failed attempt, unless it is or wraps a Verdict. The
+// context ends when the handler should stop; see StopReason.
+type Handler func(ctx context.Context, job *Job) error
+
+// JSON returns a handler that decodes each payload into a T. A payload that cannot be decoded is a permanent failure.
+func JSON[T any](handler func(ctx context.Context, job *Job, payload T) error) Handler {
+	return func(ctx context.Context, job *Job) error {
+		var payload T
+		if err := job.JSON(&payload); err != nil {
+			return err
+		}
+		return handler(ctx, job, payload)
+	}
+}
+
 // Job is a message that was delivered to a handler. It belongs to the handler, which may change or keep it.
 type Job struct {
-	// ID of the message, a UUID.
+	// ID of the message, a UUID. It is the same in every attempt.
 	ID string
 
-	Queue   string
+	// Queue from which the message was delivered.
+	Queue string
+
+	// Tenant is the tenant that the producer has named, else the one that the queue's script has chosen, else "default".
+	Tenant string
+
+	// Payload and Headers are those that the producer has published.
 	Payload []byte
 	Headers map[string]string
 
 	// Attempts is the number of failed attempts, 0 on first delivery.
 	Attempts int
 
-	// FairnessKey is the key under which the message was scheduled.
-	FairnessKey string
+	// IsLastAttempt is whether the message becomes a dead letter if this attempt fails.
+	IsLastAttempt bool
 
-	// EnqueuedAt is when the broker accepted the message.
-	EnqueuedAt time.Time
+	// PublishedAt is when the broker accepted the message.
+	PublishedAt time.Time
 
-	// Used contains amounts that the work has used, by throttle key, such as the tokens of a language model. Set it before
-	// the handler returns. The broker then corrects its limits by the difference to the estimated amounts. At most
-	// 100 keys, with amounts up to 1,000,000,000. An invalid report is logged and not sent.
+	// Used contains the amounts that the work has used, by shared limit, such as the tokens of a language model. Fill it in
+	// before the handler returns. The broker then corrects its limits by the difference to the estimated amounts. At most
+	// 100 limits, with amounts up to 1,000,000,000. An invalid report is logged and not sent.
 	Used map[string]uint64
+
+	stop *stopSignal
 }
 
-func newJob(message *proto.Message) *Job {
+// NewJob returns the job that a handler would get for a message, for unit tests. The arguments and errors are those of Publish.
+func NewJob(payload any, options ...Option) (*Job, error) {
+	message, err := Message{payload, options}.encode(nil)
+	if err != nil {
+		return nil, err
+	}
+	return &Job{
+		ID:          "00000000-0000-7000-8000-000000000000",
+		Queue:       "test",
+		Tenant:      first(message.Tenant, "default"),
+		Payload:     message.Payload,
+		Headers:     message.Headers,
+		PublishedAt: time.Now(),
+		Used:        map[string]uint64{},
+	}, nil
+}
+
+func jobOf(delivery *proto.Delivery, stop *stopSignal) *Job {
+	message := delivery.Message
 	headers := message.Headers
 	if headers == nil {
 		headers = map[string]string{} // Writing to a nil map would panic.
 	}
 	return &Job{
-		ID:          message.Id,
-		Queue:       message.Metadata.GetQueueId(),
-		Payload:     message.Payload,
-		Headers:     headers,
-		Attempts:    int(message.Metadata.GetAttemptCount()),
-		FairnessKey: message.Metadata.GetFairnessKey(),
-		EnqueuedAt:  message.Timestamps.GetEnqueuedAt().AsTime(),
+		ID:            message.Id,
+		Queue:         message.Metadata.GetQueue(),
+		Tenant:        first(message.Tenant, message.Metadata.GetTenant()),
+		Payload:       message.Payload,
+		Headers:       headers,
+		Attempts:      int(message.Metadata.GetAttempts()),
+		IsLastAttempt: delivery.LastAttempt,
+		PublishedAt:   message.Timestamps.GetPublishedAt().AsTime(),
+		Used:          map[string]uint64{},
+		stop:          stop,
 	}
+}
+
+// JSON decodes the payload into the value that target points to. If the payload does not fit, the error is Permanent, because
+// a retry cannot help.
+func (j *Job) JSON(target any) error {
+	err := json.Unmarshal(j.Payload, target)
+	if noPointer := (*json.InvalidUnmarshalError)(nil); err == nil || errors.As(err, &noPointer) {
+		return err // The message is not at fault.
+	}
+	return Permanent(fmt.Errorf("cannot decode the payload as JSON: %w", err))
+}
+
+// StopReason returns why the handler's context has ended, or "" while the job may continue.
+func (j *Job) StopReason() StopReason {
+	if j.stop == nil {
+		return ""
+	}
+	return j.stop.reason()
 }
 
 // report is how a handler has ended.
 type report struct {
-	isFailed bool
-	failure  string
-	used     map[string]uint64
+	isFailed   bool
+	isReleased bool // Whether the failure is not the job's fault.
+	failure    string
+	verdict    *Verdict
+	used       map[string]uint64
 }
 
 // failed returns a report with a text that protobuf can encode, and that is not too long.
@@ -82,7 +149,9 @@ func reportOf(err error) report {
 	}
 	// fmt recovers from a panic in Error, and prints <nil> if a nil pointer has caused it.
 	if text := fmt.Sprint(err); text != "<nil>" {
-		return failed(text)
+		result := failed(text)
+		errors.As(err, &result.verdict)
+		return result
 	}
 	return failed(fmt.Sprintf("the handler returned a nil %T, which is not a nil error", err))
 }
@@ -110,9 +179,15 @@ type task struct {
 	id          string
 	lease       *proto.Delivery
 	startedAt   time.Time
-	confirmedAt time.Time // When the broker last granted or extended the lease.
+	timeout     time.Duration // 0 for none
+	confirmedAt time.Time     // When the broker last granted or extended the lease.
 	extendAt    time.Time
 	worked      time.Duration
+	signal      *stopSignal
+	stopReason  StopReason // The first one, except that any other replaces StopLeaseLost.
+	stoppedAt   time.Time
+	isIgnoring  bool // Whether the handler has been logged for ignoring stopReason.
+	isGivenUp   bool // Whether the message was settled while the handler still ran.
 	isLost      bool // Whether the broker has refused the lease.
 	isSettled   bool
 	isRepeated  bool // Whether the ack or nack was sent more than once.
@@ -120,8 +195,31 @@ type task struct {
 
 func newTask(delivery *proto.Delivery) *task {
 	created := &task{id: delivery.Message.Id, startedAt: time.Now()}
+	created.timeout = time.Duration(delivery.TimeoutMs) * time.Millisecond
+	created.signal = newStopSignal(created.timeout)
 	created.continueUnder(delivery)
 	return created
+}
+
+// stop tells the handler to stop.
+func (t *task) stop(reason StopReason) {
+	if t.stopReason == "" || t.stopReason == StopLeaseLost && reason != StopLeaseLost {
+		t.stopReason, t.stoppedAt, t.isIgnoring = reason, time.Now(), false
+	}
+	if !t.isSettled {
+		t.signal.raise(reason)
+	}
+}
+
+// checkTime stops the handler if the job or its lease has run out of time.
+func (t *task) checkTime() {
+	if t.timeout > 0 && time.Since(t.startedAt) >= t.timeout {
+		<-t.signal.ctx.Done() // Its deadline has passed too. Waiting lets the context report DeadlineExceeded.
+		t.stop(StopTimeout)
+	}
+	if time.Since(t.confirmedAt) > t.leaseTime() {
+		t.stop(StopLeaseLost)
+	}
 }
 
 // continueUnder records the current lease, which changes if the message is redelivered.
@@ -161,5 +259,9 @@ func (t *task) ack() *proto.Done {
 }
 
 func (t *task) nack() *proto.Nack {
-	return &proto.Nack{LeaseId: t.lease.LeaseId, Error: t.failure, WorkedMs: t.workedMs(), Used: t.used}
+	nack := &proto.Nack{LeaseId: t.lease.LeaseId, Error: t.failure, WorkedMs: t.workedMs(), Used: t.used}
+	if t.verdict != nil {
+		t.verdict.addTo(nack)
+	}
+	return nack
 }

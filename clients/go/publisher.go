@@ -4,7 +4,6 @@ import (
 	"context"
 	"sync"
 	"time"
-	"unicode/utf8"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -27,94 +26,7 @@ const (
 
 	// After this time without messages for a queue, its stream ends.
 	idleTime = 10 * time.Second
-
-	headersMax = 128
-	tenYears   = 3_650 * 24 * time.Hour
 )
-
-// Message is a message to publish. All strings must be valid UTF-8.
-type Message struct {
-	// Payload is the content, which the broker never interprets.
-	Payload []byte
-
-	// Headers contain for example the tenant, from which the on_enqueue script of the queue derives the fairness key.
-	Headers map[string]string
-
-	// IdempotencyKey has 1 to 128 bytes, or is empty. If a message with the same key was accepted for the same queue
-	// within the last 10 minutes, or is still there, the broker returns its ID and does not enqueue this one.
-	IdempotencyKey string
-
-	// Delay is how long the message waits before it can be delivered, up to ten years. A negative delay counts as 0.
-	Delay time.Duration
-
-	// TTL is for how long it can be delivered after that, up to ten years; 0 for ever. An expired message is removed.
-	TTL time.Duration
-
-	// Name is for replacing and cancelling the message. It is unique in the queue and has at most 128 bytes. If a message
-	// with this name waits, this one replaces it.
-	Name string
-
-	// MaxDelay limits the delay, however often messages replace each other: it ends at the latest this long after the first
-	// of them was accepted; 0 for no limit.
-	MaxDelay time.Duration
-}
-
-// encode checks the message, and copies its payload.
-func (m *Message) encode() (*proto.NewMessage, error) {
-	if len(m.Headers) > headersMax {
-		return nil, invalid("Headers: expected at most %d, but got %d", headersMax, len(m.Headers))
-	}
-	for name, value := range m.Headers {
-		if !utf8.ValidString(name) || !utf8.ValidString(value) {
-			return nil, invalid("Headers: expected valid UTF-8, but got %.40q: %.40q", name, value)
-		}
-	}
-	if m.Delay < 0 {
-		m.Delay = 0
-	}
-	for _, err := range []error{
-		checkText("IdempotencyKey", m.IdempotencyKey),
-		checkText("Name", m.Name),
-		checkDuration("Delay", m.Delay),
-		checkDuration("TTL", m.TTL),
-		checkUnit("TTL", m.TTL),
-		checkDuration("MaxDelay", m.MaxDelay),
-		checkUnit("MaxDelay", m.MaxDelay),
-	} {
-		if err != nil {
-			return nil, err
-		}
-	}
-	return &proto.NewMessage{
-		Payload:        append([]byte(nil), m.Payload...),
-		Headers:        m.Headers,
-		IdempotencyKey: m.IdempotencyKey,
-		DelayMs:        millis(m.Delay),
-		TtlMs:          millis(m.TTL),
-		Name:           m.Name,
-		MaxDelayMs:     millis(m.MaxDelay),
-	}, nil
-}
-
-func checkDuration(field string, duration time.Duration) error {
-	if duration < 0 || duration > tenYears {
-		return invalid("%s: expected a duration from 0 to ten years, but got %s", field, duration)
-	}
-	return nil
-}
-
-// checkUnit rejects a number without a unit, such as 60, which Go takes for nanoseconds.
-func checkUnit(field string, duration time.Duration) error {
-	if duration < 0 || 0 < duration && duration < time.Millisecond {
-		return invalid("%s: expected 0 or at least 1ms, such as 30 * time.Second, but got %s", field, duration)
-	}
-	return nil
-}
-
-// millis rounds up, so that a message is never early.
-func millis(duration time.Duration) uint64 {
-	return uint64((duration + time.Millisecond - 1) / time.Millisecond)
-}
 
 // Published is a message that the broker has accepted.
 type Published struct {
@@ -122,7 +34,7 @@ type Published struct {
 	ID string
 
 	// Duplicate is whether the broker had already accepted a message with the same idempotency key. Then ID is the ID of
-	// that message, and the new one was not enqueued.
+	// that message, and the new one was discarded.
 	Duplicate bool
 }
 
@@ -192,11 +104,12 @@ type publisher struct {
 	answered   chan struct{} // Closed with the next answer.
 }
 
-func newPublisher(nodes *nodes, timeout time.Duration) *publisher {
+func newPublisher(nodes *nodes, timeout time.Duration, logger Logger) *publisher {
 	return &publisher{
 		nodes:    nodes,
 		timeout:  timeout,
 		closing:  make(chan struct{}),
+		failures: failureLog{logger: logger},
 		outboxes: map[string]*outbox{},
 		answered: make(chan struct{}),
 	}

@@ -22,11 +22,11 @@ func reason(err error) string {
 
 func TestCallerMayReusePayloadAndHeaders(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
-	message := vez.Message{Headers: map[string]string{}}
+	payload, headers := []byte{}, map[string]string{}
 	for i := 0; i < 200; i++ {
-		message.Payload = fmt.Append(message.Payload[:0], i)
-		message.Headers["index"] = fmt.Sprint(i)
-		_, err := client.Send(background, queue, message)
+		payload = fmt.Append(payload[:0], i)
+		headers["index"] = fmt.Sprint(i)
+		_, err := client.Send(background, queue, payload, vez.Headers(headers))
 		must(t, err)
 	}
 	client.Close() // Nobody has waited for the messages.
@@ -39,11 +39,38 @@ func TestCallerMayReusePayloadAndHeaders(t *testing.T) {
 	}
 }
 
+func TestOnlyObjectsAreEncodedAsJSON(t *testing.T) {
+	for _, each := range []struct {
+		payload              any
+		encoded, contentType string
+	}{
+		{"text", "text", ""}, {[]byte{1}, "\x01", ""}, {nil, "", ""}, {struct{}{}, "{}", "application/json"},
+		{object{"a": 1}, `{"a":1}`, "application/json"}, {7, "7", "application/json"},
+	} {
+		job, err := vez.NewJob(each.payload)
+		if err != nil || string(job.Payload) != each.encoded || job.Headers["content-type"] != each.contentType {
+			t.Errorf("Expected %+v, but got %+v and %v", each, job, err)
+		}
+	}
+}
+
+type warningList []string
+
+func (w *warningList) Warn(message string, _ ...any) { *w = append(*w, message) }
+
+func TestWarningsGoToTheLoggerOfTheApplication(t *testing.T) {
+	var list warningList
+	newClient(t, vez.Options{Address: "http://logger.example", APIKey: "key", Logger: &list})
+	if len(list) != 1 || warnings("logger.example", "") != 0 {
+		t.Errorf("Expected one warning, and only there, but got %v", list)
+	}
+}
+
 func TestNegativeDelayIsDueNow(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{Timeout: math.MaxInt64})
 	jobs := receive(t, client, queue)
 	for _, delay := range []time.Duration{-1, -time.Second, math.MinInt64} {
-		_, err := client.Publish(background, queue, vez.Message{Delay: delay})
+		_, err := client.Publish(background, queue, nil, vez.Delay(delay))
 		must(t, err)
 		next(t, jobs)
 	}
@@ -52,19 +79,25 @@ func TestNegativeDelayIsDueNow(t *testing.T) {
 func TestInvalidMessageIsRejectedAtOnceByItsField(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	for field, message := range map[string]vez.Message{
-		"Headers":            {Headers: map[string]string{"name": "Ann \xff"}},
-		"IdempotencyKey":     {IdempotencyKey: "\xff"},
-		"Name":               {Name: strings.Repeat("n", 100_000)},
-		"Delay":              {Delay: math.MaxInt64},
-		"TTL":                {TTL: -1},
-		"MaxDelay":           {MaxDelay: -time.Hour},
-		"TTL: expected 0 or": {TTL: 60},
+		"Headers":                    vez.NewMessage("", vez.Header("name", "Ann \xff")),
+		"IdempotencyKey":             vez.NewMessage("", vez.IdempotencyKey("\xff")),
+		"Name":                       vez.NewMessage("", vez.Name(strings.Repeat("n", 100_000))),
+		"Tenant":                     vez.NewMessage("", vez.Tenant("\xff")),
+		"Limit: expected an amount":  vez.NewMessage("", vez.Limit("tokens", -1)),
+		"Limit: expected valid":      vez.NewMessage("", vez.Limit("\xff", 1)),
+		"Delay":                      vez.NewMessage("", vez.Delay(math.MaxInt64)),
+		"TTL":                        vez.NewMessage("", vez.TTL(-1)),
+		"MaxDelay":                   vez.NewMessage("", vez.MaxDelay(-time.Hour)),
+		"TTL: expected 0 or":         vez.NewMessage("", vez.TTL(60)),
+		"payload":                    vez.NewMessage(vez.Tenant("the payload is missing")),
+		"payload: expected bytes":    vez.NewMessage(make(chan int)),
+		"payload: expected a struct": vez.NewMessage(&struct{ unexported int }{1}),
 	} {
 		if _, err := client.Send(background, queue, message); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected an error about %s, but got %v", field, err)
 		}
 	}
-	published, err := client.PublishAll(background, queue, []vez.Message{{}, {Name: "\xff"}, {}})
+	published, err := client.PublishAll(background, queue, []vez.Message{{}, vez.NewMessage("", vez.Name("\xff")), {}})
 	if reason(err) != "INVALID_ARGUMENT" || published[0].ID == "" || published[1].ID != "" || published[2].ID == "" {
 		t.Errorf("Expected that only the second message fails, but got %v and %v", published, err)
 	}
@@ -83,9 +116,9 @@ func TestInvalidOptionsAreRejected(t *testing.T) {
 
 func TestDuplicateIsReported(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
-	first, err := client.Publish(background, queue, vez.Message{IdempotencyKey: "order-17"})
+	first, err := client.Publish(background, queue, nil, vez.IdempotencyKey("order-17"))
 	must(t, err)
-	second, err := client.Publish(background, queue, vez.Message{IdempotencyKey: "order-17"})
+	second, err := client.Publish(background, queue, nil, vez.IdempotencyKey("order-17"))
 	if err != nil || first.Duplicate || second != (vez.Published{ID: first.ID, Duplicate: true}) {
 		t.Errorf("Expected a duplicate of %v, but got %v and %v", first, second, err)
 	}
@@ -93,11 +126,11 @@ func TestDuplicateIsReported(t *testing.T) {
 
 func TestFailureIsLoggedIfNobodyWaits(t *testing.T) {
 	awaited, forgotten, client := queueName(), queueName(), newClient(t, vez.Options{})
-	if _, err := client.Publish(background, awaited, vez.Message{}); reason(err) != "QUEUE_NOT_FOUND" {
+	if _, err := client.Publish(background, awaited, nil); reason(err) != "QUEUE_NOT_FOUND" {
 		t.Errorf("Expected QUEUE_NOT_FOUND, but got %v", err)
 	}
 	for i := 0; i < 100; i++ {
-		_, err := client.Send(background, forgotten, vez.Message{})
+		_, err := client.Send(background, forgotten, nil)
 		must(t, err)
 	}
 	client.Close()
@@ -112,7 +145,7 @@ func TestResetOfAnIdleConnectionCostsNoMessage(t *testing.T) {
 	publish(t, client, queue, "before")
 	proxy.reset()
 	// A call over the same connection succeeds once the client has noticed the reset.
-	_, err := client.Cancel(background, queue, "name")
+	_, err := client.Cancel(background, queue, "", "name")
 	must(t, err)
 
 	publish(t, client, queue, "after")
@@ -131,7 +164,7 @@ func TestTimeoutBoundsTheWholeCall(t *testing.T) {
 		"":                newClient(t, vez.Options{Address: proxy.address, Timeout: time.Second}), // It never sends.
 	} {
 		start := time.Now()
-		_, err := client.Publish(background, queue, vez.Message{})
+		_, err := client.Publish(background, queue, nil)
 		if took := time.Since(start); !errors.Is(err, context.DeadlineExceeded) || reason(err) != expected || took > 4*time.Second {
 			t.Errorf("Expected a timeout with the reason %q, but got %v after %s", expected, err, took)
 		}
@@ -142,7 +175,7 @@ func TestMessageIsNotSentAfterItsContextHasEnded(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	ctx, cancel := context.WithCancel(background)
 	cancel()
-	if _, err := client.Publish(ctx, queue, vez.Message{}); !errors.Is(err, context.Canceled) {
+	if _, err := client.Publish(ctx, queue, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("Expected the error of the context, but got %v", err)
 	}
 	publish(t, client, queue, "later")
@@ -155,8 +188,8 @@ func TestClosedClientRejectsEveryCall(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	client.Close()
 	client.Close()
-	_, published := client.Publish(background, queue, vez.Message{})
-	_, cancelled := client.Cancel(background, queue, "name")
+	_, published := client.Publish(background, queue, nil)
+	_, cancelled := client.Cancel(background, queue, "", "name")
 	_, ended := consume(t, client, queue, 1, func(context.Context, *vez.Job) error { return nil })
 	for _, err := range []error{published, cancelled, next(t, ended)} {
 		if err != vez.ErrClosed {

@@ -10,38 +10,64 @@ import (
 	"testing"
 )
 
-// TestExamplesOfTheReadme builds the worker and the producer, each in an empty folder, and runs them.
-func TestExamplesOfTheReadme(t *testing.T) {
+// fragmentTest runs the calls that the README shows without error handling, and fails if one returns an error.
+const fragmentTest = `package main
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"example.com/vez"
+	"example.com/vez/veztest"
+)
+
+func TestFragment(t *testing.T) {
+	client, ctx := veztest.NewBroker(t).Client, context.Background()
+	succeeds := func(results ...any) {
+		if err := results[len(results)-1]; err != nil {
+			t.Error(err)
+		}
+	}
+	FRAGMENT
+}
+`
+
+// TestSamplesOfTheReadme builds and runs the program, and then its tests.
+func TestSamplesOfTheReadme(t *testing.T) {
 	readme, err := os.ReadFile("README.md")
 	must(t, err)
-	var programs []*exec.Cmd
-	for _, example := range regexp.MustCompile("(?s)\n```go\n(.*?)\n```\n").FindAllStringSubmatch(string(readme), -1) {
-		folder := t.TempDir()
-		source := strings.ReplaceAll(example[1], "localhost:5555", brokerAddress)
-		must(t, os.WriteFile(filepath.Join(folder, "main.go"), []byte(source), 0o600))
-		build := exec.Command("go", "build", "-race", "-o", "example", "main.go")
-		build.Dir = folder
-		if output, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, output)
+	samples := regexp.MustCompile("(?s)\n```go\n(.*?)\n```\n").FindAllStringSubmatch(string(readme), -1)
+	if len(samples) != 3 {
+		t.Fatalf("Expected a program, its tests and a fragment, but got %d samples", len(samples))
+	}
+	folder := t.TempDir()
+	fragment := regexp.MustCompile(`(?m)^client\..*\)`).ReplaceAllString(samples[2][1], "succeeds($0)")
+	for name, source := range map[string]string{
+		"main.go":          samples[0][1],
+		"main_test.go":     samples[1][1],
+		"fragment_test.go": strings.Replace(fragmentTest, "FRAGMENT", fragment, 1),
+	} {
+		must(t, os.WriteFile(filepath.Join(folder, name), []byte(source), 0o600))
+	}
+	for _, arguments := range [][]string{{"build", "-race", "-o", "example"}, {"test", "-race"}} {
+		command := exec.Command("go", arguments...)
+		command.Dir = folder
+		if output, err := command.CombinedOutput(); err != nil {
+			t.Fatalf("go %s: %v: %s", arguments[0], err, output)
 		}
-		programs = append(programs, exec.Command(filepath.Join(folder, "example")))
 	}
-	if len(programs) != 2 {
-		t.Fatalf("Expected a worker and a producer, but got %d examples", len(programs))
-	}
-	worker, producer := programs[0], programs[1]
+
+	program := exec.Command(filepath.Join(folder, "example"))
 	var output syncBuffer
-	worker.Stderr = &output
-	must(t, worker.Start())
-	defer worker.Process.Kill()
-	createQueue(t, "orders")
-
-	if printed, err := producer.CombinedOutput(); err != nil || !strings.Contains(string(printed), "CANCELLED") {
-		t.Fatalf("%v: %s", err, printed)
+	program.Stderr, program.Env = &output, append(os.Environ(), "VEZ_ADDR="+broker.Address)
+	must(t, program.Start())
+	defer program.Process.Kill()
+	await(t, "101 jobs", func() bool { return strings.Count(output.String(), "\n") >= 101 })
+	must(t, program.Process.Signal(syscall.SIGTERM))
+	must(t, program.Wait())
+	awaitDepth(t, "reports", 0)
+	if printed := output.String(); strings.Count(printed, " acme ") != 100 || !strings.Contains(printed, " zenith 0") {
+		t.Errorf("Expected all jobs, but got:\n%s", printed)
 	}
-
-	await(t, "four jobs", func() bool { return strings.Count(output.String(), "acme hello") == 4 })
-	must(t, worker.Process.Signal(syscall.SIGTERM))
-	must(t, worker.Wait())
-	awaitDepth(t, "orders", 0)
 }

@@ -28,6 +28,24 @@ type command struct {
 	Headers     map[string]string
 	Payloads    []string
 	Name        string
+	Tenant      string
+	Limit       string
+	ID          string
+	Drop        bool
+	Settings    settings
+}
+
+type settings struct {
+	VisibilityTimeoutMs time.Duration `json:"visibility_timeout_ms"`
+	TimeoutMs           time.Duration `json:"timeout_ms"`
+	MaxAttempts         *int          `json:"max_attempts"`
+	SharedLimits        []string      `json:"shared_limits"`
+	PerTenant           vez.Limits    `json:"per_tenant"`
+	Concurrency, Weight *int
+}
+
+type document struct {
+	Text string `json:"text"`
 }
 
 type event map[string]interface{}
@@ -69,10 +87,18 @@ func extract(ctx context.Context, headers map[string]string) context.Context {
 }
 
 func handle(ctx context.Context, job *vez.Job) error {
-	atomic.AddInt32(&started, 1)
 	name := string(job.Payload)
+	if job.Headers["json"] != "" {
+		var decoded document
+		if err := job.JSON(&decoded); err != nil {
+			return err
+		}
+		name = decoded.Text
+	}
+	atomic.AddInt32(&started, 1)
 	say(event{
-		"started": name, "attempts": job.Attempts, "tenant": job.Headers["tenant"], "trace": ctx.Value(traceKey{}),
+		"started": name, "attempts": job.Attempts, "last_attempt": job.IsLastAttempt, "tenant": job.Tenant,
+		"trace": ctx.Value(traceKey{}),
 	})
 	for int(atomic.LoadInt32(&started)) < number(job.Headers["together"]) {
 		time.Sleep(10 * time.Millisecond)
@@ -83,6 +109,23 @@ func handle(ctx context.Context, job *vez.Job) error {
 		return ctx.Err()
 	}
 	time.Sleep(millis(job.Headers["blocks_ms"]))
+	if then := job.Headers["awaits_stop"]; then != "" {
+		<-ctx.Done()
+		say(event{"stopped": name, "reason": job.StopReason()})
+		if then != "return" {
+			return ctx.Err()
+		}
+	}
+	switch duration := millis(job.Headers["verdict_ms"]); job.Headers["verdict"] {
+	case "retry_after":
+		return vez.RetryAfter(duration)
+	case "snooze":
+		return vez.Snooze(duration)
+	case "pause":
+		return vez.Pause(duration, job.Headers["limit"])
+	case "permanent":
+		return vez.Permanent(errors.New("bad request"))
+	}
 	switch job.Headers["fails_with"] {
 	case "invalid_text":
 		return errors.New("Ann \xed\xa0\xbd")
@@ -104,39 +147,48 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 	if trace := order.Headers["trace"]; trace != "" {
 		ctx = context.WithValue(ctx, traceKey{}, trace)
 	}
-	var messages []vez.Message
-	for _, payload := range order.Payloads {
-		messages = append(messages, vez.Message{
-			Payload:        []byte(payload),
-			Headers:        order.Headers,
-			Delay:          millis(order.Headers["delay_ms"]),
-			IdempotencyKey: order.Headers["key"],
-			Name:           order.Headers["name"],
-		})
+	options := []vez.Option{
+		vez.Headers(order.Headers),
+		vez.Tenant(order.Headers["tenant"]),
+		vez.IdempotencyKey(order.Headers["key"]),
+		vez.Name(order.Headers["name"]),
+	}
+	if delay := order.Headers["delay_ms"]; delay != "" {
+		options = append(options, vez.Delay(millis(delay)))
+	}
+	if limit := order.Headers["limit"]; limit != "" {
+		options = append(options, vez.Limit(limit, 1))
 	}
 	switch order.How {
 	case "single":
-		published, err := client.Publish(ctx, order.Queue, messages[0])
+		published, err := client.Publish(ctx, order.Queue, order.Payloads[0], options...)
 		return []vez.Published{published}, err
-	case "batch":
+	case "batch", "json":
+		var messages []vez.Message
+		for _, text := range order.Payloads {
+			var payload any = text
+			if order.How == "json" {
+				payload = document{text}
+			}
+			messages = append(messages, vez.NewMessage(payload, options...))
+		}
 		return client.PublishAll(ctx, order.Queue, messages)
 	}
 	var results []*vez.Result
 	var buffer []byte
-	for i, message := range messages {
+	for i, payload := range order.Payloads {
+		buffer = append(buffer[:0], payload...)
 		if order.How == "reuse" {
-			buffer = append(buffer[:0], message.Payload...)
-			message.Payload = buffer
-			message.Headers["index"] = strconv.Itoa(i)
+			order.Headers["index"] = strconv.Itoa(i)
 		}
-		result, err := client.Send(ctx, order.Queue, message)
+		result, err := client.Send(ctx, order.Queue, buffer, options...)
 		if err != nil {
 			return nil, err
 		}
 		results = append(results, result)
 		if order.How == "reuse" {
 			copy(buffer, make([]byte, len(buffer)))
-			message.Headers["index"] = "overwritten"
+			order.Headers["index"] = "overwritten"
 		}
 	}
 	var all []vez.Published
@@ -150,14 +202,41 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 	return all, nil
 }
 
-func sayPublished(all []vez.Published) {
+// execute runs any command except consume, and returns its event.
+func execute(ctx context.Context, client *vez.Client, order command) (event, error) {
+	given := order.Settings
+	switch order.Do {
+	case "declare_queue":
+		return event{"declared": order.Queue}, client.DeclareQueue(ctx, order.Queue, vez.Settings{
+			VisibilityTimeout: given.VisibilityTimeoutMs * time.Millisecond,
+			Timeout:           given.TimeoutMs * time.Millisecond,
+			MaxAttempts:       given.MaxAttempts,
+			SharedLimits:      given.SharedLimits,
+			PerTenant:         given.PerTenant,
+		})
+	case "declare_tenant":
+		tenant := vez.TenantSettings{Concurrency: given.Concurrency, Weight: given.Weight}
+		return event{"declared": order.Tenant}, client.DeclareTenant(ctx, order.Queue, order.Tenant, tenant)
+	case "declare_limit":
+		limit := vez.LimitSettings{Concurrency: given.Concurrency}
+		return event{"declared": order.Limit}, client.DeclareLimit(ctx, order.Limit, limit)
+	case "cancel":
+		result, err := client.Cancel(ctx, order.Queue, order.Tenant, order.Name)
+		return event{"cancelled": result}, err
+	case "cancel_all":
+		count, err := client.CancelAll(ctx, order.Queue, order.Tenant)
+		return event{"cancelled_all": count}, err
+	case "stop_job":
+		return event{"stopping": order.ID}, client.StopJob(ctx, order.Queue, order.ID, order.Drop)
+	}
+	all, err := publish(ctx, client, order)
 	var ids []string
 	var duplicates []bool
 	for _, each := range all {
 		ids = append(ids, each.ID)
 		duplicates = append(duplicates, each.Duplicate)
 	}
-	say(event{"published": ids, "duplicates": duplicates})
+	return event{"published": ids, "duplicates": duplicates}, err
 }
 
 func reason(err error) string {
@@ -199,16 +278,10 @@ func main() {
 						cancel()
 					}
 				}()
-			} else if order.Do == "cancel" {
-				result, err := client.Cancel(ctx, order.Queue, order.Name)
-				if err != nil {
-					log.Fatal(err)
-				}
-				say(event{"cancelled": result})
-			} else if all, err := publish(ctx, client, order); err != nil {
+			} else if answer, err := execute(ctx, client, order); err != nil {
 				say(event{"rejected": reason(err)})
 			} else {
-				sayPublished(all)
+				say(answer)
 			}
 		}
 		os.Exit(1) // The test has ended.

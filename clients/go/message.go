@@ -1,0 +1,214 @@
+package vez
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"example.com/vez/internal/proto"
+)
+
+const (
+	headersMax = 128
+	limitsMax  = 16
+	tenYears   = 3_650 * 24 * time.Hour
+)
+
+// Message is a payload with its options, for PublishAll. The zero value is an empty message.
+type Message struct {
+	payload any
+	options []Option
+}
+
+// NewMessage returns a message for PublishAll. Publish describes the arguments.
+func NewMessage(payload any, options ...Option) Message {
+	return Message{payload, append([]Option(nil), options...)}
+}
+
+// Option is a property of a message, such as Tenant or Delay. All strings must be valid UTF-8. An invalid value makes the
+// call that publishes the message fail with the reason INVALID_ARGUMENT.
+type Option struct {
+	apply func(*proto.NewMessage) error
+}
+
+// Tenant says whose message it is, in up to 128 bytes. Tenants take turns, and can have limits of their own.
+func Tenant(tenant string) Option {
+	return text("Tenant", tenant, func(m *proto.NewMessage) { m.Tenant = tenant })
+}
+
+// Limit says how much the message takes from a shared limit, 1 to 1,000,000,000. The queue's Settings.SharedLimits must
+// allow the name. A message can have 16 such options.
+func Limit(name string, amount int) Option {
+	return Option{func(m *proto.NewMessage) error {
+		if amount < 1 || amount > amountMax {
+			return invalid("Limit: expected an amount from 1 to %d for %.40q, but got %d", amountMax, name, amount)
+		}
+		if m.Limits == nil {
+			m.Limits = map[string]uint32{}
+		}
+		if m.Limits[name] = uint32(amount); len(m.Limits) > limitsMax {
+			return invalid("Limit: expected at most %d shared limits", limitsMax)
+		}
+		return checkText("Limit", name)
+	}}
+}
+
+// Header adds a header. A message can have 128.
+func Header(name, value string) Option {
+	return Headers(map[string]string{name: value})
+}
+
+// Headers adds several headers.
+func Headers(headers map[string]string) Option {
+	return Option{func(m *proto.NewMessage) error {
+		for name, value := range headers {
+			m.Headers[name] = value
+		}
+		return nil
+	}}
+}
+
+// IdempotencyKey has up to 128 bytes. If the queue has accepted a message of the same tenant with this key within the last
+// 10 minutes, or still contains it, the broker returns the ID of that message and discards the new one.
+func IdempotencyKey(key string) Option {
+	return text("IdempotencyKey", key, func(m *proto.NewMessage) { m.IdempotencyKey = key })
+}
+
+// Name names the message for Client.Cancel, in up to 128 bytes. If the tenant already has a pending or scheduled message
+// with this name, the new message replaces it.
+func Name(name string) Option {
+	return text("Name", name, func(m *proto.NewMessage) { m.Name = name })
+}
+
+// Delay postpones the delivery by up to ten years. A negative delay counts as 0. By default, the queue decides.
+func Delay(delay time.Duration) Option {
+	return Option{func(m *proto.NewMessage) error {
+		m.DelayMs = pointer(millis(max(delay, 0)))
+		return checkDuration("Delay", max(delay, 0))
+	}}
+}
+
+// At postpones the delivery until a time on this machine's clock. A time in the past means now.
+func At(due time.Time) Option {
+	return Option{func(m *proto.NewMessage) error { return Delay(time.Until(due)).apply(m) }}
+}
+
+// TTL removes the message if it has not been delivered this long after its delay has ended: 1ms to ten years, or 0 for
+// never. By default, the queue decides.
+func TTL(ttl time.Duration) Option {
+	return duration("TTL", ttl, func(m *proto.NewMessage) { m.TtlMs = pointer(millis(ttl)) })
+}
+
+// MaxDelay bounds the delay of messages that replace each other by Name: it ends this long after the first of them was
+// accepted, at the latest. The range is 1ms to ten years, or 0 for no bound.
+func MaxDelay(delay time.Duration) Option {
+	return duration("MaxDelay", delay, func(m *proto.NewMessage) { m.MaxDelayMs = millis(delay) })
+}
+
+func text(field, value string, set func(*proto.NewMessage)) Option {
+	return Option{func(m *proto.NewMessage) error {
+		set(m)
+		return checkText(field, value)
+	}}
+}
+
+func duration(field string, value time.Duration, set func(*proto.NewMessage)) Option {
+	return Option{func(m *proto.NewMessage) error {
+		set(m)
+		return firstError(checkDuration(field, value), checkUnit(field, value))
+	}}
+}
+
+// encode returns a copy of the message as the broker gets it. It calls inject, if there is one, with the headers.
+func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessage, error) {
+	if inner, ok := m.payload.(Message); ok {
+		return Message{inner.payload, append(append([]Option(nil), inner.options...), m.options...)}.encode(inject)
+	}
+	encoded := &proto.NewMessage{Headers: map[string]string{}}
+	for _, option := range m.options {
+		if option.apply == nil {
+			continue // The zero value is for options that apply only under a condition.
+		}
+		if err := option.apply(encoded); err != nil {
+			return nil, err
+		}
+	}
+	if err := setPayload(encoded, m.payload); err != nil {
+		return nil, err
+	}
+	if inject != nil {
+		inject(encoded.Headers)
+	}
+	if len(encoded.Headers) > headersMax {
+		return nil, invalid("Headers: expected at most %d, but got %d", headersMax, len(encoded.Headers))
+	}
+	for name, value := range encoded.Headers {
+		if !utf8.ValidString(name) || !utf8.ValidString(value) {
+			return nil, invalid("Headers: expected valid UTF-8, but got %.40q: %.40q", name, value)
+		}
+	}
+	return encoded, nil
+}
+
+func setPayload(message *proto.NewMessage, payload any) (err error) {
+	switch known := payload.(type) {
+	case nil:
+		return nil
+	case []byte:
+		message.Payload = append([]byte(nil), known...)
+		return nil
+	case string:
+		message.Payload = []byte(known)
+		return nil
+	case Option, []Option, []Message:
+		return invalid("payload: expected bytes, a string or a value for JSON, but got a %T", payload)
+	}
+	if message.Payload, err = json.Marshal(payload); err != nil {
+		return invalid("payload: expected bytes, a string or a value for JSON, but got a %T: %v", payload, err)
+	}
+	if string(message.Payload) == "{}" && hasOnlyUnexportedFields(payload) {
+		return invalid("payload: expected a struct with exported fields, but JSON would omit all fields of %T", payload)
+	}
+	for name := range message.Headers {
+		if strings.EqualFold(name, "content-type") {
+			return nil
+		}
+	}
+	message.Headers["content-type"] = "application/json"
+	return nil
+}
+
+func hasOnlyUnexportedFields(payload any) bool {
+	value := reflect.Indirect(reflect.ValueOf(payload))
+	if _, isCustom := payload.(json.Marshaler); isCustom || value.Kind() != reflect.Struct {
+		return false
+	}
+	for _, field := range reflect.VisibleFields(value.Type()) {
+		if field.IsExported() {
+			return false
+		}
+	}
+	return value.NumField() > 0
+}
+
+func checkDuration(field string, duration time.Duration) error {
+	if duration < 0 || duration > tenYears {
+		return invalid("%s: expected a duration from 0 to ten years, but got %s", field, duration)
+	}
+	return nil
+}
+
+// checkUnit rejects a number without a unit, such as 60, which Go takes for nanoseconds.
+func checkUnit(field string, duration time.Duration) error {
+	if duration < 0 || 0 < duration && duration < time.Millisecond {
+		return invalid("%s: expected 0 or at least 1ms, such as 30 * time.Second, but got %s", field, duration)
+	}
+	return nil
+}
+
+// millis rounds up, so that a message is never early.
+func millis(duration time.Duration) uint64 {
+	return uint64((duration + time.Millisecond - 1) / time.Millisecond)
+}

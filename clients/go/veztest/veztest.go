@@ -1,0 +1,191 @@
+// Package veztest helps to test applications that use Vez. Run calls a handler without a broker, and NewBroker starts a real
+// broker for one test.
+package veztest
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"example.com/vez"
+)
+
+const (
+	startTime = time.Minute
+	drainTime = time.Minute
+)
+
+// Outcome is how a handler has ended.
+type Outcome struct {
+	// Verdict is what becomes of the message: vez.KindAck after nil, vez.KindRetry after an ordinary error, and otherwise the
+	// kind of the handler's verdict.
+	Verdict vez.VerdictKind
+
+	// Duration and Limit are the arguments of the verdict.
+	Duration time.Duration
+	Limit    string
+
+	// Err is what the handler has returned.
+	Err error
+
+	// Used is what the handler has reported in Job.Used.
+	Used map[string]uint64
+}
+
+// Run calls a handler with the first delivery of a message, without a broker. The payload and the options are encoded as
+// Client.Publish does, and the test fails if they are invalid. To set the attempts or to end the context, create the job
+// with vez.NewJob and call the handler yourself.
+func Run(t testing.TB, handler vez.Handler, payload any, options ...vez.Option) Outcome {
+	t.Helper()
+	job, err := vez.NewJob(payload, options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	outcome := Outcome{Verdict: vez.KindAck, Err: handler(context.Background(), job)}
+	outcome.Used = job.Used
+	if verdict := (*vez.Verdict)(nil); errors.As(outcome.Err, &verdict) {
+		outcome.Verdict, outcome.Duration, outcome.Limit = verdict.Kind, verdict.Duration, verdict.Limit
+	} else if outcome.Err != nil {
+		outcome.Verdict = vez.KindRetry
+	}
+	return outcome
+}
+
+// Broker is an empty broker on free ports of this machine. It ends with the test program at the latest.
+type Broker struct {
+	// Address is for vez.Options.
+	Address string
+
+	// Console is the URL of the web console and the JSON API.
+	Console string
+
+	// Client is connected to the broker.
+	Client *vez.Client
+
+	process *exec.Cmd
+}
+
+// NewBroker starts a broker, and closes it when the test ends. The test fails if Start does.
+func NewBroker(t testing.TB, arguments ...string) *Broker {
+	t.Helper()
+	broker, err := Start(arguments...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(broker.Close)
+	return broker
+}
+
+// Start runs "vez server --temporary" with further arguments, and waits until the broker accepts calls. That takes about a
+// second, so call it in TestMain if many tests can share one broker. The command is the value of the environment variable
+// VEZ, or else vez on the PATH. Start returns an error if there is none, or if the broker does not start within a minute.
+func Start(arguments ...string) (*Broker, error) {
+	command := os.Getenv("VEZ")
+	if command == "" {
+		command = "vez"
+	}
+	process := exec.Command(command, append([]string{"server", "--temporary"}, arguments...)...)
+	process.Stderr = os.Stderr
+	output, err := process.StdoutPipe()
+	if err == nil {
+		err = process.Start()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot start a broker: %w. Install Vez as described in its docs/installation.md, "+
+			"or set the variable VEZ to the script vez in its source tree", err)
+	}
+	broker := &Broker{process: process}
+	timeout := time.AfterFunc(startTime, func() { process.Process.Kill() })
+	defer timeout.Stop()
+	for lines := bufio.NewScanner(output); broker.Console == "" && lines.Scan(); {
+		switch name, value, _ := strings.Cut(lines.Text(), ": "); name {
+		case "address":
+			broker.Address = value
+		case "console":
+			broker.Console = value
+		}
+	}
+	if broker.Console == "" {
+		return nil, fmt.Errorf("%s did not start a broker; its standard error has the reason: %v", command, process.Wait())
+	}
+	if broker.Client, err = vez.NewClient(vez.Options{Address: broker.Address}); err != nil {
+		broker.stop()
+		return nil, err
+	}
+	return broker, nil
+}
+
+// Close stops the broker, which removes its data.
+func (b *Broker) Close() {
+	b.Client.Close()
+	b.stop()
+}
+
+func (b *Broker) stop() {
+	if b.process.Process.Signal(syscall.SIGTERM) != nil {
+		b.process.Process.Kill() // Windows has no signals.
+	}
+	b.process.Wait()
+}
+
+// Drain processes the jobs of a queue one after the other until none can start now, and returns their number. It does not
+// wait for delays, retries, rates or pauses. The test fails if the queue does not exist, or is not drained after a minute.
+func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
+	t.Helper()
+	ctx, stop := context.WithTimeout(context.Background(), drainTime)
+	defer stop()
+	var jobs atomic.Int64
+	ended := make(chan error, 1)
+	go func() {
+		defer stop()
+		ended <- b.Client.Consume(ctx, queue, 1, func(ctx context.Context, job *vez.Job) error {
+			jobs.Add(1)
+			return handler(ctx, job)
+		})
+	}()
+	hasWork, err := b.hasWork(queue)
+	for ; hasWork && ctx.Err() == nil; hasWork, err = b.hasWork(queue) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	stop()
+	if failure := <-ended; err == nil {
+		err = failure
+	}
+	if err != nil {
+		t.Fatalf("Cannot drain the queue %s: %v", queue, err)
+	} else if hasWork {
+		t.Fatalf("The queue %s still has work after %s and %d jobs", queue, drainTime, jobs.Load())
+	}
+	return int(jobs.Load())
+}
+
+// hasWork returns whether a job is running or could start.
+func (b *Broker) hasWork(queue string) (bool, error) {
+	request, _ := json.Marshal(map[string]string{"queue": queue})
+	response, err := http.Post(b.Console+"/api/vez.v1.VezAdmin/Explain", "application/json", bytes.NewReader(request))
+	if err != nil {
+		return false, err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		return false, fmt.Errorf("%s: %s", response.Status, body)
+	}
+	var explanation struct {
+		WorkersWanted int `json:",string"`
+	}
+	err = json.Unmarshal(body, &explanation)
+	return explanation.WorkersWanted > 0, err
+}
