@@ -59,6 +59,7 @@ public final class Deliveries {
         1_700_000_001_456L,
         leaseMillis,
         false,
+        false,
         settings);
   }
 

@@ -88,6 +88,7 @@ class LimitsTest {
                 Long.MAX_VALUE / 2,
                 1,
                 false,
+                false,
                 Settings.NONE));
 
     assertThat(largest.getSerializedSize())

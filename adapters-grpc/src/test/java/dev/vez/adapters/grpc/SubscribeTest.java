@@ -17,14 +17,19 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.Pause;
+import dev.vez.protos.vez.v1.Permanent;
+import dev.vez.protos.vez.v1.RetryAfter;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
+import dev.vez.protos.vez.v1.Snooze;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.SubscribeResponse;
@@ -231,13 +236,38 @@ class SubscribeTest {
             new Settlement.Nack(
                 leased(5),
                 "it broke",
-                new WorkReport(7, List.of(new ThrottleAmount("llm:tokens", 0)))),
+                new WorkReport(7, List.of(new ThrottleAmount("llm:tokens", 0))),
+                null),
             new Settlement.Ack(leased(1)),
             new Settlement.Ack(leased(2), new WorkReport(0, List.of())),
             new Settlement.Ack(
                 leased(3),
                 new WorkReport(
                     WorkReport.UNKNOWN, List.of(new ThrottleAmount("llm:tokens", 950)))));
+  }
+
+  @Test
+  void shouldPassOnVerdicts() throws Exception {
+    Subscriber subscriber = open().read(10);
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+    Nack.Builder nack = Nack.newBuilder().setLeaseId(token(1));
+
+    subscriber.send(
+        SubscribeRequest.newBuilder()
+            .setSettle(
+                SettleRequest.newBuilder()
+                    .addNacks(nack.setRetryAfter(RetryAfter.getDefaultInstance()).build())
+                    .addNacks(nack.setSnooze(Snooze.newBuilder().setDelayMs(-1)).build())
+                    .addNacks(nack.setPermanent(Permanent.getDefaultInstance()).build())
+                    .addNacks(nack.setPause(Pause.newBuilder().setDurationMs(7).setLimit("llm")))));
+
+    assertThat(Eventually.next(subscription.settled).batch().settlements())
+        .map(each -> ((Settlement.Nack) each).verdict())
+        .containsExactly(
+            new Verdict.RetryAfter(0),
+            new Verdict.Snooze(Long.MAX_VALUE),
+            new Verdict.Permanent(),
+            new Verdict.Pause(7, "llm"));
   }
 
   @Test

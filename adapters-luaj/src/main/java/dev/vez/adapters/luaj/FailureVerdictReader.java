@@ -10,10 +10,11 @@ import dev.vez.lua.vm.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the result of an {@code on_failure} script to a verdict. A delay that is negative or not
- * a number counts as 0, and one above the maximum as the maximum. An unknown action is an error:
- * otherwise a misspelled {@code "dlq"} would silently retry the message forever. So is a {@code
- * key} that cannot be a throttle key: the fairness key would be paused instead.
+ * Converts the result of an {@code on_failure} script to a verdict. A retry without a delay gets
+ * the backoff. A delay that is negative or not a number counts as 0, and one above the maximum as
+ * the maximum. An unknown action is an error: otherwise a misspelled {@code "dlq"} would silently
+ * retry the message forever. So is a {@code key} that cannot be a throttle key: the fairness key
+ * would be paused instead.
  */
 final class FailureVerdictReader {
 
@@ -38,7 +39,10 @@ final class FailureVerdictReader {
     }
     Value action = execution.index(table, ACTION);
     if (action instanceof NilValue || execution.rawEquals(action, RETRY)) {
-      return new NackVerdict.Retry(delayMillis(execution, execution.index(table, DELAY_MS)));
+      Value delay = execution.index(table, DELAY_MS);
+      return delay instanceof NilValue
+          ? new NackVerdict.Backoff()
+          : new NackVerdict.Retry(delayMillis(execution, delay));
     }
     if (execution.rawEquals(action, DLQ)) {
       return new NackVerdict.DeadLetter();

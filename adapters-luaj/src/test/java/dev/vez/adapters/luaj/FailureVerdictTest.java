@@ -5,6 +5,7 @@ import static dev.vez.adapters.luaj.TestScripts.failed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.NackVerdict.Backoff;
 import dev.vez.domain.command.NackVerdict.DeadLetter;
 import dev.vez.domain.command.NackVerdict.Retry;
 import dev.vez.domain.id.MessageId;
@@ -77,8 +78,7 @@ class FailureVerdictTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{}                                          | 0",
-        "{ action = 'retry' }                        | 0",
+        "{ action = 'retry', delay_ms = 0 }          | 0",
         "{ delay_ms = 1500 }                         | 1500",
         "{ action = 'retry', delay_ms = '250' }      | 250",
         "{ delay_ms = 1.9 }                          | 1",
@@ -94,6 +94,12 @@ class FailureVerdictTest {
       })
   void shouldRetryAfterTheDelay(String result, long delayMillis) {
     assertThat(run(result)).isEqualTo(new Decided<>(new Retry(delayMillis)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "{ action = 'retry' }", "{ action = 'retry', delay_ms = nil }"})
+  void shouldBackOffWithoutADelay(String result) {
+    assertThat(run(result)).isEqualTo(new Decided<>(new Backoff()));
   }
 
   @ParameterizedTest

@@ -150,9 +150,12 @@ class PatternsDocumentTest {
       return new NackVerdict.Pause(
           Long.parseLong(text.replaceFirst(".*for (\\d+) ms", "$1")), key.isEmpty() ? null : key);
     }
-    return text.equals("dlq")
-        ? new NackVerdict.DeadLetter()
-        : new NackVerdict.Retry(Long.parseLong(text.replaceFirst("retry after (\\d+) ms", "$1")));
+    return switch (text) {
+      case "dlq" -> new NackVerdict.DeadLetter();
+      case "retry after the backoff" -> new NackVerdict.Backoff();
+      default ->
+          new NackVerdict.Retry(Long.parseLong(text.replaceFirst("retry after (\\d+) ms", "$1")));
+    };
   }
 
   private static List<String> cells(String line) {

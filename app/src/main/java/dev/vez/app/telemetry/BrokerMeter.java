@@ -140,6 +140,7 @@ final class BrokerMeter implements Telemetry {
       case NACKED -> "Messages nacked";
       case EXPIRED -> "Messages whose lease expired while a consumer worked on them";
       case DISCONNECTED -> "Messages whose consumer lost its connection while it worked on them";
+      case SNOOZED -> "Messages that a worker has snoozed";
       case STOPPED -> "Running jobs that an operator has told to stop";
       case DEAD_LETTERED -> "Messages moved to a dead-letter queue";
       case REDRIVEN -> "Messages moved from a dead-letter queue back to their queue";

@@ -431,8 +431,11 @@ public final class CommandCodec {
       case NackVerdict.Backoff() -> out.number(1, 1);
       case NackVerdict.Retry(var delayMillis) -> out.number(1, 2).number(2, delayMillis);
       case NackVerdict.DeadLetter() -> out.number(1, 3);
-      case NackVerdict.Pause(var delayMillis, var throttleKey) ->
-          out.number(1, 4).number(2, delayMillis).optional(3, throttleKey);
+      case NackVerdict.Pause(var delayMillis, var throttleKey, var isFromWorker) -> {
+        out.number(1, 4).number(2, delayMillis).optional(3, throttleKey);
+        out.flag(4, isFromWorker);
+      }
+      case NackVerdict.Snooze(var delayMillis) -> out.number(1, 5).number(2, delayMillis);
     }
   }
 
@@ -441,7 +444,8 @@ public final class CommandCodec {
       case 1 -> new NackVerdict.Backoff();
       case 2 -> new NackVerdict.Retry(in.number(2));
       case 3 -> new NackVerdict.DeadLetter();
-      case 4 -> new NackVerdict.Pause(in.number(2), in.optional(3));
+      case 4 -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4));
+      case 5 -> new NackVerdict.Snooze(in.number(2));
       default -> throw unknown();
     };
   }

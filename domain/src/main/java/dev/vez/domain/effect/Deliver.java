@@ -17,6 +17,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param message the message without its payload
  * @param deadlineMicros deadline of the lease, in microseconds of log time
  * @param isTimed whether the queue charges the worker time for the message
+ * @param isLastAttempt whether one more failed attempt makes the message a dead letter
  * @param settings the settings of the queue, some of which the consumer enforces
  */
 public record Deliver(
@@ -28,5 +29,6 @@ public record Deliver(
     MessageMetadata message,
     long deadlineMicros,
     boolean isTimed,
+    boolean isLastAttempt,
     Settings settings)
     implements Effect {}

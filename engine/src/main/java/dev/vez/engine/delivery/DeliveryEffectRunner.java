@@ -161,6 +161,7 @@ final class DeliveryEffectRunner {
         clock.wallMillis(),
         millisLeft(deliver.deadlineMicros()),
         deliver.isTimed(),
+        deliver.isLastAttempt(),
         deliver.settings());
   }
 

@@ -159,6 +159,8 @@ public final class QueueMetrics {
       addFailed(of(nack.queue(), tallies), nack.kind(), 1, 0);
     } else if (command instanceof NackMessage nack && outcome instanceof NackMessage.DeadLettered) {
       addFailed(of(nack.queue(), tallies), nack.kind(), 1, 1);
+    } else if (command instanceof NackMessage nack && outcome instanceof NackMessage.Snoozed) {
+      add(of(nack.queue(), tallies), QueueEvent.SNOOZED, 1);
     } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {
       add(of(stop.queue(), tallies), QueueEvent.STOPPED, 1);
     } else if (command instanceof FailLeases fail

@@ -37,12 +37,6 @@ final class FailureHookStage {
    */
   private static final LeaseId UNMATCHABLE = new LeaseId(1, 0);
 
-  /**
-   * How long a script can pause a throttle key if its author is not an admin of all queues: others
-   * may use the key, too.
-   */
-  private static final long RESTRICTED_PAUSE_MILLIS_MAX = 60_000;
-
   private final HookThreadPool threads;
   private final ScriptRunner runner;
 
@@ -136,10 +130,8 @@ final class FailureHookStage {
               content.limits());
       NackVerdict verdict =
           switch (runner.run(script, hook -> hook.run(input))) {
-            case HookResult.Decided<NackVerdict>(NackVerdict.Pause(var millis, var throttleKey))
-                when throttleKey != null && queue.config().isRestricted() ->
-                new NackVerdict.Pause(Math.min(millis, RESTRICTED_PAUSE_MILLIS_MAX), throttleKey);
-            case HookResult.Decided<NackVerdict>(var decided) -> decided;
+            case HookResult.Decided<NackVerdict>(var decided) ->
+                Verdicts.restricted(decided, queue);
             case HookResult.Failed<NackVerdict> _ -> new NackVerdict.Backoff();
           };
       propose(lease.id(), verdict);

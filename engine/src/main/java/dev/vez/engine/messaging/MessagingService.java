@@ -38,6 +38,7 @@ import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.SharedLimit;
@@ -215,18 +216,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     LeaseId lease = settlement.message().lease();
     return switch (settlement) {
       case Settlement.Ack _ -> throw new IllegalArgumentException("Expected no ack");
-      case Settlement.Nack(_, var error, var report) ->
-          nack(
-              queue,
-              new NackMessage(
-                  queue.id(),
-                  message,
-                  lease,
-                  new NackVerdict.Backoff(),
-                  Utf8.cut(error, NackMessage.ERROR_BYTES_MAX),
-                  clock.wallMillis(),
-                  FailedAttempt.Kind.NACKED,
-                  report));
+      case Settlement.Nack nack -> nack(queue, nack);
       case Settlement.Release(var leased) ->
           submitted(
               new PendingSettlement.Release(
@@ -242,12 +232,35 @@ public final class MessagingService implements Messaging, FailureJudge {
     };
   }
 
+  /** Reports the nack of a worker. Its verdict takes the place of the script. */
+  private CompletionStage<Result<Settled>> nack(QueueDescriptor queue, Settlement.Nack nack) {
+    Verdict verdict = nack.verdict();
+    Rejection problem = verdict == null ? null : Verdicts.check(verdict, limits);
+    if (problem != null) {
+      return rejected(problem);
+    }
+    NackMessage command =
+        new NackMessage(
+            queue.id(),
+            nack.message().id(),
+            nack.message().lease(),
+            verdict == null ? new NackVerdict.Backoff() : Verdicts.ofWorker(verdict, queue),
+            Utf8.cut(nack.error(), NackMessage.ERROR_BYTES_MAX),
+            clock.wallMillis(),
+            FailedAttempt.Kind.NACKED,
+            nack.report());
+    return verdict == null
+        ? nackWithScript(queue, command)
+        : submitted(new PendingSettlement.Nack(queue, command));
+  }
+
   /**
    * Reports a failed attempt, with the verdict of the queue's script if it has one.
    *
    * @param unjudged has the verdict that applies without a script
    */
-  private CompletionStage<Result<Settled>> nack(QueueDescriptor queue, NackMessage unjudged) {
+  private CompletionStage<Result<Settled>> nackWithScript(
+      QueueDescriptor queue, NackMessage unjudged) {
     QueueScript<FailureHook> script = failureScript(queue);
     return script == null
         ? submitted(new PendingSettlement.Nack(queue, unjudged))
@@ -275,7 +288,7 @@ public final class MessagingService implements Messaging, FailureJudge {
       return;
     }
     CompletionStage<Result<Settled>> _ =
-        nack(
+        nackWithScript(
                 queue,
                 new NackMessage(
                     queue.id(),

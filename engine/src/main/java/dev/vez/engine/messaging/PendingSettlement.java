@@ -7,6 +7,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.ThrottleAmount;
@@ -281,17 +282,23 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public int bytes() {
-      return COMMAND_BYTES + command.error().length() + sizeOf(command.report());
+      int limitBytes =
+          command.verdict() instanceof NackVerdict.Pause(_, var limit, _) && limit != null
+              ? limit.length()
+              : 0;
+      return COMMAND_BYTES + command.error().length() + sizeOf(command.report()) + limitBytes;
     }
 
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((NackMessage.Outcome) outcome) {
         case NackMessage.Retried _,
+            NackMessage.Snoozed _,
             NackMessage.Paused _,
             NackMessage.DeadLettered _,
             NackMessage.Dropped _ ->
             accept(Settled.APPLIED);
+        case NackMessage.UnknownLimit(var limit) -> refused(Verdicts.unknownLimit(limit));
         case CommandOutcome.LeaseNotFound() -> refused(leaseNotFound(command.message()));
         case CommandOutcome.LeaseLost _ -> refused(leaseLost(command.message()));
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());

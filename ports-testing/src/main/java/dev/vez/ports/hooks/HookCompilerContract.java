@@ -105,7 +105,7 @@ public abstract class HookCompilerContract {
     assertThat(
             hook(compiler().loadOnFailure(HookScripts.FAILURE_EMPTY_TABLE))
                 .run(failed(headers, 1, "")))
-        .isEqualTo(new Decided<>(NackVerdict.Retry.AT_ONCE));
+        .isEqualTo(new Decided<>(new NackVerdict.Backoff()));
   }
 
   @Test
@@ -200,11 +200,11 @@ public abstract class HookCompilerContract {
   }
 
   @Test
-  void shouldRetryAtOnceWhereNothingElseIsChosen() {
+  void shouldBackOffWhereNothingElseIsChosen() {
     FailureHook hook = hook(compiler().compileOnFailure(HookScripts.FAILURE_EMPTY_TABLE));
 
     assertThat(hook.run(failed(Map.of(), 9, "")))
-        .isEqualTo(new Decided<>(NackVerdict.Retry.AT_ONCE));
+        .isEqualTo(new Decided<>(new NackVerdict.Backoff()));
   }
 
   private EnqueueHook compile(String source) {

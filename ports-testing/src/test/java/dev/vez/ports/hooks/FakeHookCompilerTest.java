@@ -23,7 +23,7 @@ class FakeHookCompilerTest extends HookCompilerContract {
           .deciding(HookScripts.MANY_THROTTLE_KEYS, FakeHookCompilerTest::manyThrottleKeys)
           .deciding(HookScripts.COUNTING, input -> new EnqueueVerdict("1,1,1", 1, List.of()))
           .decidingOnFailure(HookScripts.BACK_OFF, FakeHookCompilerTest::backOff)
-          .decidingOnFailure(HookScripts.FAILURE_EMPTY_TABLE, input -> NackVerdict.Retry.AT_ONCE)
+          .decidingOnFailure(HookScripts.FAILURE_EMPTY_TABLE, input -> new NackVerdict.Backoff())
           .refusing(HookScripts.SYNTAX_ERROR, "line 2: unexpected symbol near '}'")
           .refusing(HookScripts.WITHOUT_FUNCTION, "the script does not define on_enqueue(msg)")
           .refusing(

@@ -16,6 +16,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param leaseMillis remaining duration of the lease in milliseconds
  * @param isTimed whether the queue charges the worker time for the message, so that the consumer
  *     should report it
+ * @param isLastAttempt whether one more failed attempt makes the message a dead letter
  * @param settings the settings of the queue, some of which the consumer enforces
  * @param bytes its {@link MessageSize}, with all keys
  */
@@ -28,6 +29,7 @@ public record Delivery(
     long leasedAtMillis,
     long leaseMillis,
     boolean isTimed,
+    boolean isLastAttempt,
     Settings settings,
     int bytes) {
 
@@ -41,6 +43,7 @@ public record Delivery(
       long leasedAtMillis,
       long leaseMillis,
       boolean isTimed,
+      boolean isLastAttempt,
       Settings settings) {
     this(
         queue,
@@ -51,6 +54,7 @@ public record Delivery(
         leasedAtMillis,
         leaseMillis,
         isTimed,
+        isLastAttempt,
         settings,
         MessageSize.of(content, fairnessKey, message.throttleKeys()));
   }

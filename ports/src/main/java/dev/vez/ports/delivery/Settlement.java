@@ -2,6 +2,7 @@ package dev.vez.ports.delivery;
 
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
+import org.jspecify.annotations.Nullable;
 
 /** A consumer's response to a delivered message: ack, nack, release or extension of the lease. */
 public sealed interface Settlement {
@@ -27,12 +28,14 @@ public sealed interface Settlement {
    *
    * @param error the consumer's error text, or empty
    * @param report what the consumer reports about its work
+   * @param verdict what the failure means; null to leave that to the queue
    */
-  record Nack(LeasedMessage message, String error, WorkReport report) implements Settlement {
+  record Nack(LeasedMessage message, String error, WorkReport report, @Nullable Verdict verdict)
+      implements Settlement {
 
-    /** A nack without a report. */
+    /** A nack without a report or a verdict. */
     public Nack(LeasedMessage message, String error) {
-      this(message, error, WorkReport.NONE);
+      this(message, error, WorkReport.NONE, null);
     }
   }
 

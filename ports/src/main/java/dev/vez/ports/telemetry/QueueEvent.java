@@ -14,6 +14,8 @@ public enum QueueEvent {
   EXPIRED,
   /** The consumer's connection broke while it worked on the message. */
   DISCONNECTED,
+  /** A worker has snoozed the message, which is not a failed attempt. */
+  SNOOZED,
   /** An operator told the running job to stop. */
   STOPPED,
   /** The message was moved to the dead-letter queue. Counted for its original queue. */

@@ -471,7 +471,7 @@ final class MessageLedger {
 
   /** Whether one of the message's limits pauses instead, so that its attempt does not count. */
   private static boolean isExcused(Standing standing, NackVerdict verdict) {
-    return verdict instanceof NackVerdict.Pause(_, var throttleKey)
+    return verdict instanceof NackVerdict.Pause(_, var throttleKey, _)
         && throttleKey != null
         && standing.message().throttleKeys().contains(throttleKey);
   }
@@ -665,7 +665,8 @@ final class MessageLedger {
       }
       case NackVerdict.Retry(long delayMillis) -> judgeRetry(before, now, delayMillis);
       case NackVerdict.Backoff() -> judgeRetry(before, now, backoffMillisMin(now.attempts()));
-      case NackVerdict.Pause(long delayMillis, _) -> {
+      case NackVerdict.Snooze _ -> misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
+      case NackVerdict.Pause(long delayMillis, _, _) -> {
         if (delayMillis > 0 && now.state() == State.LEASED) {
           misstep(Invariant.DELAY_KEPT, before, now);
         }

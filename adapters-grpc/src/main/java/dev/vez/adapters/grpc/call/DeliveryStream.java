@@ -58,6 +58,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
           .setLeaseMs(Math.max(0, TimeUnit.NANOSECONDS.toMillis(leaseEndNanos - nowNanos)))
           .setDeadlineMs(delivery.leasedAtMillis() + delivery.leaseMillis())
           .setTimed(delivery.isTimed())
+          .setLastAttempt(delivery.isLastAttempt())
           .setTimeoutMs(delivery.settings().number(Setting.TIMEOUT))
           .build();
     }

@@ -7,6 +7,7 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
@@ -19,6 +20,7 @@ import dev.vez.protos.vez.v1.SettleStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Converts batches of settlements between protobuf and the types of the API port. */
 public final class SettleCodec {
@@ -52,7 +54,8 @@ public final class SettleCodec {
           new Settlement.Nack(
               message,
               nack.getError(),
-              report(nack.hasWorkedMs(), nack.getWorkedMs(), nack.getUsedMap())));
+              report(nack.hasWorkedMs(), nack.getWorkedMs(), nack.getUsedMap()),
+              verdict(nack)));
     }
     for (Extend extend : request.getExtendsList()) {
       LeasedMessage message = LeaseToken.parse(extend.getLeaseId());
@@ -83,6 +86,19 @@ public final class SettleCodec {
       settlements.add(new Settlement.Release(message));
     }
     return Result.accepted(new SettleBatch(queue, settlements, isFromStream));
+  }
+
+  private static @Nullable Verdict verdict(Nack nack) {
+    return switch (nack.getVerdictCase()) {
+      case VERDICT_NOT_SET -> null;
+      case RETRY_AFTER ->
+          new Verdict.RetryAfter(WireTypes.count(nack.getRetryAfter().getDelayMs()));
+      case SNOOZE -> new Verdict.Snooze(WireTypes.count(nack.getSnooze().getDelayMs()));
+      case PERMANENT -> new Verdict.Permanent();
+      case PAUSE ->
+          new Verdict.Pause(
+              WireTypes.count(nack.getPause().getDurationMs()), nack.getPause().getLimit());
+    };
   }
 
   private static boolean isValid(Map<String, Long> used) {

@@ -163,7 +163,8 @@ final class ScriptRunCommand extends ScriptSubcommand {
       }
       case NackVerdict.Backoff() -> members.put("action", "retry");
       case NackVerdict.DeadLetter() -> members.put("action", "dlq");
-      case NackVerdict.Pause(var delayMillis, var throttleKey) -> {
+      case NackVerdict.Snooze _ -> throw new IllegalStateException("Scripts cannot snooze");
+      case NackVerdict.Pause(var delayMillis, var throttleKey, _) -> {
         members.put("action", "pause");
         members.put("delay_ms", delayMillis);
         if (throttleKey != null) {

@@ -55,6 +55,7 @@ public final class LeaseRegistry {
             lease.message,
             lease.deadlineMicros,
             lease.startMicros != 0,
+            queue.areUsedUp(lease.message.nextAttempt()) && queue.deadLetterQueue() != null,
             queue.settings()));
     flow.restIfEmpty();
   }

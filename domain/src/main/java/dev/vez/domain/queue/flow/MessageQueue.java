@@ -154,6 +154,12 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
         : group.settings().maxAttempts();
   }
 
+  /** Whether this number of failed attempts reaches {@link #maxAttempts}. */
+  public boolean areUsedUp(int attempts) {
+    int max = maxAttempts();
+    return max > 0 && attempts >= max;
+  }
+
   /** Returns its dead-letter queue, or null if it has none. */
   public @Nullable MessageQueue deadLetterQueue() {
     return group.queue(deadLetters);

@@ -3,6 +3,7 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.VerdictNeeded;
@@ -144,13 +145,20 @@ public final class FailedDeliveries {
   private NackMessage.Outcome fail(
       Lease lease, FailedAttempt attempt, NackVerdict verdict, WorkReport report) {
     leases.end(lease, report);
-    if (verdict instanceof NackVerdict.Pause pause) {
-      return pause(lease, attempt, pause);
-    }
+    boolean isCounted =
+        verdict instanceof NackVerdict.Pause pause
+            ? pause(lease, pause)
+            : !(verdict instanceof NackVerdict.Snooze);
     MessageQueue queue = lease.flow.queue;
     if (lease.isLast()) {
       ended.endSuperseded(lease, lease.message);
       return new NackMessage.Dropped(lease.message.nextAttempt());
+    }
+    if (!isCounted) {
+      retry(lease, lease.message, verdict);
+      return verdict instanceof NackVerdict.Pause
+          ? new NackMessage.Paused(lease.message.attempts())
+          : new NackMessage.Snoozed();
     }
     FailureHistory history = deadLetters.historyOf(queue, lease.message).with(attempt);
     MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
@@ -169,7 +177,9 @@ public final class FailedDeliveries {
       deadLetters.noteMissing(queue);
     }
     retry(lease, message, verdict);
-    return new NackMessage.Retried(message.attempts(), isDead);
+    return verdict instanceof NackVerdict.Pause
+        ? new NackMessage.Paused(message.attempts())
+        : new NackMessage.Retried(message.attempts(), isDead);
   }
 
   private void write(Lease lease, MessageMetadata message, FailureHistory history) {
@@ -182,46 +192,57 @@ public final class FailedDeliveries {
   }
 
   /**
-   * Puts a message back and pauses its fairness key, or one of its throttle keys. It cannot pause
-   * the throttle keys of other messages. The message never becomes a dead letter because of that,
-   * so its order is kept.
+   * Pauses the fairness key of a message, or one of its throttle keys. It cannot pause the throttle
+   * keys of other messages.
+   *
+   * @return whether the attempt counts
    */
-  private NackMessage.Outcome pause(Lease lease, FailedAttempt attempt, NackVerdict.Pause verdict) {
-    MessageQueue queue = lease.flow.queue;
-    MessageMetadata message = lease.message;
+  private boolean pause(Lease lease, NackVerdict.Pause verdict) {
     long untilMicros = group.logTimeMicros() + verdict.delayMillis() * 1_000;
-
-    boolean isThrottleKeyPaused =
-        verdict.throttleKey() != null
-            && message.throttleKeys().contains(verdict.throttleKey())
-            && limitTable.pause(queue, verdict.throttleKey(), untilMicros);
-    if (!isThrottleKeyPaused) {
-      lease.flow.pauseUntil(untilMicros);
-      FailureHistory history = deadLetters.historyOf(queue, lease.message).with(attempt);
-      message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
-      write(lease, message, history);
+    String throttleKey = verdict.throttleKey();
+    if (throttleKey != null
+        && lease.message.throttleKeys().contains(throttleKey)
+        && limitTable.pause(lease.flow.queue, throttleKey, untilMicros)) {
+      return false;
     }
-    waiting.putBack(lease, message);
-    return new NackMessage.Paused(message.attempts());
+    lease.flow.pauseUntil(untilMicros);
+    // It is not the fault of a worker's message if the queue has paused too many throttle keys.
+    return throttleKey == null || !verdict.isFromWorker();
   }
 
   private boolean isDead(MessageQueue queue, MessageMetadata message, NackVerdict verdict) {
-    int max = queue.maxAttempts();
     return switch (verdict) {
       case NackVerdict.DeadLetter() -> true;
-      case NackVerdict.Retry _, NackVerdict.Backoff _ -> max > 0 && message.attempts() >= max;
-      case NackVerdict.Pause _ -> false;
+      case NackVerdict.Pause pause when !pause.isFromWorker() -> false;
+      default -> queue.areUsedUp(message.attempts());
     };
   }
 
+  /**
+   * Returns a message to its flow, at once or after a delay. If the queue keeps the order, the
+   * message returns to its position, and the whole flow waits.
+   */
   private void retry(Lease lease, MessageMetadata message, NackVerdict verdict) {
+    MessageQueue queue = lease.flow.queue;
     long delayMillis =
-        verdict instanceof NackVerdict.Retry(var chosen)
-            ? chosen
-            : RetryBackoff.delayMillis(message, lease.flow.queue.keySettings.retryDelayMaxMillis());
-    if (delayMillis > 0) {
-      Place place = new Place.Delayed(group.logTimeMicros() + delayMillis * 1_000, false);
-      waiting.put(lease.flow, place, positionOfDelay(lease), message);
+        switch (verdict) {
+          case NackVerdict.Retry(var chosen) -> chosen;
+          case NackVerdict.Snooze(var chosen) -> chosen;
+          case NackVerdict.Pause _ -> 0;
+          case NackVerdict.Backoff _, NackVerdict.DeadLetter _ ->
+              RetryBackoff.delayMillis(message, queue.keySettings.retryDelayMaxMillis());
+        };
+    long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
+    if (verdict instanceof NackVerdict.Pause) {
+      waiting.putBack(lease, message);
+    } else if (queue.settings().flag(Setting.KEEP_ORDER)) {
+      // Nothing has to wait for a message that is dropped.
+      if (delayMillis > 0 && !message.lifetime().isOver(group.logTimeMicros())) {
+        lease.flow.pauseUntil(dueMicros);
+      }
+      waiting.putBack(lease, message);
+    } else if (delayMillis > 0) {
+      waiting.put(lease.flow, new Place.Delayed(dueMicros, false), positionOfDelay(lease), message);
     } else {
       waiting.putBack(lease.flow, lease.id.index(), /* position= */ null, message);
     }

@@ -3,9 +3,10 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.message.MessageMetadata;
 
 /**
- * The retry delay if no script has decided (exponential backoff with jitter): none after the first
- * failed attempt, and then 1, 2, 4 seconds and so on, up to a maximum. Each delay is up to a
- * quarter shorter, so that messages that have failed together are not all retried together.
+ * The retry delay if neither the worker nor a script has chosen one (exponential backoff with
+ * jitter): none after the first failed attempt, and then 1, 2, 4 seconds and so on, up to a
+ * maximum. Each delay is up to a quarter shorter, so that messages that have failed together are
+ * not all retried together.
  */
 final class RetryBackoff {
 

@@ -6,6 +6,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.message.FailedAttempt;
@@ -99,6 +100,12 @@ public final class Settlements {
     }
     if (!lease.matches(command.lease())) {
       return new CommandOutcome.LeaseLost(lease.id);
+    }
+    if (command.verdict() instanceof NackVerdict.Pause(_, var throttleKey, var isFromWorker)
+        && isFromWorker
+        && throttleKey != null
+        && !lease.message.throttleKeys().contains(throttleKey)) {
+      return new NackMessage.UnknownLimit(throttleKey);
     }
     NackMessage.Outcome outcome = failedDeliveries.nacked(lease, command);
     throttler.correct(lease, command.report().used());

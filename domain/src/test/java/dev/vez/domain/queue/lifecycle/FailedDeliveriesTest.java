@@ -39,6 +39,7 @@ import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -51,6 +52,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Handling of messages after a failed attempt. The state machine is recovered after every entry.
@@ -220,6 +224,154 @@ class FailedDeliveriesTest {
       group.apply(new Tick());
       assertThat(group.counts().inFlight()).isEqualTo(1);
     }
+  }
+
+  // Verdicts of workers
+
+  @Test
+  void shouldSnoozeAMessageMoreOftenThanItMayFail() {
+    Deliver job = start(1, "a");
+    for (int i = 0; i < 3; i++) {
+      assertThat(group.outcome(nack(job, new NackVerdict.Snooze(1_000))))
+          .isEqualTo(new NackMessage.Snoozed());
+      assertThat(deliveredAfter(SECOND - 1)).isEmpty();
+      job = deliveredAfter(1).getFirst();
+    }
+
+    assertThat(job.message().attempts()).isZero();
+    assertThat(group.store.all(FailureHistoryRecord.class)).isEmpty();
+  }
+
+  @Test
+  void shouldApplyTheLimitOnAttemptsWhenAWorkerPausesItsTenant() {
+    NackVerdict pause = new NackVerdict.Pause(1_000, null, /* isFromWorker= */ true);
+    Deliver first = start(2, "a", "a");
+    assertThat(first.isLastAttempt()).isFalse();
+    assertThat(group.outcome(nack(first, pause))).isEqualTo(new NackMessage.Paused(1));
+    Deliver again = deliveredAfter(SECOND).getFirst();
+    assertThat(again.message().id()).isEqualTo(first.message().id());
+    assertThat(again.isLastAttempt()).isTrue();
+
+    assertThat(group.outcome(nack(again, pause))).isEqualTo(new NackMessage.DeadLettered(2));
+
+    assertThat(deliveredAfter(SECOND - 1)).as("the tenant pauses nevertheless").isEmpty();
+    assertThat(deliveredAfter(1)).hasSize(1);
+  }
+
+  @Test
+  void shouldKeepAPermanentFailureInADeadLetterQueue() {
+    group.apply(nack(start(1, "a"), DEAD));
+    group.set(DEAD_LETTERS, Setting.MAX_ATTEMPTS, 1L);
+    group.attach(DEAD_LETTERS, 10);
+    Deliver letter = group.takeDelivered().getFirst();
+    assertThat(letter.isLastAttempt()).isFalse();
+
+    assertThat(group.outcome(nack(letter, DEAD))).isEqualTo(new NackMessage.Retried(2, true));
+
+    assertThat(group.counts(DEAD_LETTERS).delayed()).isEqualTo(1);
+  }
+
+  static List<NackVerdict> delays() {
+    return List.of(new NackVerdict.Retry(5_000), new NackVerdict.Snooze(5_000));
+  }
+
+  static List<NackVerdict> verdicts() {
+    return List.of(
+        new NackVerdict.Retry(5_000),
+        new NackVerdict.Snooze(5_000),
+        new NackVerdict.Pause(5_000, null, /* isFromWorker= */ true),
+        DEAD);
+  }
+
+  @ParameterizedTest
+  @MethodSource("verdicts")
+  void shouldDropAReplacedMessageWhateverTheVerdict(NackVerdict verdict) {
+    group.attach(1);
+    group.apply(timed(new Timing(0, 0, "name", 0)));
+    Deliver job = group.takeDelivered().getFirst();
+    group.apply(timed(new Timing(0, 0, "name", 0)));
+
+    assertThat(group.outcome(nack(job, verdict))).isInstanceOf(NackMessage.Dropped.class);
+
+    assertThat(group.counts().pending() + group.counts().delayed()).isEqualTo(1);
+    assertThat(group.counts(DEAD_LETTERS).pending()).isZero();
+  }
+
+  // keep_order
+
+  @ParameterizedTest
+  @MethodSource("delays")
+  void shouldPauseOnlyTheTenantOfADelayedMessageToKeepTheOrder(NackVerdict verdict) {
+    group.set(QUEUE, Setting.KEEP_ORDER, true);
+    Deliver first = start(20, "a", "a");
+
+    group.apply(nack(first, verdict), group.enqueue("b"));
+
+    assertThat(group.takeDeliveredKeys()).containsExactly("b");
+    assertThat(deliveredAfter(5 * SECOND - 1)).isEmpty();
+    assertThat(deliveredAfter(1).getFirst().message().id()).isEqualTo(first.message().id());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EXPIRED", "DISCONNECTED"})
+  void shouldKeepTheOrderAfterUnreportedFailuresUntilTheLastAttempt(FailedAttempt.Kind kind) {
+    group.set(QUEUE, Setting.KEEP_ORDER, true);
+    Deliver first = start(3, "a", "a");
+
+    failUnreported(first, kind);
+    Deliver second = group.takeDelivered().getFirst();
+    failUnreported(second, kind);
+    assertThat(group.takeDelivered()).as("the tenant waits for the backoff").isEmpty();
+    Deliver third = deliveredAfter(SECOND).getFirst();
+    failUnreported(third, kind);
+
+    assertThat(List.of(second, third))
+        .extracting(each -> each.message().id())
+        .containsOnly(first.message().id());
+    assertThat(group.counts(DEAD_LETTERS).pending()).isEqualTo(1);
+    assertThat(group.takeDelivered()).as("the next message follows at once").hasSize(1);
+  }
+
+  @Test
+  void shouldNotPauseATenantForAMessageThatHasExpired() {
+    group.set(QUEUE, Setting.KEEP_ORDER, true);
+    group.attach(10);
+    group.apply(timed(new Timing(0, 1_000, "", 0)));
+    Deliver job = group.takeDelivered().getFirst();
+    group.advance(2 * SECOND);
+
+    group.apply(nack(job, new NackVerdict.Retry(5_000)), group.enqueue("a"));
+
+    assertThat(group.takeDelivered()).hasSize(1);
+    assertThat(group.counts().pending()).isZero();
+  }
+
+  /** Enqueues messages, of which each tenant runs one at a time, and returns the first delivery. */
+  private Deliver start(long maxAttempts, String... tenants) {
+    group.set(QUEUE, Setting.MAX_ATTEMPTS, maxAttempts);
+    group.applyChange(
+        new CatalogueChange.SetKeySettings(
+            QUEUE,
+            List.of(new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.CONCURRENCY, 1))));
+    group.attach(100);
+    group.apply(group.enqueue(tenants));
+    return group.takeDelivered().getFirst();
+  }
+
+  private EnqueueMessages timed(Timing timing) {
+    return new EnqueueMessages(QUEUE, List.of(group.message("a", 1).with(timing)));
+  }
+
+  private List<Deliver> deliveredAfter(long micros) {
+    group.advance(micros);
+    group.apply(new Tick());
+    return group.takeDelivered();
+  }
+
+  private void failUnreported(Deliver job, FailedAttempt.Kind kind) {
+    assertThat(deliveredAfter(31 * SECOND)).isEmpty();
+    LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
+    group.apply(new FailLeases(QUEUE, List.of(leased), kind, /* awaitsVerdict= */ false));
   }
 
   // Consumers that return

@@ -1,0 +1,25 @@
+package dev.vez.ports.delivery;
+
+/**
+ * What a worker says that a failure means. It takes the place of the queue's {@code on_failure}
+ * script. All durations are in milliseconds; the engine rejects more than 7 days.
+ */
+public sealed interface Verdict {
+
+  /** Retries the message after a delay. The attempt counts. */
+  record RetryAfter(long delayMillis) implements Verdict {}
+
+  /** Delivers the message again after a delay of at least a second. The attempt does not count. */
+  record Snooze(long delayMillis) implements Verdict {}
+
+  /** Makes the message a dead letter. */
+  record Permanent() implements Verdict {}
+
+  /**
+   * Returns the message to its position, and pauses deliveries for at least a second.
+   *
+   * @param limit the shared limit of the message that pauses; the attempt does not count. If it is
+   *     empty, the tenant pauses and the attempt counts
+   */
+  record Pause(long durationMillis, String limit) implements Verdict {}
+}
