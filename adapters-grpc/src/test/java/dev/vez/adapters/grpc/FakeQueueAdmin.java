@@ -28,7 +28,7 @@ final class FakeQueueAdmin implements QueueAdmin {
   final List<String> deleted = new CopyOnWriteArrayList<>();
   volatile List<QueueSummary> queues = List.of();
   volatile QueueStats stats =
-      new QueueStats(new QueueSummary("orders", 0, 0, 0, 1), 0, 1, 1, List.of(), List.of());
+      new QueueStats(new QueueSummary("orders", 0, 0, 0, 0, 1), 0, 1, 1, List.of(), List.of());
   volatile Supplier<CompletionStage<Result<Long>>> onRedrive = () -> answer(7L);
   volatile QueueDetails details = new QueueDetails(QueueConfig.DEFAULT, List.of());
   volatile DeliveryStatus status =
@@ -75,6 +75,11 @@ final class FakeQueueAdmin implements QueueAdmin {
   @Override
   public CompletionStage<Result<QueueDetails>> queueDetails(String queue) {
     return answer(details);
+  }
+
+  @Override
+  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
+    return answer(stats.throttles());
   }
 
   @Override

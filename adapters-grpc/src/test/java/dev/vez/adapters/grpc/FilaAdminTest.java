@@ -184,7 +184,9 @@ class FilaAdminTest {
   @Test
   void shouldListQueuesInTheOrderOfTheBroker() {
     server.admin.queues =
-        List.of(new QueueSummary("orders", 5, 2, 1, 3), new QueueSummary("orders.dlq", 1, 0, 0, 3));
+        List.of(
+            new QueueSummary("orders", 5, 2, 0, 1, 3),
+            new QueueSummary("orders.dlq", 1, 0, 0, 0, 3));
 
     List<QueueInfo> queues =
         client.listQueues(ListQueuesRequest.getDefaultInstance()).getQueuesList();
@@ -207,7 +209,7 @@ class FilaAdminTest {
   void shouldGiveTheFiguresOfAQueue() {
     server.admin.stats =
         new QueueStats(
-            new QueueSummary("orders", 9, 4, 2, 7),
+            new QueueSummary("orders", 9, 4, 0, 2, 7),
             2,
             10,
             3,

@@ -44,8 +44,10 @@ import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.GetQueueRequest;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
+import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.Permission;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
@@ -53,6 +55,7 @@ import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.ReadCheckpointRequest;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.RemoveNodeRequest;
+import dev.vez.protos.vez.v1.SetPermissionsRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.StartRekeyRequest;
@@ -179,7 +182,7 @@ final class MethodPermissionsIT {
       sufficient.put(needs, createKey(needs.sufficient).getKey());
       insufficient.put(needs, createKey(needs.insufficient).getKey());
     }
-    for (String queue : List.of("orders.fila", "orders.vez", "orders.old")) {
+    for (String queue : List.of("orders.fila", "orders.vez", "orders.old", "orders.older")) {
       join(root.createQueue(NewQueue.named(queue)));
       join(root.enqueue(queue, Map.of(), ByteString.copyFromUtf8("hello")));
     }
@@ -380,6 +383,64 @@ final class MethodPermissionsIT {
             Needs.SUPERADMIN_KEY,
             ReadCheckpointRequest.getDefaultInstance(),
             Status.Code.INVALID_ARGUMENT),
+        row(
+            VezAdminGrpc.getListQueuesMethod(),
+            Needs.ANY_VIEWER,
+            dev.vez.protos.vez.v1.ListQueuesRequest.getDefaultInstance()),
+        row(
+            VezAdminGrpc.getDeleteQueueMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            dev.vez.protos.vez.v1.DeleteQueueRequest.newBuilder().setQueue("orders.older").build()),
+        row(
+            VezAdminGrpc.getListSharedLimitsMethod(),
+            Needs.GLOBAL_VIEWER,
+            ListSharedLimitsRequest.getDefaultInstance()),
+        row(
+            VezAdminGrpc.getSetConfigMethod(),
+            Needs.GLOBAL_ADMIN,
+            dev.vez.protos.vez.v1.SetConfigRequest.newBuilder()
+                .setKey("shared.name")
+                .setValue("new")
+                .build()),
+        row(
+            VezAdminGrpc.getGetConfigMethod(),
+            Needs.GLOBAL_ADMIN,
+            dev.vez.protos.vez.v1.GetConfigRequest.newBuilder().setKey("shared.name").build()),
+        row(
+            VezAdminGrpc.getListConfigMethod(),
+            Needs.ANY_VIEWER,
+            dev.vez.protos.vez.v1.ListConfigRequest.getDefaultInstance()),
+        row(
+            VezAdminGrpc.getCreateApiKeyMethod(),
+            Needs.ANY_ADMIN,
+            dev.vez.protos.vez.v1.CreateApiKeyRequest.newBuilder()
+                .setName("new")
+                .setTenant("acme")
+                .build()),
+        row(
+            VezAdminGrpc.getCreateApiKeyMethod(),
+            Needs.SUPERADMIN_KEY,
+            dev.vez.protos.vez.v1.CreateApiKeyRequest.newBuilder()
+                .setName("new")
+                .setSuperadmin(true)
+                .build()),
+        row(
+            VezAdminGrpc.getSetPermissionsMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            SetPermissionsRequest.newBuilder()
+                .setKeyId(createKey("").getKeyId())
+                .addPermissions(Permission.newBuilder().setKind("produce").setPattern("orders.new"))
+                .build()),
+        row(
+            VezAdminGrpc.getListApiKeysMethod(),
+            Needs.GLOBAL_ADMIN,
+            dev.vez.protos.vez.v1.ListApiKeysRequest.getDefaultInstance()),
+        row(
+            VezAdminGrpc.getRevokeApiKeyMethod(),
+            Needs.GLOBAL_ADMIN,
+            dev.vez.protos.vez.v1.RevokeApiKeyRequest.newBuilder()
+                .setKeyId(createKey("").getKeyId())
+                .build()),
         row(
             VezAdminGrpc.getDisableAuthenticationMethod(),
             Needs.SUPERADMIN_KEY,

@@ -81,6 +81,11 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
   }
 
   @Override
+  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
+    return access.run(caller, RequiredRole.GLOBAL_VIEWER::check, admin::sharedLimits);
+  }
+
+  @Override
   public CompletionStage<Result<QueueStats>> queueStats(String queue) {
     return viewing(
         queue,

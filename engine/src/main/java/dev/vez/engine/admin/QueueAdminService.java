@@ -124,6 +124,11 @@ public final class QueueAdminService implements QueueAdmin {
   }
 
   @Override
+  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
+    return admitted(null, figures::sharedLimits);
+  }
+
+  @Override
   public CompletionStage<Result<QueueStats>> queueStats(String queue) {
     return admitted(
         RequestValidator.existingQueue("queue", queue), answer -> figures.read(queue, answer));

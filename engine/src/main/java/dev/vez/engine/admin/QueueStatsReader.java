@@ -90,6 +90,13 @@ final class QueueStatsReader {
             .thenAcceptAsync(result -> answer.complete(result.map(this::summaries)), executor);
   }
 
+  void sharedLimits(CompletableFuture<Result<List<ThrottleStats>>> answer) {
+    CompletableFuture<Void> _ =
+        group
+            .<List<ThrottleStats>>ask(queries -> throttles(queries, group.logTimeMicros()))
+            .thenAccept(answer::complete);
+  }
+
   void read(String queue, CompletableFuture<Result<QueueStats>> answer) {
     QueueDescriptor entry = catalogue.find(queue);
     if (entry == null) {
@@ -204,6 +211,7 @@ final class QueueStatsReader {
         name,
         figures.pending() + figures.delayed() + figures.inFlight(),
         figures.inFlight(),
+        figures.delayed(),
         figures.consumers(),
         options.nodeId());
   }

@@ -32,6 +32,11 @@ public interface QueueAdmin {
   /** Returns all queues, including dead-letter queues, ordered by name. */
   CompletionStage<Result<List<QueueSummary>>> listQueues();
 
+  /**
+   * Returns the token buckets of shared limits, by name, at most {@link QueueStats#THROTTLES_MAX}.
+   */
+  CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits();
+
   /** Returns statistics of one queue. */
   CompletionStage<Result<QueueStats>> queueStats(String queue);
 

@@ -4,10 +4,11 @@ package dev.vez.ports.api;
  * A queue in the list of queues.
  *
  * @param name name of the queue
- * @param depth number of messages that are pending or in flight
+ * @param depth number of messages in any state
  * @param inFlight number of messages with a lease
+ * @param delayed number of scheduled and retrying messages
  * @param consumers number of attached consumers
  * @param leaderNodeId the leader
  */
 public record QueueSummary(
-    String name, long depth, long inFlight, int consumers, long leaderNodeId) {}
+    String name, long depth, long inFlight, long delayed, int consumers, long leaderNodeId) {}

@@ -1,17 +1,22 @@
 package dev.vez.adapters.grpc.codec;
 
 import dev.vez.domain.access.Grant;
+import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.ApiKeyInfo;
 import dev.vez.ports.api.NewApiKey;
+import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import dev.vez.protos.fila.v1.GetAclResponse;
 import dev.vez.protos.fila.v1.ListApiKeysResponse;
+import dev.vez.protos.vez.v1.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Converts API keys and their permissions between protobuf messages and the API port. */
 public final class ApiKeyTypes {
@@ -52,10 +57,19 @@ public final class ApiKeyTypes {
     return acl.build();
   }
 
-  /** Converts permissions to grants. */
-  public static Result<List<Grant>> grants(List<AclPermission> permissions) {
+  /** Converts a permission of {@code fila.v1}. */
+  public static Permission permission(AclPermission permission) {
+    return Permission.newBuilder()
+        .setKind(permission.getKind())
+        .setPattern(permission.getPattern())
+        .build();
+  }
+
+  /** Replaces the permissions of a key, unless one of them is invalid. */
+  public static CompletionStage<Result<Done>> setPermissions(
+      ApiKeyAdmin keys, String keyId, List<Permission> permissions) {
     List<Grant> grants = new ArrayList<>();
-    for (AclPermission permission : permissions) {
+    for (Permission permission : permissions) {
       Grant.Kind kind =
           switch (permission.getKind()) {
             case "produce" -> Grant.Kind.PRODUCE;
@@ -73,10 +87,11 @@ public final class ApiKeyTypes {
       }
       grants.add(new Grant(kind, permission.getPattern()));
     }
-    return Result.accepted(grants.stream().distinct().toList());
+    return keys.setGrants(keyId, grants.stream().distinct().toList());
   }
 
-  private static Result<List<Grant>> invalid(String problem) {
-    return Result.rejected(new Rejection.InvalidArgument("permissions", problem));
+  private static CompletionStage<Result<Done>> invalid(String problem) {
+    return CompletableFuture.completedFuture(
+        Result.rejected(new Rejection.InvalidArgument("permissions", problem)));
   }
 }

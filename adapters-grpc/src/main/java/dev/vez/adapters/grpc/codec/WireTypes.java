@@ -39,7 +39,7 @@ import java.util.List;
 public final class WireTypes {
 
   /** Micro-tokens per token. */
-  private static final double MICROS = 1_000_000;
+  static final double MICROS = 1_000_000;
 
   private WireTypes() {}
 

@@ -5,7 +5,8 @@ import com.google.protobuf.Message;
 import dev.vez.domain.hash.Sha256;
 import dev.vez.domain.id.MessageId;
 import dev.vez.protos.fila.v1.AclPermission;
-import dev.vez.protos.fila.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.Permission;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,6 +40,7 @@ record AuditedRequest(String target, List<String> detail) {
   private static Stream<String> describe(Map.Entry<FieldDescriptor, Object> field) {
     String name = field.getKey().getName();
     return switch (field.getValue()) {
+      case Permission permission -> Stream.of(permission.getKind() + ":" + permission.getPattern());
       case AclPermission permission ->
           Stream.of(permission.getKind() + ":" + permission.getPattern());
       case Message part ->
@@ -46,7 +48,7 @@ record AuditedRequest(String target, List<String> detail) {
       case List<?> several ->
           several.stream().flatMap(each -> describe(Map.entry(field.getKey(), each)));
       case String script when name.endsWith("_script") -> Stream.of(name + ": " + hash(script));
-      case String _ when name.equals("fairness_key") -> Stream.of("one fairness key");
+      case String _ when name.equals("tenant") -> Stream.of("one tenant");
       case String id when name.equals("message_id") ->
           MessageId.parse(id).map(valid -> name + ": " + valid).stream();
       // It may be a secret.
@@ -65,9 +67,12 @@ record AuditedRequest(String target, List<String> detail) {
 
   /** Adds what only the response tells: the ID of a new API key. */
   AuditedRequest with(Object response) {
-    return response instanceof CreateApiKeyResponse created
-        ? withDetail("key ID: " + created.getKeyId())
-        : this;
+    return switch (response) {
+      case CreateApiKeyResponse created -> withDetail("key ID: " + created.getKeyId());
+      case dev.vez.protos.fila.v1.CreateApiKeyResponse created ->
+          withDetail("key ID: " + created.getKeyId());
+      default -> this;
+    };
   }
 
   /** Adds a detail. */

@@ -10,7 +10,7 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.telemetry.AuditEntry;
 import dev.vez.ports.telemetry.AuditLog;
-import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.SetConfigRequest;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -188,7 +188,9 @@ final class Auditor implements ServerInterceptor {
           if (message instanceof ParsedRequest.Understood<?>(Message understood, _, _)) {
             request = AuditedRequest.of(understood);
             if (understood instanceof SetConfigRequest change) {
-              setting = changeOf(change);
+              setting = changeOf(change.getKey(), change.getValue());
+            } else if (understood instanceof dev.vez.protos.fila.v1.SetConfigRequest change) {
+              setting = changeOf(change.getKey(), change.getValue());
             }
           }
           super.onMessage(message);
@@ -203,10 +205,9 @@ final class Auditor implements ServerInterceptor {
       };
     }
 
-    private SettingChange changeOf(SetConfigRequest change) {
+    private SettingChange changeOf(String key, String value) {
       ConfigAdmin settings = config.apply(CallOrigin.of(this).caller());
-      return new SettingChange(
-          change.getKey(), settings.getConfig(change.getKey()), change.getValue());
+      return new SettingChange(key, settings.getConfig(key), value);
     }
 
     @Override

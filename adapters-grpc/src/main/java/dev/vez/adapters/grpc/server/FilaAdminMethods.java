@@ -6,7 +6,6 @@ import dev.vez.adapters.grpc.call.OpenCallRegistry;
 import dev.vez.adapters.grpc.codec.ApiKeyTypes;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.adapters.grpc.connection.CallOrigin;
-import dev.vez.domain.access.Grant;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.QueueAdmin;
@@ -24,8 +23,6 @@ import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetAclResponse;
 import dev.vez.protos.fila.v1.SetConfigResponse;
 import io.grpc.ServerServiceDefinition;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 
@@ -125,11 +122,9 @@ public final class FilaAdminMethods {
   }
 
   private CompletionStage<Result<Done>> setAcl(SetAclRequest request, CallOrigin by) {
-    return switch (ApiKeyTypes.grants(request.getPermissionsList())) {
-      case Result.Accepted<List<Grant>>(var grants) ->
-          apiKeys(by).setGrants(request.getKeyId(), grants);
-      case Result.Rejected<List<Grant>>(var reason) ->
-          CompletableFuture.completedFuture(Result.rejected(reason));
-    };
+    return ApiKeyTypes.setPermissions(
+        apiKeys(by),
+        request.getKeyId(),
+        request.getPermissionsList().stream().map(ApiKeyTypes::permission).toList());
   }
 }

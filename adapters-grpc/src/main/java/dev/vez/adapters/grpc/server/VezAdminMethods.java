@@ -3,11 +3,15 @@ package dev.vez.adapters.grpc.server;
 import dev.vez.adapters.grpc.call.CallRelay;
 import dev.vez.adapters.grpc.call.MethodBindings;
 import dev.vez.adapters.grpc.call.OpenCallRegistry;
+import dev.vez.adapters.grpc.codec.AdminResponses;
+import dev.vez.adapters.grpc.codec.ApiKeyTypes;
 import dev.vez.adapters.grpc.codec.ExplainResponses;
 import dev.vez.adapters.grpc.codec.MaintenanceTypes;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.adapters.grpc.connection.CallOrigin;
+import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Checkpoints;
+import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
@@ -15,16 +19,22 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.UseCases;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
+import dev.vez.protos.vez.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.DeleteQueueResponse;
 import dev.vez.protos.vez.v1.DisableAuthenticationResponse;
+import dev.vez.protos.vez.v1.GetConfigResponse;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.ReadCheckpointResponse;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.RedriveResponse;
+import dev.vez.protos.vez.v1.RevokeApiKeyResponse;
+import dev.vez.protos.vez.v1.SetConfigResponse;
+import dev.vez.protos.vez.v1.SetPermissionsResponse;
 import dev.vez.protos.vez.v1.UpdateQueueResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
 
-/** The methods of {@code vez.v1.VezAdmin}: administration that {@code fila.v1} does not cover. */
+/** The methods of {@code vez.v1.VezAdmin}. */
 final class VezAdminMethods {
 
   private final UseCases useCases;
@@ -35,6 +45,18 @@ final class VezAdminMethods {
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
     return new MethodBindings(new VezAdminGrpc.VezAdminImplBase() {}, relay, calls)
+        .unary(
+            VezAdminGrpc.getListQueuesMethod(),
+            (_, by) -> queues(by).listQueues(),
+            AdminResponses::queues)
+        .unary(
+            VezAdminGrpc.getDeleteQueueMethod(),
+            (request, by) -> queues(by).deleteQueue(request.getQueue()),
+            _ -> DeleteQueueResponse.getDefaultInstance())
+        .unary(
+            VezAdminGrpc.getListSharedLimitsMethod(),
+            (_, by) -> queues(by).sharedLimits(),
+            AdminResponses::sharedLimits)
         .unaryLong(
             VezAdminGrpc.getRedriveMethod(),
             (request, by) -> queues(by).redrive(redrive(request)),
@@ -107,14 +129,59 @@ final class VezAdminMethods {
                     .read(request.getId(), request.getFile(), request.getOffset()),
             part -> ReadCheckpointResponse.newBuilder().setContent(WireTypes.shared(part)).build())
         .unary(
+            VezAdminGrpc.getSetConfigMethod(),
+            (request, by) -> config(by).setConfig(request.getKey(), request.getValue()),
+            _ -> SetConfigResponse.getDefaultInstance())
+        .unary(
+            VezAdminGrpc.getGetConfigMethod(),
+            (request, by) -> config(by).getConfig(request.getKey()),
+            value -> GetConfigResponse.newBuilder().setValue(value).build())
+        .unary(
+            VezAdminGrpc.getListConfigMethod(),
+            (request, by) -> config(by).listConfig(request.getPrefix()),
+            AdminResponses::config)
+        // Not relayed, so that the new key is not sent to another node.
+        .unaryHere(
+            VezAdminGrpc.getCreateApiKeyMethod(),
+            (request, by) ->
+                apiKeys(by)
+                    .create(
+                        request.getName(),
+                        WireTypes.count(request.getExpiresAtMs()),
+                        request.getSuperadmin(),
+                        request.getTenant()),
+            key -> CreateApiKeyResponse.newBuilder().setKeyId(key.id()).setKey(key.token()).build())
+        .unary(
+            VezAdminGrpc.getSetPermissionsMethod(),
+            (request, by) ->
+                ApiKeyTypes.setPermissions(
+                    apiKeys(by), request.getKeyId(), request.getPermissionsList()),
+            _ -> SetPermissionsResponse.getDefaultInstance())
+        .unary(
+            VezAdminGrpc.getListApiKeysMethod(),
+            (_, by) -> apiKeys(by).list(),
+            AdminResponses::apiKeys)
+        .unary(
+            VezAdminGrpc.getRevokeApiKeyMethod(),
+            (request, by) -> apiKeys(by).revoke(request.getKeyId()),
+            _ -> RevokeApiKeyResponse.getDefaultInstance())
+        .unary(
             VezAdminGrpc.getDisableAuthenticationMethod(),
-            (_, by) -> useCases.apiKeys(by.caller()).disableAuthentication(),
+            (_, by) -> apiKeys(by).disableAuthentication(),
             _ -> DisableAuthenticationResponse.getDefaultInstance())
         .build();
   }
 
   private QueueAdmin queues(CallOrigin by) {
     return useCases.queues(by.caller());
+  }
+
+  private ConfigAdmin config(CallOrigin by) {
+    return useCases.config(by.caller());
+  }
+
+  private ApiKeyAdmin apiKeys(CallOrigin by) {
+    return useCases.apiKeys(by.caller());
   }
 
   private QueueMaintenance maintenance(CallOrigin by) {

@@ -1,0 +1,78 @@
+package dev.vez.adapters.grpc.codec;
+
+import dev.vez.domain.access.Grant;
+import dev.vez.domain.catalogue.Catalogue;
+import dev.vez.ports.api.ApiKeyInfo;
+import dev.vez.ports.api.ConfigEntry;
+import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueSummary;
+import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.ListApiKeysResponse;
+import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.ListQueuesResponse;
+import dev.vez.protos.vez.v1.ListSharedLimitsResponse;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Converts the lists that {@code vez.v1.VezAdmin} returns. */
+public final class AdminResponses {
+
+  private AdminResponses() {}
+
+  public static ListQueuesResponse queues(List<QueueSummary> queues) {
+    Map<String, Long> depths =
+        queues.stream().collect(Collectors.toMap(QueueSummary::name, QueueSummary::depth));
+    ListQueuesResponse.Builder list = ListQueuesResponse.newBuilder();
+    for (QueueSummary queue : queues) {
+      list.addQueuesBuilder()
+          .setName(queue.name())
+          .setPending(queue.depth() - queue.inFlight() - queue.delayed())
+          .setRunning(queue.inFlight())
+          .setScheduled(queue.delayed())
+          .setDeadLetters(depths.getOrDefault(queue.name() + Catalogue.DEAD_LETTER_SUFFIX, 0L))
+          .setWorkers(queue.consumers());
+    }
+    return list.build();
+  }
+
+  public static ListSharedLimitsResponse sharedLimits(List<ThrottleStats> limits) {
+    ListSharedLimitsResponse.Builder list = ListSharedLimitsResponse.newBuilder();
+    for (ThrottleStats limit : limits) {
+      list.addLimitsBuilder()
+          .setName(limit.throttleKey())
+          .setTokens(limit.tokensMicros() / WireTypes.MICROS)
+          .setRate(limit.rateMicros() / WireTypes.MICROS)
+          .setBurst(limit.burstMicros() / WireTypes.MICROS);
+    }
+    return list.build();
+  }
+
+  public static ListConfigResponse config(List<ConfigEntry> entries) {
+    ListConfigResponse.Builder list = ListConfigResponse.newBuilder();
+    entries.forEach(entry -> list.addEntriesBuilder().setKey(entry.key()).setValue(entry.value()));
+    return list.build();
+  }
+
+  public static ListApiKeysResponse apiKeys(List<ApiKeyInfo> keys) {
+    ListApiKeysResponse.Builder list = ListApiKeysResponse.newBuilder();
+    for (ApiKeyInfo key : keys) {
+      ApiKey.Builder converted =
+          list.addKeysBuilder()
+              .setKeyId(key.id())
+              .setName(key.name())
+              .setCreatedAtMs(key.createdAtMillis())
+              .setExpiresAtMs(key.expiresAtMillis())
+              .setSuperadmin(key.isSuperadmin())
+              .setTenant(key.tenant());
+      for (Grant grant : key.grants()) {
+        converted
+            .addPermissionsBuilder()
+            .setKind(grant.kind().name().toLowerCase(Locale.ROOT))
+            .setPattern(grant.pattern());
+      }
+    }
+    return list.build();
+  }
+}
