@@ -1,11 +1,12 @@
 // Runs the client for the conformance suite (see README.md).
 
+import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client } from '../node/lib/index.js';
+import { Client, Pause, Permanent, RetryAfter, Snooze } from '../node/lib/index.js';
 
 const { DRIVER_IDEMPOTENT, DRIVER_SHUTDOWN_MS, DRIVER_TIMEOUT_MS } = process.env;
 const client = new Client({
@@ -37,16 +38,39 @@ const FAILURES = {
   fatal: () => undefined,
 };
 
-const handle = async ({ payload, headers, attempts }) => {
+const VERDICTS = {
+  retry_after: (ms) => new RetryAfter(ms),
+  snooze: (ms) => new Snooze(ms),
+  pause: (ms, limit) => new Pause(ms, limit),
+  permanent: () => new Permanent('bad request'),
+};
+
+const handle = async (job) => {
+  const { headers, attempts, tenant } = job;
+  const name = headers.json ? job.json().text : job.payload.toString();
   started++;
-  const name = payload.toString();
   const trace = {};
   propagation.inject(context.active(), trace);
-  say({ started: name, attempts, tenant: headers.tenant ?? '', trace: trace.traceparent ?? '' });
+  say({ started: name, attempts, last_attempt: job.isLastAttempt, tenant, trace: trace.traceparent ?? '' });
   while (started < Number(headers.together ?? 0)) {
     await sleep(10);
   }
-  await sleep(Number(headers.takes_ms ?? headers.blocks_ms ?? 0));
+  if (headers.takes_ms) {
+    await sleep(Number(headers.takes_ms), undefined, { signal: job.stop });
+  }
+  if (headers.blocks_ms) {
+    await sleep(Number(headers.blocks_ms));
+  }
+  if (headers.awaits_stop) {
+    await (job.stop.aborted || once(job.stop, 'abort'));
+    say({ stopped: name, reason: job.stopReason });
+    if (headers.awaits_stop !== 'return') {
+      job.checkStop();
+    }
+  }
+  if (headers.verdict) {
+    throw VERDICTS[headers.verdict](Number(headers.verdict_ms), headers.limit);
+  }
   if (headers.fails_with) {
     throw FAILURES[headers.fails_with]();
   }
@@ -57,53 +81,79 @@ const handle = async ({ payload, headers, attempts }) => {
 };
 
 /** Writes all messages from one buffer and one object. */
-const reuse = async (stream, payloads, options) => {
+const reuse = async (stream, payloads, headers) => {
   const buffer = Buffer.alloc(payloads.reduce((max, payload) => Math.max(max, Buffer.byteLength(payload)), 0));
-  const message = { ...options };
   for (const [index, payload] of payloads.entries()) {
-    message.payload = buffer.subarray(0, buffer.write(payload));
-    message.headers.index = String(index);
-    stream.write(message);
+    headers.index = String(index);
+    stream.write(buffer.subarray(0, buffer.write(payload)));
     buffer.fill('?');
-    message.headers.index = '?';
+    headers.index = '?';
   }
   await finished(stream.end());
 };
 
 const publish = async ({ queue, how, headers, payloads }) => {
-  const options = { headers, delayMs: Number(headers.delay_ms ?? 0), name: headers.name, idempotencyKey: headers.key };
-  const messages = payloads.map((payload) => ({ payload, ...options }));
+  const options = {
+    headers,
+    tenant: headers.tenant,
+    limits: headers.limit && { [headers.limit]: 1 },
+    delayMs: headers.delay_ms && Number(headers.delay_ms),
+    name: headers.name,
+    idempotencyKey: headers.key,
+  };
   if (how === 'stream') {
-    await pipeline(Readable.from(messages), client.writable(queue));
+    await pipeline(Readable.from(payloads), client.writable(queue, options));
     return [];
   }
   if (how === 'reuse') {
-    await reuse(client.writable(queue), payloads, options);
+    await reuse(client.writable(queue, options), payloads, headers);
     return [];
   }
-  return how === 'batch' ? client.publishAll(queue, messages) : [await client.publish(queue, messages[0])];
+  if (how === 'single') {
+    return [await client.publish(queue, payloads[0], options)];
+  }
+  return client.publishAll(queue, how === 'json' ? payloads.map((text) => ({ text })) : payloads, options);
+};
+
+const camelCase = (settings = {}) =>
+  Object.fromEntries(
+    Object.entries(settings).map(([name, value]) => [name.replace(/_(.)/g, (_, next) => next.toUpperCase()), value]),
+  );
+
+/** Each returns its event, if it has one. */
+const COMMANDS = {
+  consume: ({ queue, concurrency }) => void client.consume(queue, handle, { concurrency: Number(concurrency) }),
+  declare_queue: ({ queue, settings }) =>
+    client.declareQueue(queue, camelCase(settings)).then(() => ({ declared: queue })),
+  declare_tenant: ({ queue, tenant, settings }) =>
+    client.declareTenant(queue, tenant, settings).then(() => ({ declared: tenant })),
+  declare_limit: ({ limit, settings }) => client.declareLimit(limit, settings).then(() => ({ declared: limit })),
+  cancel: async ({ queue, name, tenant }) => ({
+    cancelled: await client.cancel(queue, name, { tenant: tenant || undefined }),
+  }),
+  cancel_all: async ({ queue, tenant }) => ({ cancelled_all: await client.cancelAll(queue, tenant) }),
+  stop_job: ({ queue, id, drop }) => client.stopJob(queue, id, { drop }).then(() => ({ stopping: id })),
+  publish: async (command) => {
+    const trace = propagation.extract(ROOT_CONTEXT, { traceparent: command.headers.trace });
+    const results = await context.with(trace, () => publish(command));
+    return { published: results.map(({ id }) => id), duplicates: results.map(({ duplicate }) => duplicate) };
+  },
 };
 
 const obey = async (command) => {
-  if (command.do === 'consume') {
-    client.consume(command.queue, handle, { concurrency: Number(command.concurrency) });
-    return;
-  }
-  if (command.do === 'cancel') {
-    say({ cancelled: await client.cancel(command.queue, command.name) });
-    return;
-  }
   try {
-    const trace = propagation.extract(ROOT_CONTEXT, { traceparent: command.headers.trace });
-    const results = await context.with(trace, () => publish(command));
-    say({ published: results.map(({ id }) => id), duplicates: results.map(({ duplicate }) => duplicate) });
+    const event = await COMMANDS[command.do](command);
+    if (event) {
+      say(event);
+    }
   } catch (error) {
     say({ rejected: error.reason || error.code || 'INVALID_ARGUMENT' });
   }
 };
 
 const input = createInterface(process.stdin);
-input.on('line', (line) => obey(JSON.parse(line)));
+let previous = Promise.resolve();
+input.on('line', (line) => (previous = previous.then(() => obey(JSON.parse(line)))));
 input.on('close', () => process.exit(1)); // The test has ended.
 
 try {

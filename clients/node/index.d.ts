@@ -2,40 +2,125 @@
 
 import type { Writable } from 'node:stream';
 
-/** Text, which is encoded as UTF-8, or bytes. For other values, use `JSON.stringify`. */
-export type Payload = string | ArrayBufferView | ArrayBufferLike;
+/** The options of a message. All strings must be valid Unicode, without unpaired surrogates. */
+export interface MessageOptions {
+  /** Whose message it is, 1 to 128 bytes. Tenants take turns, and can have limits of their own. */
+  tenant?: string;
 
-/** A message to publish. All strings must be valid Unicode, without unpaired surrogates. */
-export interface Message {
-  /** The content, which the broker never interprets. */
-  payload: Payload;
+  /**
+   * How much the message takes from shared limits: at most 16 amounts from 1 to 1,000,000,000, which are rounded up.
+   * The queue's `sharedLimits` must allow the names.
+   */
+  limits?: Record<string, number>;
 
-  /** At most 128. For example the tenant, from which the `on_enqueue` script of the queue derives the fairness key. */
+  /** At most 128. */
   headers?: Record<string, string>;
 
   /**
-   * 1 to 128 bytes. If a message with the same key was accepted for the same queue within the last 10 minutes, or is
-   * still there, the broker returns its ID and does not enqueue this one.
+   * 1 to 128 bytes. If the queue has accepted a message of the same tenant with this key within the last 10 minutes, or
+   * still contains it, the broker returns the ID of that message and discards the new one.
    */
   idempotencyKey?: string;
 
-  /** How long the message waits before it can be delivered, up to ten years. If negative, it is due now. */
+  /** Postpones the delivery by up to ten years. A negative delay counts as 0. By default, the queue decides. */
   delayMs?: number;
 
-  /** For how long it can be delivered after that, up to ten years; 0 for ever. An expired message is removed. */
+  /** Postpones the delivery until a time on this machine's clock, in place of `delayMs`. */
+  at?: Date;
+
+  /**
+   * Removes the message if it has not been delivered this long after its delay has ended: up to ten years, or 0 for
+   * never. By default, the queue decides.
+   */
   ttlMs?: number;
 
   /**
-   * For replacing and cancelling it, unique in the queue, 1 to 128 bytes. If a message with this name waits, this
-   * one replaces it.
+   * For `cancel`, 1 to 128 bytes. If the tenant already has a pending or scheduled message with this name, the new
+   * message replaces it.
    */
   name?: string;
 
   /**
-   * However often messages replace each other, the delay ends at the latest this long after the first of them was
-   * accepted; 0 for no limit.
+   * Bounds the delay of messages that replace each other: it ends this long after the first of them was accepted, at the
+   * latest. 0, the default, is no bound.
    */
   maxDelayMs?: number;
+}
+
+/** A payload with options of its own, for `publishAll` and `writable`. Each replaces the shared option of that name. */
+export class Message<T = unknown> {
+  constructor(payload: T, options?: MessageOptions);
+  payload: T;
+  options: MessageOptions;
+}
+
+/** Limits of a tenant or a shared limit. One that is not set is unlimited. */
+export interface Limits {
+  /** The maximum number of running jobs, 0 to 1,000,000. */
+  concurrency?: number;
+
+  /** Deliveries per second, or units per second if messages have amounts. */
+  rate?: number;
+
+  /** How much of the rate can be saved up and used at once; by default the rate, and at least 1. */
+  burst?: number;
+}
+
+/** The limits of a tenant. */
+export interface TenantLimits extends Limits {
+  /** The maximum number of pending messages. Further ones are rejected with the reason `TENANT_BACKLOG_FULL`. */
+  backlog?: number;
+}
+
+/** The settings of a queue. */
+export interface Settings {
+  /** The limits of each tenant that has none of its own. */
+  perTenant?: TenantLimits;
+
+  /** Rejects messages without a tenant. By default, it is true if `perTenant` has a limit. */
+  requireTenant?: boolean;
+
+  /**
+   * `llm:tokens` applies to every message, `customer:{tenant}` does so with the tenant inserted, and `endpoint:*` lets
+   * messages name limits with this prefix.
+   */
+  sharedLimits?: readonly string[];
+
+  /** How long a handler may run before it is told to stop; unlimited by default. */
+  timeoutMs?: number;
+
+  /** How long the jobs of a crashed worker stay leased: 1 second to 12 hours, 30 seconds by default. */
+  visibilityTimeoutMs?: number;
+
+  /** The number of failed attempts after which a message becomes a dead letter; 0 for no limit, 20 by default. */
+  maxAttempts?: number;
+
+  /** The longest backoff: up to 7 days, 10 minutes by default. With 0, messages are retried at once. */
+  maxRetryDelayMs?: number;
+
+  /** The delay of messages that have none of their own. */
+  delayMs?: number;
+
+  /** The time to live of messages that have none of their own. */
+  ttlMs?: number;
+
+  /** What tenants share equally; `messages` by default. */
+  fairBy?: 'messages' | 'time';
+
+  /** Makes a failed or snoozed message keep its position, and pauses its tenant until the retry. */
+  keepOrder?: boolean;
+
+  /** Where idempotency keys are unique; `tenant` by default. */
+  idempotencyScope?: 'tenant' | 'queue';
+
+  /** A Lua script. If it is omitted, the queue keeps its script; an empty string removes it. */
+  onEnqueue?: string;
+
+  /** A Lua script, which is kept or removed like `onEnqueue`. */
+  onFailure?: string;
+
+  /** Stops deliveries. The queue still accepts messages. */
+  paused?: boolean;
 }
 
 /** A message that the broker has stored durably. */
@@ -47,31 +132,83 @@ export interface Published {
   duplicate: boolean;
 }
 
-/** A message that was delivered to a handler. */
-export interface Job {
-  /** The ID of the message, a UUID. */
+/** Why a job should stop. The README says what becomes of its message. */
+export type StopReason = 'cancelled' | 'timeout' | 'lease_lost' | 'shutdown';
+
+/** A message that was delivered to a handler. `T` is the type of its JSON payload, which nothing checks at run time. */
+export interface Job<T = unknown> {
+  /** The ID of the message, a UUID. It is the same in every attempt. */
   id: string;
   queue: string;
+
+  /** The tenant that the producer has named, else the one that the queue's script has chosen, else `default`. */
+  tenant: string;
   payload: Buffer;
   headers: Record<string, string>;
+
+  /** Decodes the payload. Throws `Permanent` if it is not JSON, because a retry cannot help. */
+  json(): T;
 
   /** The number of failed attempts, 0 on first delivery. */
   attempts: number;
 
-  /** The key under which the message was scheduled. */
-  fairnessKey: string;
+  /** Whether the message becomes a dead letter if this attempt fails. */
+  isLastAttempt: boolean;
 
   /** When the broker accepted the message. */
-  enqueuedAt: Date;
+  publishedAt: Date;
 
   /**
-   * Amounts that the work has used, by throttle key, such as the tokens of a language model. Set them before the
+   * Is aborted when the handler should stop. A handler that gives up must throw, because returning still acks the
+   * message. If it ignores the signal for 5 seconds, the worker settles the message as if it had thrown.
+   */
+  readonly stop: AbortSignal;
+
+  /** Undefined while the job may continue. */
+  readonly stopReason: StopReason | undefined;
+
+  /** Throws an `AbortError` if the job should stop. */
+  checkStop(): void;
+
+  /**
+   * Amounts that the work has used, by shared limit, such as the tokens of a language model. Set them before the
    * handler ends. The broker then corrects its limits by the difference to the estimated amounts.
    *
    * At most 100 keys of 32 KiB together, with numbers from 0 to 1,000,000,000, which are rounded up. An invalid
    * report is logged and not sent.
    */
   used: Record<string, number>;
+}
+
+/** Processes a job. `Client.consume` says what its result means. */
+export type Handler<T = unknown> = (job: Job<T>) => unknown;
+
+/**
+ * A verdict: retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
+ *
+ * The durations of all verdicts are milliseconds, or the Date at which they end; any other type causes a TypeError. A
+ * negative one counts as 0, and one of more than 7 days as 7 days. With a verdict, the queue's `onFailure` does not run.
+ */
+export class RetryAfter extends Error {
+  constructor(delay: number | Date, options?: { cause?: unknown });
+}
+
+/** A verdict: delivers the message again after a delay of at least a second. The attempt does not count. */
+export class Snooze extends Error {
+  constructor(delay: number | Date, options?: { cause?: unknown });
+}
+
+/** A verdict: makes the message a dead letter at once, with this text or error. */
+export class Permanent extends Error {
+  constructor(error?: unknown, options?: { cause?: unknown });
+}
+
+/**
+ * A verdict: returns the message to its position, and pauses one of its shared limits for a second to ten minutes. The
+ * attempt does not count. Without a limit, it pauses the tenant instead, and the attempt counts.
+ */
+export class Pause extends Error {
+  constructor(duration: number | Date, limit?: string, options?: { cause?: unknown });
 }
 
 /** A call that failed, or whose outcome is unknown. */
@@ -109,13 +246,10 @@ export interface ClientOptions {
    */
   tls?: { ca?: string | Buffer; cert?: string | Buffer; key?: string | Buffer };
 
-  /** How long publishing or cancelling a message may take, with connecting and retries; 30 seconds by default. */
+  /** How long publishing a message or another call may take, with connecting and retries; 30 seconds by default. */
   timeoutMs?: number;
 
-  /**
-   * How long running jobs have to finish when their consumer stops; 20 seconds by default. Jobs that take longer are
-   * abandoned: they are logged and never acked, and the broker delivers them again as after a crash.
-   */
+  /** How long running jobs may continue after their consumer has begun to stop; 20 seconds by default. */
   shutdownTimeoutMs?: number;
 
   /**
@@ -124,6 +258,9 @@ export interface ClientOptions {
    * messages per second.
    */
   idempotent?: boolean;
+
+  /** Receives warnings, such as failed handlers, lost leases and outages; `console` by default. */
+  logger?: { warn(message: string): unknown };
 }
 
 /** A running consumer of one queue. */
@@ -135,7 +272,7 @@ export interface Consumer {
   readonly ended: Promise<void>;
 
   /**
-   * Starts no further jobs, and resolves when the running ones have finished or were abandoned (`shutdownTimeoutMs`).
+   * Starts no further jobs, and resolves when the running ones have finished or were stopped (`shutdownTimeoutMs`).
    * A handler may await this; it then does not wait for the end of the consumer.
    */
   stop(): Promise<void>;
@@ -152,7 +289,34 @@ export class Client {
   constructor(options?: ClientOptions);
 
   /**
-   * Publishes a message. Resolves once it is durable. Rejects with a VezError if the message was not
+   * Creates a queue and its dead-letter queue if they are missing, and declares the queue's settings. Any number of
+   * processes may call it at each start. Requires admin permission for the queue.
+   *
+   * A declaration replaces the previous one, so a setting that it omits returns to its default. Without settings, the
+   * call only creates the queue. An operator's overrides take precedence, and are logged. If a value is out of range,
+   * nothing changes, and the VezError has the reason `INVALID_ARGUMENT`.
+   */
+  declareQueue(queue: string, settings?: Settings): Promise<void>;
+
+  /**
+   * Declares the settings of a tenant that differs from the others; `{}` removes the declaration. Its share is
+   * proportional to its `weight`, 1 by default.
+   */
+  declareTenant(
+    queue: string,
+    tenant: string,
+    settings: TenantLimits & { weight?: number; paused?: boolean },
+  ): Promise<void>;
+
+  /**
+   * Declares a shared limit such as `llm:tokens`, or each limit with a prefix such as `customer:*`; `{}` removes the
+   * declaration. Requires admin permission for all queues.
+   */
+  declareLimit(name: string, settings: Limits & { paused?: boolean }): Promise<void>;
+
+  /**
+   * Publishes a message. Strings and binary data are sent unchanged, and any other payload as JSON, with the header
+   * `content-type`. Resolves once the message is durable. Rejects with a VezError if it was not
    * accepted, or if its outcome is unknown (reason `OUTCOME_UNKNOWN`).
    *
    * Messages that are published at the same time go out in batches, and those of a queue in the order of the calls.
@@ -161,25 +325,37 @@ export class Client {
    * leader, a broker restarts, or a limit is reached. If the outcome is unknown, for example because a connection
    * breaks, it does so only if the message has an idempotency key. Otherwise, the broker might store it twice.
    */
-  publish(queue: string, message: Message | Payload): Promise<Published>;
+  publish(queue: string, payload: unknown, options?: MessageOptions): Promise<Published>;
 
   /**
-   * Publishes a batch. Resolves once all messages are durable. Rejects if one was not accepted. The
+   * Publishes payloads or `Message`s with shared options. Resolves once all messages are durable. Rejects if one was not accepted. The
    * others may have been accepted.
    */
-  publishAll(queue: string, messages: readonly (Message | Payload)[]): Promise<Published[]>;
+  publishAll(queue: string, messages: readonly unknown[], options?: MessageOptions): Promise<Published[]>;
 
   /**
-   * Cancels the message with a name. It is never delivered again, also after a leader change. `IN_FLIGHT` means that a
-   * worker has the message and may finish it.
+   * Cancels the message that was published with a name and, if it had one, a tenant. It is never delivered again, also
+   * after a leader change. `RUNNING` means that its handler is told to stop within 5 seconds, but may still finish.
    */
-  cancel(queue: string, name: string): Promise<'CANCELLED' | 'IN_FLIGHT' | 'NOT_FOUND'>;
+  cancel(queue: string, name: string, options?: { tenant?: string }): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
 
   /**
-   * Returns a stream in object mode for any number of messages. It takes them only as fast as the broker accepts
+   * Cancels all messages that a tenant has in a queue, and tells its running jobs to stop. Resolves to the number of
+   * removed messages, without running jobs. Waits while the queue is being purged. Requires admin permission for it.
+   */
+  cancelAll(queue: string, tenant: string): Promise<number>;
+
+  /**
+   * Tells the running job with a message ID to stop. This is a failed attempt, unless `drop` discards the message. If
+   * the job is not running, the VezError has the reason `LEASE_NOT_FOUND`. Requires admin permission for the queue.
+   */
+  stopJob(queue: string, id: string, options?: { drop?: boolean }): Promise<void>;
+
+  /**
+   * Returns a stream in object mode for payloads or `Message`s. It takes them only as fast as the broker accepts
    * them, for example with `pipeline`. It fails if a message is not accepted.
    */
-  writable(queue: string): Writable;
+  writable(queue: string, options?: MessageOptions): Writable;
 
   /**
    * Calls a handler for each message of a queue, until the consumer is stopped.
@@ -187,21 +363,21 @@ export class Client {
    * If the handler returns, the message is acked. The client first awaits a returned promise, or array of promises. If
    * the handler throws, or returns an Error or unfinished work (a function, generator, timer, child process or writable
    * stream), this is a failed attempt: the broker delivers the message again later, and after 20 attempts moves it to
-   * the dead-letter queue `QUEUE.dlq`. A message stays leased as long as its handler runs and the event loop is not
-   * blocked. Handlers with a callback are rejected.
+   * the dead-letter queue `QUEUE.dlq`. A verdict such as `RetryAfter` changes this. A message stays leased as long as
+   * its handler runs and the event loop is not blocked. Handlers with a callback are rejected.
    *
    * If the queue does not exist, the consumer logs a warning and waits for it.
    *
    * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. If they take only a few
    * milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
    */
-  consume(queue: string, handler: (job: Job) => unknown, options?: { concurrency?: number }): Consumer;
+  consume<T>(queue: string, handler: Handler<T>, options?: { concurrency?: number }): Consumer;
 
   /**
    * Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. Also ends if the client is
    * closed, or its last consumer has stopped. Rejects with a VezError if the broker has rejected a consumer.
    *
-   * If jobs were abandoned after a signal, and the process still runs 5 seconds later, it exits with status 1.
+   * If a handler has ignored its stop signal after SIGTERM or Ctrl-C, and the process still runs 5 seconds later, it exits with status 1.
    */
   run(): Promise<void>;
 

@@ -3,8 +3,9 @@
 const { Writable } = require('node:stream');
 const { Nodes } = require('./connection.js');
 const { Consumer, unlessCalledByJob } = require('./consumer.js');
-const { warn } = require('./errors.js');
+const { isHarmless, warnerOf } = require('./errors.js');
 const { Publisher } = require('./publisher.js');
+const settingsOf = require('./settings.js');
 const validate = require('./validate.js');
 
 // Node.js fires longer timers at once.
@@ -12,13 +13,31 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const CONCURRENCY_MAX = 10_000;
 
-// Less than the 10 seconds after which the broker redelivers abandoned jobs.
+// How long the program may clean up after a signal while handlers ignore their stop signal.
 const EXIT_MS = 5_000;
 
 const SIGNALS = ['SIGTERM', 'SIGINT'];
 
 // A signal to a process group arrives twice within this time if the parent, such as npm, also forwards it.
 const ECHO_MS = 500;
+
+/** A payload with options of its own, for batches and streams. */
+class Message {
+  constructor(payload, options = {}) {
+    this.payload = payload;
+    this.options = options;
+  }
+}
+
+/** Returns a vez.v1.NewMessage for a payload or a Message. The options of a Message take precedence. */
+const encode = (value, options) => {
+  if (!(value instanceof Message)) {
+    return validate.message(value, options);
+  }
+  validate.message('', options); // Spreading would hide a wrong type.
+  validate.message('', value.options);
+  return validate.message(value.payload, { ...options, ...value.options });
+};
 
 /**
  * Publishes each message as soon as it is written, so that the caller may reuse its buffers. What the stream buffers
@@ -54,55 +73,110 @@ class Client {
   #nodes;
   #publisher;
   #shutdownTimeoutMs;
+  #warn;
   #consumers = new Set();
   #failure; // Why the broker has rejected a consumer.
-  #hasAbandonedJobs = false;
+  #hasStrayHandlers = false;
   #endRun = () => {};
   #running;
   #closed;
 
   constructor(options = {}, ...rest) {
     validate.noMore('new Client(options)', rest);
-    const { address, apiKey, tls, timeoutMs, shutdownTimeoutMs, idempotent } = validate.options('options', options, {
-      address: process.env.VEZ_ADDR || 'http://localhost:5555',
-      apiKey: process.env.VEZ_API_KEY ?? '',
-      tls: {},
-      timeoutMs: 30_000,
-      shutdownTimeoutMs: 20_000,
-      idempotent: false,
-    });
-    if (typeof idempotent !== 'boolean') {
-      validate.fail('idempotent', 'true or false', idempotent);
+    const { address, apiKey, tls, timeoutMs, shutdownTimeoutMs, idempotent, logger } = validate.options(
+      'options',
+      options,
+      {
+        address: process.env.VEZ_ADDR || 'http://localhost:5555',
+        apiKey: process.env.VEZ_API_KEY ?? '',
+        tls: {},
+        timeoutMs: 30_000,
+        shutdownTimeoutMs: 20_000,
+        idempotent: false,
+        logger: console,
+      },
+    );
+    validate.boolean('idempotent', idempotent);
+    if (typeof logger?.warn !== 'function') {
+      validate.fail('logger', 'an object with the method warn', logger);
     }
+    this.#warn = warnerOf(logger);
     this.#shutdownTimeoutMs = validate.number('shutdownTimeoutMs', shutdownTimeoutMs, 0, TIMER_MS_MAX);
-    this.#nodes = new Nodes(address, apiKey, tls);
-    this.#publisher = new Publisher(this.#nodes, validate.number('timeoutMs', timeoutMs, 1, TIMER_MS_MAX), idempotent);
+    this.#nodes = new Nodes(address, apiKey, tls, this.#warn);
+    this.#publisher = new Publisher(
+      this.#nodes,
+      validate.number('timeoutMs', timeoutMs, 1, TIMER_MS_MAX),
+      idempotent,
+      this.#warn,
+    );
   }
 
-  async publish(queue, message, ...rest) {
-    validate.noMore('publish(queue, { payload, ...options })', rest);
-    return this.#publisher.publish(validate.queue(queue), validate.message(message));
+  async declareQueue(queue, settings = {}, ...rest) {
+    validate.noMore('declareQueue(queue, settings)', rest);
+    await this.#declare(`Queue ${validate.queue(queue)}`, { queue }, settingsOf.queue(settings));
   }
 
-  async publishAll(queue, messages, ...rest) {
-    validate.noMore('publishAll(queue, messages)', rest);
+  async declareTenant(queue, tenant, settings, ...rest) {
+    validate.noMore('declareTenant(queue, tenant, settings)', rest);
+    const subject = `Queue ${validate.queue(queue)}, tenant ${validate.identifier('tenant', tenant, 1_024)}`;
+    await this.#declare(subject, { queue, tenant }, settingsOf.tenant(settings));
+  }
+
+  async declareLimit(limit, settings, ...rest) {
+    validate.noMore('declareLimit(name, settings)', rest);
+    const subject = `Shared limit ${validate.identifier('name', limit, 1_024)}`;
+    await this.#declare(subject, { limit }, settingsOf.limit(settings));
+  }
+
+  async #declare(subject, target, settings) {
+    const { hidden } = await this.#publisher.call('VezAdmin/Declare', { target, settings }, isHarmless);
+    if (settings && hidden.length > 0) {
+      this.#warn(`${subject}: an operator has overridden ${hidden.join(', ')}, so the declared value does not apply`);
+    }
+  }
+
+  async publish(queue, payload, options, ...rest) {
+    validate.noMore('publish(queue, payload, options)', rest);
+    return this.#publisher.publish(validate.queue(queue), encode(payload, options));
+  }
+
+  async publishAll(queue, messages, options, ...rest) {
+    validate.noMore('publishAll(queue, messages, options)', rest);
     validate.queue(queue);
     if (!Array.isArray(messages)) {
       validate.fail('messages', 'an array', messages);
     }
-    const valid = Array.from(messages, validate.message);
+    const valid = Array.from(messages, (message) => encode(message, options));
     return Promise.all(valid.map((message) => this.#publisher.publish(queue, message)));
   }
 
-  async cancel(queue, name, ...rest) {
-    validate.noMore('cancel(queue, name)', rest);
-    return this.#publisher.cancel(validate.queue(queue), validate.identifier('name', name));
+  writable(queue, options, ...rest) {
+    validate.noMore('writable(queue, options)', rest);
+    validate.queue(queue);
+    validate.message('', options);
+    return new MessageStream((message) => this.publish(queue, message, options));
   }
 
-  writable(queue, ...rest) {
-    validate.noMore('writable(queue)', rest);
-    validate.queue(queue);
-    return new MessageStream((message) => this.publish(queue, message));
+  async cancel(queue, name, options = {}, ...rest) {
+    validate.noMore('cancel(queue, name, { tenant })', rest);
+    const tenant = validate.optional('tenant', validate.options('options', options, { tenant: undefined }).tenant);
+    const request = { queue: validate.queue(queue), names: [validate.identifier('name', name)], tenant };
+    const { results } = await this.#publisher.call('VezService/Cancel', request, isHarmless);
+    return results[0].replace('CANCEL_RESULT_', '');
+  }
+
+  async cancelAll(queue, tenant, ...rest) {
+    validate.noMore('cancelAll(queue, tenant)', rest);
+    const request = { queue: validate.queue(queue), tenant: validate.identifier('tenant', tenant, 1_024) };
+    const shouldRepeat = (error) => isHarmless(error) || error.reason === 'ALREADY_RUNNING';
+    return (await this.#publisher.call('VezService/CancelAll', request, shouldRepeat)).cancelled;
+  }
+
+  async stopJob(queue, id, options = {}, ...rest) {
+    validate.noMore('stopJob(queue, id, { drop })', rest);
+    const drop = validate.boolean('drop', validate.options('options', options, { drop: false }).drop);
+    const request = { queue: validate.queue(queue), messageId: validate.identifier('id', id), drop };
+    await this.#publisher.call('VezService/StopJob', request, (error) => error.isRetryable);
   }
 
   consume(queue, handler, options = {}, ...rest) {
@@ -110,13 +184,11 @@ class Client {
     validate.queue(queue);
     validate.handler(handler);
     const { concurrency } = validate.options('options', options, { concurrency: 1 });
-    if (validate.number('concurrency', concurrency, 1, CONCURRENCY_MAX) !== concurrency) {
-      validate.fail('concurrency', 'an integer', concurrency, RangeError);
-    }
+    validate.integer('concurrency', concurrency, 1, CONCURRENCY_MAX);
     if (this.#closed) {
       throw new Error('The client is closed');
     }
-    const consumer = new Consumer(this.#nodes, queue, handler, concurrency, this.#shutdownTimeoutMs);
+    const consumer = new Consumer(this.#nodes, queue, handler, concurrency, this.#shutdownTimeoutMs, this.#warn);
     this.#consumers.add(consumer);
     this.#watch(consumer);
     return consumer;
@@ -128,7 +200,7 @@ class Client {
     } catch (error) {
       this.#failure ??= error;
     }
-    this.#hasAbandonedJobs ||= consumer.hasAbandonedJobs;
+    this.#hasStrayHandlers ||= consumer.hasStrayHandlers;
     this.#consumers.delete(consumer);
     if (this.#failure || this.#consumers.size === 0) {
       this.#endRun();
@@ -161,9 +233,9 @@ class Client {
     });
     await this.close();
     SIGNALS.forEach((each) => process.off(each, onSignal));
-    if (signal && this.#hasAbandonedJobs) {
+    if (signal && this.#hasStrayHandlers) {
       setTimeout(() => {
-        warn(`Ending the process after ${signal}, so that abandoned jobs do not run twice at the same time`);
+        this.#warn(`Ending the process after ${signal}, because handlers have ignored their stop signal`);
         process.exit(1);
       }, EXIT_MS).unref();
     }
@@ -186,4 +258,4 @@ class Client {
   }
 }
 
-module.exports = { Client };
+module.exports = { Client, Message };

@@ -4,7 +4,7 @@
 const { readFileSync } = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 const grpc = require('@grpc/grpc-js');
-const { VezError, noAnswer, ofStatus, warn } = require('./errors.js');
+const { VezError, noAnswer, ofStatus } = require('./errors.js');
 const { root } = require('./protocol.js');
 const validate = require('./validate.js');
 
@@ -230,7 +230,7 @@ class Nodes {
   #nodes;
   #metadata = new grpc.Metadata();
 
-  constructor(addresses, apiKey, tls) {
+  constructor(addresses, apiKey, tls, warn) {
     const { targets, isSecure } = parse(addresses);
     const credentials = credentialsOf(tls, isSecure);
     if (typeof apiKey !== 'string' || /[^ -~]/.test(apiKey)) {
@@ -252,36 +252,42 @@ class Nodes {
     return new Stream(this.#nodes[0], method, this.#metadata);
   }
 
-  /** Cancels a message. Throws a VezError if no node has done it in time. */
-  async cancel(queue, name, timeoutMs) {
-    const request = root.lookupType('vez.v1.CancelRequest');
-    const response = root.lookupType('vez.v1.CancelResponse');
+  /**
+   * Makes a unary call of a method such as `VezService/Cancel`, and repeats it after errors for which `shouldRepeat`
+   * holds. Throws a VezError if no node has executed it in time.
+   */
+  async call(method, fields, timeoutMs, shouldRepeat) {
+    const name = method.split('/')[1];
+    const request = root.lookupType(`vez.v1.${name}Request`);
+    const response = root.lookupType(name === 'Declare' ? 'vez.v1.SettingsView' : `vez.v1.${name}Response`);
     const deadline = Date.now() + timeoutMs;
     const backoff = new Backoff();
     for (;;) {
       const node = this.#nodes[0];
       const answer = await new Promise((resolve) => {
         node.client().makeUnaryRequest(
-          '/vez.v1.VezService/Cancel',
+          `/vez.v1.${method}`,
           (value) => request.encode(value).finish(),
-          (bytes) => response.toObject(response.decode(bytes), { enums: String }),
-          { queue, names: [name] },
+          (bytes) => response.toObject(response.decode(bytes), { longs: Number, enums: String, defaults: true }),
+          fields,
           this.#metadata,
           { deadline },
-          (error, value) => resolve(error ? ofStatus(error) : value.results[0].replace('CANCEL_RESULT_', '')),
+          (error, value) => resolve(error ? ofStatus(error) : value),
         );
       });
-      if (typeof answer === 'string') {
+      if (!(answer instanceof VezError)) {
         return answer;
       }
       const delay = answer.retryAfterMs ?? backoff.next();
-      if (!answer.isRetryable) {
+      if (!shouldRepeat(answer)) {
         throw answer;
       }
       if (Date.now() + delay > deadline) {
-        throw new VezError('DEADLINE_EXCEEDED', `not cancelled within ${timeoutMs} ms: ${answer.message}`);
+        throw new VezError('DEADLINE_EXCEEDED', `${name} did not succeed within ${timeoutMs} ms: ${answer.message}`);
       }
-      this.#leave(node);
+      if (answer.code === 'UNAVAILABLE') {
+        this.#leave(node);
+      }
       await sleep(delay);
     }
   }

@@ -7,22 +7,27 @@ const { Stream } = require('node:stream');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { types } = require('node:util');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
-const { OUTCOME_UNKNOWN, describe, ofFailure, warn } = require('./errors.js');
+const { describe, isHarmless, ofFailure } = require('./errors.js');
+const { Stopped, jobOf, verdictOf } = require('./job.js');
 const { extracted } = require('./tracing.js');
 const validate = require('./validate.js');
 
 // Codes with which a subscription ends if a retry cannot succeed.
 const FINAL = [...REJECTED, 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
 
-// How often the consumer looks for leases to extend.
+// How often the consumer looks for leases to extend and handlers to stop.
 const LOOK_MS = 200;
 
-// Maximum time between extensions. When a connection breaks, the broker ends its leases after 10 seconds, but it may
-// notice this long after the client has extended them over a new connection.
+// Maximum time between extensions, whose answers also say whether a job was cancelled.
 const EXTEND_MS = 5_000;
 
 // How long a consumer that stops waits for the last answers of the broker.
 const END_MS = 5_000;
+
+// How long a handler has to stop before its message is settled without it.
+const GRACE_MS = 5_000;
+
+const VERDICT_MS_MAX = 7 * 86_400_000;
 
 // For extensions and for releases. With the acks and nacks, they fit into any request.
 const LEASES_PER_REQUEST = 256;
@@ -78,29 +83,48 @@ const finished = async (returned) => {
   }
 };
 
+/** Returns the field of a nack for a verdict. */
+const encodeVerdict = ({ verdict, durationMs = 0, limit } = {}) => {
+  const ms = Math.min(durationMs, VERDICT_MS_MAX);
+  return {
+    retry_after: { retryAfter: { delayMs: ms } },
+    snooze: { snooze: { delayMs: ms } },
+    permanent: { permanent: {} },
+    pause: { pause: { durationMs: ms, limit } },
+  }[verdict];
+};
+
 /** A message that a handler works on, and its lease. */
 class Work {
   isSettled = false;
   isRepeated = false; // whether the broker may already have applied the settlement
   error = undefined; // of a failed attempt
+  verdict = undefined;
   used = {};
+  stopReason = undefined; // the first one, except that any other replaces lease_lost
+  graceEndsAt = Infinity;
+  isGivenUp = false; // whether the message was settled while the handler still ran
+  #stop = new AbortController();
+  #timeoutMs;
   #isTimed;
   #startedAt = performance.now();
   #workedMs = 0;
 
   constructor(delivery) {
-    const { id, headers, payload, metadata, timestamps } = delivery.message;
+    const { id, tenant, headers, payload, metadata, timestamps } = delivery.message;
     this.id = id; // The handler may change the job.
-    this.job = {
+    const fields = {
       id,
-      queue: metadata.queueId,
+      queue: metadata.queue,
+      tenant: tenant || metadata.tenant,
       payload,
       headers,
-      attempts: metadata.attemptCount,
-      fairnessKey: metadata.fairnessKey,
-      enqueuedAt: new Date(timestamps.enqueuedAt.seconds * 1_000 + timestamps.enqueuedAt.nanos / 1e6),
-      used: {},
+      attempts: metadata.attempts,
+      isLastAttempt: delivery.lastAttempt,
+      publishedAt: new Date(timestamps.publishedAt.seconds * 1_000 + timestamps.publishedAt.nanos / 1e6),
     };
+    this.job = jobOf(fields, this.#stop);
+    this.#timeoutMs = delivery.timeoutMs || Infinity;
     this.#isTimed = delivery.timed;
     this.lease(delivery);
   }
@@ -111,6 +135,31 @@ class Work {
     this.leaseMs = leaseMs;
     this.isLost = false;
     this.extended();
+    this.confirmed();
+  }
+
+  confirmed() {
+    this.confirmedUntil = performance.now() + this.leaseMs;
+  }
+
+  /** Tells the handler to stop. */
+  stop(reason) {
+    if (this.stopReason === undefined || (this.stopReason === 'lease_lost' && reason !== 'lease_lost')) {
+      this.stopReason = reason;
+      this.graceEndsAt = performance.now() + GRACE_MS;
+      if (!this.isSettled) {
+        this.#stop.abort(new Stopped(reason));
+      }
+    }
+  }
+
+  /** Stops the handler if the job or its lease has run out of time. */
+  checkTime(now) {
+    if (now - this.#startedAt >= this.#timeoutMs) {
+      this.stop('timeout');
+    } else if (now > this.confirmedUntil) {
+      this.stop('lease_lost');
+    }
   }
 
   extended() {
@@ -123,7 +172,8 @@ class Work {
     this.isSettled = true;
     this.isLate = this.expiresAt < performance.now();
     this.error = error;
-    this.bytes = 64 + Buffer.byteLength(JSON.stringify([error, this.used])); // at most, in a request
+    this.isReleased = error !== undefined && ['shutdown', 'lease_lost'].includes(this.stopReason);
+    this.bytes = 64 + Buffer.byteLength(JSON.stringify([error, this.used, this.verdict])); // at most, in a request
     this.#workedMs = Math.ceil(performance.now() - this.#startedAt);
   }
 
@@ -140,7 +190,7 @@ class Work {
  * while another worker has nothing to do.
  */
 class Consumer {
-  hasAbandonedJobs = false;
+  #log;
   #nodes;
   #queue;
   #handler;
@@ -148,7 +198,8 @@ class Consumer {
   #shutdownTimeoutMs;
   #stream;
   #credit = 0; // Messages that the broker may still send over the stream.
-  #running = new Map(); // By message ID, until they are acked, or the broker confirms their nack.
+  #running = new Map(); // By message ID, until they are acked, or the broker confirms their nack or release.
+  #strays = 0; // Handlers that still run although their messages are settled. They keep their slots.
   #started; // The last one, until the broker knows.
   #acked = new Set(); // IDs whose ack is not confirmed, or came too late.
   #settled = []; // To ack or nack with the next request.
@@ -156,10 +207,11 @@ class Consumer {
   #unwanted = []; // Leases to release, because they arrived during the shutdown.
   #unanswered = []; // For each request: `{ work, leaseId, isExtension }` in the order of the results.
   #isSending = false;
-  #stopAt = Infinity; // When running handlers are abandoned.
+  #stopAt = Infinity; // When running handlers are told to stop.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
-  constructor(nodes, queue, handler, concurrency, shutdownTimeoutMs) {
+  constructor(nodes, queue, handler, concurrency, shutdownTimeoutMs, log) {
+    this.#log = log;
     this.#nodes = nodes;
     this.#queue = queue;
     this.#handler = handler;
@@ -181,17 +233,18 @@ class Consumer {
     return this.ended.catch(() => {});
   }
 
-  /** Gives up the jobs that still run, if any, so that they are never acked. */
+  /** Logs the jobs that still run, because the process is about to exit. */
   abandon() {
     const ids = this.#unfinished.map(({ id }) => id);
     if (ids.length > 0) {
-      this.hasAbandonedJobs = true;
-      this.#running.clear();
       this.#warn(
-        `abandoned the jobs that still run: ${ids.join(', ')}. The broker delivers them again, as after a crash. ` +
-          `A shutdown waits up to ${this.#shutdownTimeoutMs} ms for jobs (shutdownTimeoutMs)`,
+        `abandoned the running jobs ${ids.join(', ')}, which will be delivered again when their leases expire`,
       );
     }
+  }
+
+  get hasStrayHandlers() {
+    return this.#strays > 0;
   }
 
   get #isStopping() {
@@ -203,14 +256,14 @@ class Consumer {
     return [...this.#running.values()].filter((work) => !work.isSettled);
   }
 
-  /** Acks and nacks that the broker has not confirmed. */
+  /** Acks, nacks and releases that the broker has not confirmed. */
   get #unconfirmed() {
     const sent = this.#unanswered.flat().filter(({ isExtension }) => !isExtension);
     return [...sent.map(({ work }) => work), ...this.#failed, ...this.#settled];
   }
 
   #warn(text) {
-    warn(`Queue ${this.#queue}: ${text}`);
+    this.#log(`Queue ${this.#queue}: ${text}`);
   }
 
   async #work(work) {
@@ -220,10 +273,11 @@ class Consumer {
     try {
       await caller.run({ consumer: this, work }, call);
     } catch (thrown) {
-      this.#warn(`the handler failed for message ${work.id}: ${describe(thrown, LOGGED_CHARS, true)}`);
-      error = describe(thrown, ERROR_CHARS);
+      error = this.#failure(work, thrown);
     }
-    if (this.hasAbandonedJobs) {
+    if (work.isGivenUp) {
+      this.#strays--;
+      this.#send();
       return;
     }
     try {
@@ -232,6 +286,46 @@ class Consumer {
       this.#warn(`the usage of message ${work.id} is not reported: ${describe(thrown, ERROR_CHARS)}`);
     }
     this.#settle(work, error);
+  }
+
+  /** Logs what a handler has thrown, notes its verdict, and returns the text for the broker. */
+  #failure(work, thrown) {
+    const verdict = verdictOf(thrown);
+    const stopped = work.stopReason ? `stopped (${work.stopReason}): ` : '';
+    if (verdict?.durationMs > VERDICT_MS_MAX) {
+      this.#warn(
+        `the verdict for message ${work.id} is shortened from ${verdict.durationMs} ms to the maximum of 7 days`,
+      );
+    }
+    if (!['snooze', 'pause'].includes(verdict?.verdict)) {
+      this.#warn(`the handler failed for message ${work.id}: ${stopped}${describe(thrown, LOGGED_CHARS, !verdict)}`);
+    }
+    if (!work.isGivenUp) {
+      work.verdict = verdict;
+    }
+    return stopped + describe(thrown, ERROR_CHARS);
+  }
+
+  /** Stops a handler whose time is up, and settles the message of one that ignores its stop signal. */
+  #watch(work, now) {
+    work.checkTime(now);
+    if (this.#stopAt <= now) {
+      work.stop('shutdown');
+    }
+    if (now < work.graceEndsAt) {
+      return;
+    }
+    work.graceEndsAt = Infinity;
+    this.#warn(
+      `the handler of message ${work.id} ignores the stop signal (${work.stopReason}), and may overlap with the next ` +
+        'delivery. Pass job.stop to everything that it awaits',
+    );
+    // After a lost lease, the broker accepts a late ack if nobody else has the job.
+    if (work.stopReason !== 'lease_lost') {
+      work.isGivenUp = true;
+      this.#strays++;
+      this.#settle(work, `stopped (${work.stopReason}): the handler ignored the stop signal`);
+    }
   }
 
   #settle(work, error) {
@@ -250,6 +344,7 @@ class Consumer {
   #lose(work) {
     if (!work.isLost) {
       work.isLost = true;
+      work.stop('lease_lost');
       this.#warn(
         `lost the lease of message ${work.id}, so the job may run twice. If the handler blocks the event loop, ` +
           'move that work to a worker thread, or raise the visibility timeout of the queue. Otherwise, check the ' +
@@ -278,34 +373,34 @@ class Consumer {
     for (let request = this.#nextRequest(); Object.keys(request).length > 0; request = this.#nextRequest()) {
       this.#stream.send(request);
     }
-    if (!this.#isStopping) {
-      return;
-    }
-    if (!this.hasAbandonedJobs && this.#running.size === 0) {
+    if (this.#isStopping && this.#running.size === 0) {
       this.#stream.end(); // The broker answers all requests, and releases what is still on its way.
-    } else if (this.hasAbandonedJobs && this.#unconfirmed.length === 0) {
-      this.#stream.cancel(); // Ending the stream would release jobs that still run.
     }
   }
 
   #nextRequest() {
     const now = performance.now();
     const settled = takeBatch(this.#settled, SAFE_REQUEST_BYTES / 2);
-    const nacked = settled.filter(({ error }) => error !== undefined);
+    const nacked = settled.filter(({ error, isReleased }) => error !== undefined && !isReleased);
+    const released = settled.filter(({ isReleased }) => isReleased);
     const acked = settled.filter(({ error }) => error === undefined);
     const due = this.#unfinished.filter((work) => !work.isLost && work.extendAt <= now).slice(0, LEASES_PER_REQUEST);
-    const releases = this.#unwanted.splice(0, LEASES_PER_REQUEST);
+    const releases = [...released.map(({ leaseId }) => leaseId), ...this.#unwanted.splice(0, LEASES_PER_REQUEST)];
     const request = {};
     if (settled.length + due.length + releases.length > 0) {
       // The broker answers in this order.
       request.settle = {
-        nacks: nacked.map((work) => ({ error: work.error, ...work.report() })),
+        nacks: nacked.map((work) => ({ error: work.error, ...encodeVerdict(work.verdict), ...work.report() })),
         extends: due.map(({ leaseId, leaseMs }) => ({ leaseId, durationMs: leaseMs })),
         done: acked.map((work) => work.report()),
         releases,
       };
       this.#unanswered.push(
-        [...nacked, ...due, ...acked].map((work) => ({ work, leaseId: work.leaseId, isExtension: !work.isSettled })),
+        [...nacked, ...due, ...acked, ...released].map((work) => ({
+          work,
+          leaseId: work.leaseId,
+          isExtension: !work.isSettled,
+        })),
       );
       due.forEach((work) => work.extended());
     }
@@ -314,7 +409,7 @@ class Consumer {
       request.started = this.#started.leaseId;
       this.#started = undefined;
     }
-    const free = this.#concurrency - this.#running.size - this.#credit;
+    const free = this.#concurrency - this.#running.size - this.#strays - this.#credit;
     if (free > 0 && !this.#isStopping) {
       request.credit = free;
       this.#credit += free;
@@ -331,7 +426,12 @@ class Consumer {
         if (!isExtension) {
           this.#answered(work, results[index], failure ?? failures.find((each) => each.index === index)?.failure);
         } else if (isRefused && leaseId === work.leaseId && !work.isSettled) {
-          this.#lose(work); // The job still finishes: the broker accepts its ack if nobody else has it.
+          this.#lose(work); // The job may still finish: the broker accepts its ack if nobody else has it.
+        } else if (results[index] === 'SETTLE_STATUS_SETTLED') {
+          work.confirmed();
+        } else if (results[index] === 'SETTLE_STATUS_CANCELLED') {
+          work.confirmed();
+          work.stop('cancelled');
         }
       }
     }
@@ -361,9 +461,15 @@ class Consumer {
   #answered(work, status, failure) {
     if (failure) {
       const error = ofFailure(failure);
-      if (error.isRetryable || error.reason === OUTCOME_UNKNOWN) {
+      if (isHarmless(error)) {
         work.isRepeated = true;
         this.#failed.push(work); // A retry is harmless, because it names the lease.
+        return;
+      }
+      if (work.verdict) {
+        this.#warn(`the verdict for message ${work.id} is invalid, so this is an ordinary failure: ${error.message}`);
+        work.verdict = undefined;
+        this.#settled.push(work);
         return;
       }
       this.#warn(`message ${work.id} cannot be settled, and may be delivered again: ${error.message}`);
@@ -387,12 +493,12 @@ class Consumer {
 
   // Streams
 
-  /** Looks regularly for leases to extend, for settlements to repeat, and for the deadlines of a shutdown. */
+  /** Looks regularly for leases to extend, handlers to stop, settlements to repeat, and the end of a shutdown. */
   #look() {
     const now = performance.now();
-    if (this.#isStopping && this.#endAt === Infinity && (this.#stopAt <= now || this.#unfinished.length === 0)) {
+    this.#unfinished.forEach((work) => this.#watch(work, now));
+    if (this.#isStopping && this.#endAt === Infinity && this.#unfinished.length === 0) {
       this.#endAt = now + END_MS;
-      this.abandon();
     }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();
@@ -417,7 +523,7 @@ class Consumer {
       }
       const delayMs = backoff.next();
       if (error.code === 'NOT_FOUND' && (wasOpen || !isMissing)) {
-        this.#warn(`the queue does not exist, so the worker waits for it. Create it: vez queue create ${this.#queue}`);
+        this.#warn(`the queue does not exist, so the worker waits for it. Create it with declareQueue`);
       } else if (error.code !== 'NOT_FOUND' && !rejection && (backoff.hasPeaked || isMissing)) {
         this.#warn(`cannot receive messages, trying again: ${error.message}`);
       }
@@ -475,4 +581,4 @@ class Consumer {
   }
 }
 
-module.exports = { Consumer, unlessCalledByJob };
+module.exports = { Consumer, finished, unlessCalledByJob };

@@ -23,6 +23,9 @@ class VezError extends Error {
   }
 }
 
+/** Whether a call that may safely be executed twice should be repeated. */
+const isHarmless = (error) => error.isRetryable || error.reason === OUTCOME_UNKNOWN;
+
 const noAnswer = () => new VezError('UNAVAILABLE', 'the node does not answer');
 
 /** Converts the failure of one message. */
@@ -65,7 +68,13 @@ const describe = (thrown, charsMax, withStack = false) => {
   }
 };
 
-/** Unlike process.emitWarning, this also works right before the process exits. */
-const warn = (text) => console.warn(`vez: ${text}`);
+/** Returns a function that logs a warning. A logger that throws must not end a consumer. */
+const warnerOf = (logger) => (text) => {
+  try {
+    logger.warn(`vez: ${text}`);
+  } catch {
+    console.warn(`vez: ${text}`);
+  }
+};
 
-module.exports = { OUTCOME_UNKNOWN, VezError, describe, noAnswer, ofFailure, ofStatus, warn };
+module.exports = { OUTCOME_UNKNOWN, VezError, describe, isHarmless, noAnswer, ofFailure, ofStatus, warnerOf };

@@ -1,7 +1,8 @@
 // Described in index.d.ts. The package is CommonJS, because both `require` and `import` can load that.
 'use strict';
 
-const { Client } = require('./client.js');
+const { Client, Message } = require('./client.js');
 const { VezError } = require('./errors.js');
+const { Pause, Permanent, RetryAfter, Snooze } = require('./job.js');
 
-module.exports = { Client, VezError };
+module.exports = { Client, Message, Pause, Permanent, RetryAfter, Snooze, VezError };

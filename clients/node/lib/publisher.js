@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
-const { OUTCOME_UNKNOWN, VezError, ofFailure, warn } = require('./errors.js');
+const { OUTCOME_UNKNOWN, VezError, ofFailure } = require('./errors.js');
 const { root } = require('./protocol.js');
 const { inject } = require('./tracing.js');
 
@@ -213,16 +213,18 @@ class Outbox {
   }
 }
 
-/** Publishes and cancels messages of any number of queues. */
+/** Publishes messages to any number of queues and makes unary calls, so that `close` can wait for both. */
 class Publisher {
   #nodes;
   #timeoutMs;
   #isIdempotent;
+  #warn;
   #outboxes = new Map();
   #pending = new Set();
   #isClosed = false;
 
-  constructor(nodes, timeoutMs, isIdempotent) {
+  constructor(nodes, timeoutMs, isIdempotent, warn) {
+    this.#warn = warn;
     this.#nodes = nodes;
     this.#timeoutMs = timeoutMs;
     this.#isIdempotent = isIdempotent;
@@ -241,8 +243,8 @@ class Publisher {
     });
   }
 
-  cancel(queue, name) {
-    return this.#track(() => this.#nodes.cancel(queue, name, this.#timeoutMs));
+  call(method, request, shouldRepeat) {
+    return this.#track(() => this.#nodes.call(method, request, this.#timeoutMs, shouldRepeat));
   }
 
   async #track(start) {
@@ -264,8 +266,8 @@ class Publisher {
   }
 
   #warnAtExit = () =>
-    warn(
-      `The process exits before the broker has confirmed ${this.#pending.size} published or cancelled messages, ` +
+    this.#warn(
+      `The process exits before the broker has confirmed ${this.#pending.size} published messages or other calls, ` +
         'which may be lost. Await client.close() before process.exit()',
     );
 

@@ -7,6 +7,7 @@ const { inspect, types } = require('node:util');
 // Limits of the broker.
 const DURATION_MS_MAX = 315_360_000_000;
 const HEADERS_MAX = 128;
+const LIMITS_MAX = 16;
 const USED_KEYS_MAX = 100;
 const USED_BYTES_MAX = 32 * 1024;
 const USED_MAX = 1_000_000_000;
@@ -45,6 +46,11 @@ const number = (field, value, min, max) => {
   }
   return Math.ceil(value);
 };
+
+const integer = (field, value, min, max) =>
+  number(field, value, min, max) === value ? value : fail(field, 'an integer', value, RangeError);
+
+const boolean = (field, value) => (typeof value === 'boolean' ? value : fail(field, 'true or false', value));
 
 /** Returns the options with defaults for those that are undefined. An option without a default is unknown. */
 const options = (field, value, defaults) => {
@@ -89,40 +95,72 @@ const record = (field, value, sizeMax, convert) => {
   return copy;
 };
 
-const payload = (value) => {
-  if (typeof value === 'string') {
-    return Buffer.from(unicode('payload', value));
+/** Rejects what JSON.stringify would silently turn into null or {}, or omit. Properties may be undefined. */
+function lossless(key, value) {
+  const isInvalidDate = value === null && types.isDate(this[key]);
+  const isContainer = value === null || Array.isArray(value) || isObject(value);
+  const isScalar = ['string', 'boolean'].includes(typeof value) || Number.isFinite(value);
+  if (isInvalidDate || !(isContainer || isScalar || (value === undefined && key !== ''))) {
+    fail(key ? `${key.slice(0, 60)} in the payload` : 'payload', 'a value that JSON can represent', this[key]);
   }
-  if (value instanceof Uint8Array) {
-    return Buffer.from(value);
+  return value;
+}
+
+const json = (value) => {
+  try {
+    return Buffer.from(JSON.stringify(value, lossless));
+  } catch (cause) {
+    throw /^Expected/.test(cause?.message) ? cause : new TypeError(`Expected payload to be JSON: ${cause}`, { cause });
   }
-  if (!isBinary(value)) {
-    fail('payload', 'a string or binary data (use JSON.stringify for other values)', value);
-  }
+};
+
+const bytes = (value) => {
   const isView = ArrayBuffer.isView(value);
   return Buffer.from(isView ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : new Uint8Array(value));
 };
 
+/** Returns undefined if the queue decides. */
+const delay = ({ delayMs, at }) => {
+  if (at !== undefined && (!types.isDate(at) || Number.isNaN(at.getTime()) || delayMs !== undefined)) {
+    fail('at', 'a valid Date, without the option delayMs', at);
+  }
+  const ms = at === undefined ? delayMs : at.getTime() - Date.now();
+  return ms === undefined
+    ? ms
+    : Math.max(0, number(at ? 'the time until at' : 'delayMs', ms, -Infinity, DURATION_MS_MAX));
+};
+
 const MESSAGE = {
-  payload: undefined,
+  tenant: undefined,
+  limits: {},
   headers: {},
   idempotencyKey: undefined,
-  delayMs: 0,
-  ttlMs: 0,
+  delayMs: undefined,
+  at: undefined,
+  ttlMs: undefined,
   name: undefined,
   maxDelayMs: 0,
 };
 
-/** Returns a vez.v1.NewMessage that shares nothing with the argument. */
-const message = (value) => {
-  const given = options('the message', isObject(value) ? value : { payload: value }, MESSAGE);
+const optional = (field, value) => (value === undefined ? '' : identifier(field, value));
+
+/** Returns a vez.v1.NewMessage that shares nothing with the arguments. */
+const message = (payload, messageOptions = {}) => {
+  const given = options('the options of the message', messageOptions, MESSAGE);
+  const isJson = typeof payload !== 'string' && !isBinary(payload);
+  const headers = record('headers', given.headers, HEADERS_MAX, unicode);
+  if (isJson && !Object.keys(headers).some((name) => name.toLowerCase() === 'content-type')) {
+    headers['content-type'] = 'application/json';
+  }
   return {
-    payload: payload(given.payload),
-    headers: record('headers', given.headers, HEADERS_MAX, unicode),
-    idempotencyKey: given.idempotencyKey === undefined ? '' : identifier('idempotencyKey', given.idempotencyKey),
-    delayMs: Math.max(0, number('delayMs', given.delayMs, -Infinity, DURATION_MS_MAX)),
-    ttlMs: number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
-    name: given.name === undefined ? '' : identifier('name', given.name),
+    payload: isJson ? json(payload) : isBinary(payload) ? bytes(payload) : Buffer.from(unicode('payload', payload)),
+    headers,
+    tenant: optional('tenant', given.tenant),
+    limits: record('limits', given.limits, LIMITS_MAX, (field, amount) => number(field, amount, 1, USED_MAX)),
+    idempotencyKey: optional('idempotencyKey', given.idempotencyKey),
+    delayMs: delay(given),
+    ttlMs: given.ttlMs === undefined ? undefined : number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
+    name: optional('name', given.name),
     maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
   };
 };
@@ -148,4 +186,18 @@ const handler = (value) => {
   return value;
 };
 
-module.exports = { fail, handler, identifier, message, noMore, number, options, queue, unicode, used };
+module.exports = {
+  boolean,
+  fail,
+  handler,
+  identifier,
+  integer,
+  message,
+  noMore,
+  number,
+  optional,
+  options,
+  queue,
+  unicode,
+  used,
+};

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
+import { Pause, Permanent, RetryAfter } from 'vez-client';
 import {
   call,
   clientOf,
@@ -72,6 +73,51 @@ test('acks no job whose handler has not done it', async (t) => {
   };
   const failures = await failuresOf(t, { ...handlers, values: () => [1, null], false: () => false });
   assert.deepEqual(Object.keys(failures), Object.keys(handlers));
+});
+
+test('treats an invalid verdict as an ordinary failure', async (t) => {
+  const log = logOf(t);
+  const handlers = {
+    header: () => Promise.reject(new RetryAfter('120')),
+    unknownLimit: () => Promise.reject(new Pause(1_000, 'unknown')),
+    invalidLimit: () => Promise.reject(new Pause(1_000, '\ud83d')),
+    tooLong: () => Promise.reject(new RetryAfter(1e20)),
+  };
+  const failures = await failuresOf(t, handlers);
+  assert.deepEqual(Object.keys(failures), Object.keys(handlers));
+  assert.match(failures.header, /milliseconds.*'120'/);
+  assert.match(log(), /is invalid[^]*7 days/);
+});
+
+test('never acks a job that ignores its timeout, and keeps its slot', async (t) => {
+  const log = logOf(t);
+  const client = clientOf(t);
+  const queue = await createQueue({ timeoutMs: 1, maxAttempts: 1 });
+  const [{ id }] = await client.publishAll(queue, ['hangs', 'next']);
+  let finish;
+  const hanging = new Promise((resolve) => (finish = resolve));
+  client.consume(queue, () => hanging);
+  await until(async () => (await depth(`${queue}.dlq`)) === 1);
+  assert.deepEqual([await depth(queue), await inFlight(queue)], [1, 0]);
+  finish();
+  await drained(queue);
+  assert.match(log(), new RegExp(`${id} ignores the stop signal`));
+});
+
+test('releases a job that is stopped by the shutdown, whatever its verdict', async (t) => {
+  logOf(t);
+  const client = clientOf(t, { shutdownTimeoutMs: 0 });
+  const queue = await createQueue();
+  await client.publish(queue, 'x');
+  const job = await new Promise((started) =>
+    client.consume(queue, async (each) => {
+      started(each);
+      await sleep(60_000, undefined, { signal: each.stop }).catch(() => Promise.reject(new Permanent()));
+    }),
+  );
+  await client.close();
+  const [again] = await take(queue, 1);
+  assert.deepEqual([job.stopReason, again.attempts], ['shutdown', 0]);
 });
 
 test('acks a finished job whose handler has damaged it, and logs an invalid report', async (t) => {
@@ -178,7 +224,7 @@ test('releases messages that arrive during the shutdown', async (t) => {
   assert.deepEqual([job.payload.toString(), job.attempts, await depth(queue)], ['late', 0, 0]);
 });
 
-test('abandons a job after the shutdown timeout, keeps its lease, and ends the process', async (t) => {
+test('releases a job that ignores the shutdown, and ends the process', async (t) => {
   const queue = await createQueue();
   const { id } = await clientOf(t).publish(queue, 'x');
   const worker = program(
@@ -192,9 +238,9 @@ test('abandons a job after the shutdown timeout, keeps its lease, and ends the p
   worker.kill('SIGTERM');
   await until(() => worker.out.includes('stopped'));
   assert.equal(await worker.status, 1);
-  assert.match(worker.log, new RegExp(`abandoned.*${id}`));
+  assert.match(worker.log, new RegExp(`${id} ignores the stop signal`));
   const [job] = await take(queue, 1);
-  assert.equal(job.attempts, 1); // A release would not have counted.
+  assert.equal(job.attempts, 0);
 });
 
 /** Starts a worker whose job ends with the first input. It prints each signal after the client has seen it. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
-import { PACKAGE, createQueue, depth, drained, node, until } from './support/index.mjs';
+import { PACKAGE, createQueue, depth, node, until } from './support/index.mjs';
 
 const readme = readFileSync(join(PACKAGE, 'README.md'), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'vez-'));
@@ -43,23 +43,19 @@ describe('the installed package', () => {
   after(() => rmSync(folder, { recursive: true }));
 
   it('runs the examples of the README', async (t) => {
-    const [worker, producer, scheduler, ...others] = [...readme.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
-    assert.deepEqual(others, []);
-    write('worker.mjs', worker.replace('http://localhost:5555', process.env.VEZ_ADDR));
-    write('producer.mjs', producer);
-    write('scheduler.mjs', `import { Client } from 'vez-client'; const client = new Client(); ${scheduler}`);
-    write('orders.txt', 'third\nfourth\n');
-    const child = node(t, ['worker.mjs'], { cwd: project });
-    await until(() => child.log.includes('does not exist'));
-    await Promise.all([createQueue({ name: 'orders' }), createQueue({ name: 'mail' })]);
+    const samples = [...readme.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
+    const names = ['render.mjs', 'main.mjs', 'render.test.mjs', 'producer.mjs'];
+    assert.equal(samples.length, names.length);
+    names.forEach((name, index) => write(name, samples[index]));
 
-    await Promise.all([run(t, 'producer.mjs'), run(t, 'scheduler.mjs')]);
+    const worker = node(t, ['main.mjs'], { cwd: project });
+    await until(() => worker.out.split('\n').length > 101);
+    worker.kill('SIGTERM');
+    await Promise.all([run(t, 'render.test.mjs'), run(t, 'producer.mjs')]);
 
-    await drained('orders');
-    child.kill('SIGTERM');
-    assert.equal(await child.status, 0);
-    assert.match(child.out, /^acme {"orderId":42}\n.*first\n.*second\n.*third\n.*fourth\n$/);
-    assert.equal(await depth('mail'), 0);
+    assert.equal(await worker.status, 0);
+    assert.match(worker.out, /^(acme \d+\n){0,3}zenith 0\n/);
+    assert.deepEqual([await depth('reports'), await depth('llm')], [0, 1]);
   });
 
   it('loads with require and import, in threads and clusters, and from bundles', async (t) => {
@@ -97,14 +93,17 @@ describe('the installed package', () => {
 
   it('has types for every module resolution of TypeScript', async (t) => {
     const source = `import { Client, VezError, type Job, type Published } from 'vez-client';
+      import { run } from 'vez-client/testing';
       const client = new Client({ shutdownTimeoutMs: 1 });
-      const published: Promise<Published> = client.publish('q', { payload: new ArrayBuffer(1) });
+      const published: Promise<Published> = client.publish('q', { doc: 42 }, { tenant: 'acme' });
       published.catch((error) => error instanceof VezError && error.reason);
-      client.consume('q', (job: Job) => job.payload.toString()).stop();
+      const handle = (job: Job<{ doc: number }>) => job.json().doc.toFixed();
+      client.consume('q', handle).stop();
+      run(handle, { doc: 42 }, { attempts: 1 });
       // @ts-expect-error
-      client.publish('q', { payload: { orderId: 42 } });
+      client.declareQueue('q', { concurrency: 3 });
       // @ts-expect-error
-      client.publish('q', { payload: 'x', delay: 1 });`;
+      client.publish('q', 'x', { delay: 1 });`;
     ['types.ts', 'types.mts'].forEach((name) => write(name, source));
     const tsc = [
       join(PACKAGE, 'node_modules/typescript/bin/tsc'),

@@ -53,7 +53,8 @@ test('delivers any message unchanged or rejects it, and the worker survives any 
 
   const property = fc.asyncProperty(messages, outcomes, async (message, next) => {
     outcome = next;
-    const { id, duplicate } = await client.publish(queue, message).catch((error) => {
+    const { payload, ...options } = message;
+    const { id, duplicate } = await client.publish(queue, payload, options).catch((error) => {
       assert.match(`${error}`, /^(Type|Range)Error: (Expected|Unknown property)/);
       return {};
     });
@@ -62,14 +63,17 @@ test('delivers any message unchanged or rejects it, and the worker survives any 
     }
     accepted++;
     await until(() => jobs.has(id));
-    const { payload, headers = {} } = message;
+    const headers = new Map(Object.entries(options.headers ?? {}));
     const job = jobs.get(id);
     if (typeof payload === 'string') {
       assert.equal(job.payload.toString(), payload);
-    } else {
+    } else if (ArrayBuffer.isView(payload)) {
       assert.deepEqual(job.payload, Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength));
+    } else {
+      assert.deepEqual(job.json(), JSON.parse(JSON.stringify(payload)));
+      headers.set('content-type', 'application/json');
     }
-    assert.deepEqual(new Map(Object.entries(job.headers)), new Map(Object.entries(headers)));
+    assert.deepEqual(new Map(Object.entries(job.headers)), headers);
     if ('error' in next) {
       failed.add(id);
     }

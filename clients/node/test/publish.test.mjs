@@ -5,22 +5,38 @@ import { finished, pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import { Client } from 'vez-client';
-import { clientOf, createQueue, depth, freePort, logOf, program, proxyOf, take, until } from './support/index.mjs';
+import { Client, Message } from 'vez-client';
+import {
+  call,
+  clientOf,
+  createQueue,
+  depth,
+  freePort,
+  logOf,
+  program,
+  proxyOf,
+  take,
+  until,
+} from './support/index.mjs';
 
 const texts = (jobs) => jobs.map(({ payload }) => payload.toString());
 
 test('rejects invalid messages, names the field, and sends nothing', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
-  const invalid = (field, values) => values.map((value) => [{ payload: 'x', [field]: value }, field]);
+  const circular = {};
+  circular.self = circular;
+  const invalid = (field, values) => values.map((value) => [new Message('x', { [field]: value }), field]);
   const cases = [
-    ...[undefined, null, 42, 1n, true, [1], new Date(), new Map(), Promise.resolve('x'), '\ud83d'].flatMap((value) => [
-      [value, 'payload'],
-      [{ payload: value }, 'payload'],
+    ...[undefined, 1n, NaN, new Date(NaN), new Map(), new Set(), Promise.resolve('x'), () => {}].flatMap((value) => [
+      [new Message(value), 'payload'],
+      [{ nested: [value ?? Symbol()] }, 'payload'],
     ]),
-    [{ payload: { orderId: 42 } }, 'JSON.stringify'],
-    [{ orderId: 42 }, 'orderId'],
+    ['\ud83d', 'payload'],
+    [circular, 'payload'],
+    ...invalid('tenant', [7, '', null, '\ud83d', 'x'.repeat(129)]),
+    ...invalid('limits', [['tokens'], { tokens: 0 }, { tokens: '1' }, { tokens: 2 ** 32 }]),
+    ...invalid('at', [Date.now(), '2030-01-01', new Date(NaN)]),
     ...invalid('delay', [60_000]),
     ...invalid('headers', [
       null,
@@ -47,7 +63,7 @@ test('rejects invalid messages, names the field, and sends nothing', async (t) =
     const expected = { name: /^(Type|Range)Error$/, message: new RegExp(field) };
     await assert.rejects(client.publish(queue, message), expected);
     await assert.rejects(client.publishAll(queue, ['valid', message]), expected);
-    await assert.rejects(finished(client.writable(queue).end(message ?? {})), expected);
+    await assert.rejects(finished(client.writable(queue).end(message)), expected);
   }
   await client.close();
   assert.equal(await depth(queue), 0);
@@ -72,12 +88,28 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => new Client({ address: 'https://a', tls: { ca: 'missing.pem' } }), /tls\.ca.*missing\.pem/],
     [() => client.publish(undefined, 'x'), /queue/],
     [() => client.publish('\ud83d', 'x'), /queue/],
-    [() => client.publish('q', 'x', { delay: 5 }), /further argument/],
+    [() => client.publish('q', 'x', { delay: 5 }), /'delay'/],
+    [() => client.publish('q', 'x', 'acme'), /options/],
+    [() => client.publish('q', new Message('x', 'acme')), /options/],
+    [() => client.publish('q', 'job name', {}, {}), /further argument/],
     [() => client.publishAll('q', 'abc'), /array/],
     [() => client.publishAll('q', Array(2)), /payload/],
-    [() => client.publishAll('q', ['x'], { delayMs: 5 }), /further argument/],
+    [() => client.publishAll('q', ['x'], { delay: 5 }), /'delay'/],
     [() => client.cancel('q', 7), /name/],
-    [() => client.writable('q', { headers: {} }), /further argument/],
+    [() => client.cancel('q', 'acme', 'name'), /options/],
+    [() => client.cancelAll('q'), /tenant/],
+    [() => client.stopJob('q', 'id', { drop: 'false' }), /drop/],
+    [() => client.declareQueue('q', { concurrency: 3 }), /'concurrency'/],
+    [() => client.declareQueue('q', { perTenant: { concurency: 3 } }), /'concurency' in perTenant/],
+    [() => client.declareQueue('q', { perTenant: { concurrency: -1 } }), /perTenant.concurrency/],
+    [() => client.declareQueue('q', { maxAttempts: 2 ** 32 }), /maxAttempts/],
+    [() => client.declareQueue('q', { sharedLimits: 'api' }), /sharedLimits/],
+    [() => client.declareQueue('q', { keepOrder: 'false' }), /keepOrder/],
+    [() => client.declareQueue('q', { fairBy: 'age' }), /fair_by/],
+    [() => client.declareTenant('q', { weight: 5 }), /tenant/],
+    [() => client.declareLimit('api', { rate: '10/s' }), /rate/],
+    [() => new Client({ logger: console.warn }), /logger/],
+    [() => client.writable('q', { header: {} }), /'header'/],
     [() => client.consume('', handler), /queue/],
     [() => client.consume('q', { concurrency: 2 }, handler), /handler/],
     [() => client.consume('q', function* () {}), /generator/],
@@ -92,31 +124,72 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => client.run({ timeoutMs: 5 }), /shutdownTimeoutMs/],
     [() => client.close(true), /further argument/],
   ];
-  for (const [call, message] of cases) {
-    await assert.rejects(async () => call(), { message }, String(call));
+  for (const [mistake, message] of cases) {
+    await assert.rejects(async () => mistake(), { message }, String(mistake));
   }
 });
 
 test('publishes every kind of binary data, also from another context', async (t) => {
   const queue = await createQueue();
   const { buffer } = new TextEncoder().encode('abcdef');
-  const foreign = runInNewContext('({ payload: new Uint8Array([120]), headers: { a: "b" } })');
+  const foreign = new Message(...runInNewContext('[new Uint8Array([120]), { headers: { a: "b" } }]'));
   await clientOf(t).publishAll(queue, [buffer, new DataView(buffer, 1, 2), new Uint16Array(buffer, 2, 2), foreign, '']);
   const jobs = await take(queue, 5);
   assert.deepEqual(texts(jobs), ['abcdef', 'bc', 'cdef', 'x', '']);
   assert.ok(jobs.every(({ payload }) => Buffer.isBuffer(payload)));
 });
 
+test('encodes other payloads as JSON', async (t) => {
+  const queue = await createQueue();
+  const payloads = [{ a: [1], b: undefined, at: new Date(0) }, 42, null, '"text"'];
+  await clientOf(t).publishAll(queue, payloads, { tenant: 'acme', at: new Date(0) });
+  assert.deepEqual(
+    (await take(queue, 4)).map(({ json, headers }) => [json(), headers['content-type']]),
+    [
+      [{ a: [1], at: '1970-01-01T00:00:00.000Z' }, 'application/json'],
+      [42, 'application/json'],
+      [null, 'application/json'],
+      ['text', undefined],
+    ],
+  );
+});
+
+test('declares every setting', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  const settings = {
+    perTenant: { concurrency: 0, rate: 1.5, burst: 2, backlog: 3 },
+    sharedLimits: ['api'],
+    timeoutMs: 1,
+    visibilityTimeoutMs: 2_000,
+    maxAttempts: 0,
+    maxRetryDelayMs: 0,
+    delayMs: 3,
+    ttlMs: 4,
+    fairBy: 'time',
+    keepOrder: true,
+    idempotencyScope: 'queue',
+    onEnqueue: 'function on_enqueue(msg) end',
+    onFailure: 'function on_failure(msg) end',
+    paused: true,
+  };
+  await client.declareQueue(queue, settings);
+  await client.declareQueue(queue); // Changes nothing.
+  const { declared } = await call('vez.v1.VezAdmin/GetSettings', { queue });
+  const withNumbers = JSON.parse(JSON.stringify(declared).replace(/"(\d+)"/g, '$1'));
+  assert.deepEqual(withNumbers, { ...settings, requireTenant: true });
+});
+
 test('lets the caller reuse buffers and headers', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
   const stream = client.writable(queue);
-  const message = { payload: Buffer.alloc(2), headers: {} };
+  const message = new Message(Buffer.alloc(2), { headers: {} });
   const sends = [(each) => client.publish(queue, each), (each) => client.publishAll(queue, [each])];
   sends.push(...Array(1_500).fill((each) => stream.write(each)), (each) => stream.end(each));
   for (const [index, send] of sends.entries()) {
     message.payload.writeUInt16BE(index);
-    message.headers.index = String(index);
+    message.options.headers.index = String(index);
     send(message);
   }
   message.payload.fill(255);
@@ -136,7 +209,7 @@ test('treats a negative delay as due now', async (t) => {
   const queue = await createQueue();
   await clientOf(t).publishAll(
     queue,
-    [-1, -0.5, -1e30].map((delayMs) => ({ payload: 'x', delayMs })),
+    [-1, -0.5, -1e30].map((delayMs) => new Message('x', { delayMs })),
   );
   assert.equal((await take(queue, 3)).length, 3);
 });
@@ -144,9 +217,9 @@ test('treats a negative delay as due now', async (t) => {
 test('reports duplicates', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
-  const first = await client.publish(queue, { payload: 'x', idempotencyKey: 'k' });
+  const first = await client.publish(queue, 'x', { idempotencyKey: 'k' });
   assert.equal(first.duplicate, false);
-  assert.deepEqual(await client.publish(queue, { payload: 'x', idempotencyKey: 'k' }), {
+  assert.deepEqual(await client.publish(queue, 'x', { idempotencyKey: 'k' }), {
     id: first.id,
     duplicate: true,
   });
@@ -188,9 +261,9 @@ test('gives up in time if the broker does not answer, and never sends the messag
   const proxy = await proxyOf(t);
   const client = clientOf(t, { address: proxy.address, timeoutMs: 2_000 });
   const queue = await createQueue();
-  const timesOut = async (call, expected) => {
+  const timesOut = async (promise, expected) => {
     const start = performance.now();
-    await assert.rejects(call, expected);
+    await assert.rejects(promise, expected);
     assert.ok(performance.now() - start < 4_500);
   };
   await client.publish(queue, 'first');
@@ -269,6 +342,12 @@ test('ignores proxy and TLS variables for a plain loopback address', async (t) =
     { http_proxy: proxy, https_proxy: proxy, grpc_proxy: proxy, no_proxy: '', VEZ_TLS_CA_CERT: 'missing.pem' },
   );
   assert.equal(await child.status, 0, child.log);
+});
+
+test('warns through the logger of the application', (t) => {
+  const [log, warnings] = [logOf(t), []];
+  clientOf(t, { address: 'http://broker.example', apiKey: 'secret', logger: { warn: (text) => warnings.push(text) } });
+  assert.deepEqual([warnings.length, log()], [1, '']);
 });
 
 test('warns about an API key that leaves the machine in clear text', (t) => {

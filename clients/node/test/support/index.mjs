@@ -44,11 +44,8 @@ export const call = async (method, request) => {
   return body;
 };
 
-export const createQueue = async ({ name = randomUUID(), maxAttempts, ...config } = {}) => {
-  await call('fila.v1.FilaAdmin/CreateQueue', { name, config });
-  if (maxAttempts) {
-    await call('fila.v1.FilaAdmin/SetConfig', { key: `queue.${name}.max_attempts`, value: String(maxAttempts) });
-  }
+export const createQueue = async ({ name = randomUUID(), ...settings } = {}) => {
+  await call('vez.v1.VezAdmin/Declare', { target: { queue: name }, settings });
   return name;
 };
 

@@ -1,0 +1,67 @@
+import type { Client, Handler, Job, MessageOptions, StopReason } from './index.js';
+
+/** The options of a message, and the state of its job. */
+export interface JobOptions extends MessageOptions {
+  /** The number of failed attempts; 0 by default. */
+  attempts?: number;
+
+  /** False by default. */
+  isLastAttempt?: boolean;
+
+  /** If set, the job has already been told to stop for this reason. */
+  stopReason?: StopReason;
+}
+
+/** How a handler has ended. */
+export interface Outcome {
+  /** `ack` if the handler has returned, `retry` after an ordinary error, and otherwise the verdict that it has thrown. */
+  verdict: 'ack' | 'retry' | 'retry_after' | 'snooze' | 'permanent' | 'pause';
+
+  /** The delay or the duration of the verdict, in milliseconds. */
+  durationMs?: number;
+
+  /** The shared limit of a `Pause`. */
+  limit?: string;
+
+  /** What the handler has thrown. */
+  error?: unknown;
+
+  /** What the handler has reported in `job.used`. */
+  used: Record<string, number>;
+}
+
+/** Returns the job that a handler would get for a message. Invalid arguments throw as in `Client.publish`. */
+export function createJob<T>(payload: T, options?: JobOptions): Job<T>;
+
+/** Calls a handler with `createJob(payload, options)`, without a broker. */
+export function run<T>(handler: Handler<T>, payload: T | string | Uint8Array, options?: JobOptions): Promise<Outcome>;
+
+/** An empty broker on free ports of this machine. It ends with the process at the latest. */
+export interface Broker {
+  /** For the option `address` of a client. */
+  address: string;
+
+  /** The URL of the web console and the JSON API. */
+  console: string;
+
+  /** A client of this broker. */
+  client: Client;
+
+  /**
+   * Processes the jobs of a queue one after the other until none can start now, and resolves to their number. It does
+   * not wait for delays, retries, rates or pauses. Rejects if the queue does not exist, or is not drained after a minute.
+   */
+  drain<T>(queue: string, handler: Handler<T>): Promise<number>;
+
+  /** Closes the client and stops the broker, which removes its data. */
+  close(): Promise<void>;
+}
+
+/**
+ * Runs `vez server --temporary` with further arguments, and resolves when the broker accepts calls, after about a
+ * second. The command is the value of the environment variable `VEZ`, or else `vez` on the `PATH`. Rejects if there is
+ * none, or if the broker does not start within a minute.
+ *
+ * With the context of a test of `node:test`, the broker is closed after that test.
+ */
+export function broker(test?: { after(cleanUp: () => Promise<void>): void }, args?: string[]): Promise<Broker>;
