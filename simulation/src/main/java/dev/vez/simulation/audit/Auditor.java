@@ -191,6 +191,16 @@ public final class Auditor {
           findings.breach(
               Invariant.STALE_LEASE_REFUSED,
               "After the restore of a checkpoint, lease " + lease + " from before was extended");
+      case Event.Stopping(var queue, var dropped) -> {
+        leases.stopping(queue);
+        if (dropped != 0) {
+          message(dropped).mayBeDropped = true;
+        }
+      }
+      case Event.StopUnreported(var lease) ->
+          findings.breach(
+              Invariant.STOPPED_JOB_ENDS,
+              "The worker with lease " + lease + " was not told to stop");
       case Event.Redriven(var call, var moved) -> onRedriven(call, moved);
       case Event.ConfigListed(var entries) -> config.listed(entries);
       case Event.StoreFailed(_, var incarnation) -> stores.failed(incarnation);
@@ -215,7 +225,10 @@ public final class Auditor {
         keys.sent(call);
         schedules.called(call, call.timing().name(), at);
       }
-      case CancelCalled call -> call.names().forEach(name -> schedules.called(call, name, at));
+      case CancelCalled call -> {
+        leases.stopping(call.queue());
+        call.names().forEach(name -> schedules.called(call, name, at));
+      }
       case SubscribeCalled call ->
           consumers.put(call.call(), new ConsumerStory(call, log.lastTerm()));
       case SettleCalled call -> leases.called(message(call.message()), call);
@@ -324,7 +337,7 @@ public final class Auditor {
     LeaseStory last = message.lastLease();
     if (answer == AuditedAnswer.ACCEPTED
         && call.lease().equals(LeaseId.NONE)
-        && (last == null || last.mayBeEnded() || log.lastMicros() >= last.deadlineMicros)) {
+        && (last == null || leases.mayHaveEnded(last, log))) {
       order.spoil(call.queue(), calledInTerm, log.lastTerm());
     }
   }
@@ -516,6 +529,7 @@ public final class Auditor {
           && !message.mayBeAcked()
           && !queues.mayBeDeleted(message)
           && !queues.mayBePurged(message)
+          && !message.mayBeDropped
           && !schedules.mayHaveEnded(message)) {
         findings.breach(
             Invariant.NO_ACCEPTED_MESSAGE_LOST,

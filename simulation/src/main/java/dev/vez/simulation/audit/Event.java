@@ -135,6 +135,16 @@ public sealed interface Event {
   /** A lease of the lost broker was extended after the restore. */
   record LostLeaseExtended(LeaseId lease) implements Event {}
 
+  /**
+   * A call is about to stop a job, or to cancel the jobs of a tenant.
+   *
+   * @param dropped number of the message that the call drops by its ID, else 0
+   */
+  record Stopping(String queue, long dropped) implements Event {}
+
+  /** A job was stopped, but a later extension of its lease did not say so. */
+  record StopUnreported(LeaseId lease) implements Event {}
+
   /** The node answered a call. */
   record Answered(long call, AuditedAnswer answer) implements Event {}
 

@@ -15,7 +15,9 @@ public enum Invariant {
   STALE_LEASE_REFUSED(
       "A call with a lease ID is rejected if the message has a later lease or is settled. Only an ack"
           + " also counts while nobody has the message."),
-  NO_LEASE_TAKEN_BEFORE_DEADLINE("A lease that nobody has ended is honoured until its deadline."),
+  NO_LEASE_TAKEN_BEFORE_DEADLINE(
+      "A lease that nobody has ended is honoured until its deadline, or for 30 seconds after its"
+          + " job was stopped or cancelled."),
   ATTEMPTS_ONLY_GROW(
       "A nack, and a failure that the leader has counted, increase the attempts of a message,"
           + " also after a leader change; only a redrive resets them to 0."),
@@ -35,6 +37,11 @@ public enum Invariant {
   PURGE_EXACT(
       "A purge removes the ready and delayed messages that it concerns, also after a leader"
           + " change, and no others."),
+  STOPPED_JOB_ENDS(
+      "The worker of a stopped or cancelled job is told when it extends the lease, and the lease"
+          + " ends within 30 seconds of log time. No message of a cancelled tenant is leased"
+          + " again, also after a leader change."),
+
   ONE_MESSAGE_PER_KEY(
       "In log time, an idempotency key adds one message to its queue until its window ends and the"
           + " message has left the queue, and duplicates are answered with the ID of that message;"

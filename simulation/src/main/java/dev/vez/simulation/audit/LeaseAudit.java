@@ -1,8 +1,11 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.record.LeaseRecord;
 import dev.vez.simulation.audit.Event.Delivered;
 import dev.vez.simulation.audit.Event.SettleCalled;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,9 @@ final class LeaseAudit {
   private final RunFacts facts;
   private final QueueStories queues;
   private final Findings findings;
+
+  /** The queues in which jobs may have been stopped or cancelled. */
+  private final Set<String> stopping = new HashSet<>();
 
   LeaseAudit(RunFacts facts, QueueStories queues, Findings findings) {
     this.facts = facts;
@@ -87,14 +93,14 @@ final class LeaseAudit {
   private void checkSuccession(MessageStory message, LeaseStory earlier, LeaseStory lease) {
     if (!earlier.mayBeEnded()
         && message.namelessNacks == 0
-        && lease.beginMicros < earlier.deadlineMicros) {
+        && lease.beginMicros < deadlineMicros(earlier)) {
       findings.breach(
           Invariant.AT_MOST_ONE_LIVE_LEASE,
           message
               + " was leased as "
               + lease.id
               + ", "
-              + (earlier.deadlineMicros - lease.beginMicros)
+              + (deadlineMicros(earlier) - lease.beginMicros)
               + " us of log time before the deadline of "
               + earlier.id);
     }
@@ -299,8 +305,19 @@ final class LeaseAudit {
     }
   }
 
-  private static boolean mayHaveEnded(LeaseStory lease, GroupLog log) {
-    return lease.mayBeEnded() || log.lastMicros() >= lease.deadlineMicros;
+  /** A call starts that stops or cancels jobs. The ledger checks which leases it shortens. */
+  void stopping(String queue) {
+    stopping.add(queue);
+  }
+
+  boolean mayHaveEnded(LeaseStory lease, GroupLog log) {
+    return lease.mayBeEnded() || log.lastMicros() >= deadlineMicros(lease);
+  }
+
+  private long deadlineMicros(LeaseStory lease) {
+    return stopping.contains(lease.queue)
+        ? Math.min(lease.deadlineMicros, lease.beginMicros + LeaseRecord.STOP_GRACE_MICROS)
+        : lease.deadlineMicros;
   }
 
   private static long millis(long millis) {

@@ -49,6 +49,9 @@ final class MessageStory {
   /** Leases with a greater log index began after the accepted ack. */
   long ackedUpToIndex;
 
+  /** Whether its job may have been stopped and dropped. */
+  boolean mayBeDropped;
+
   /** Acks that may still take effect, or may have done so. */
   int openAcks;
 

@@ -25,6 +25,7 @@ public final class Mutants {
             TimingMutants.all(),
             AccessMutants.all(),
             MaintenanceMutants.all(),
+            StopMutants.all(),
             FastPathMutants.all())
         .flatMap(List::stream)
         .toList();

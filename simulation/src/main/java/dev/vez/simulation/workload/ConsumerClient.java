@@ -32,6 +32,7 @@ final class ConsumerClient {
   private final Gateway gateway;
   private final ConsumerBehaviour manners;
   private final Supplier<String> queues;
+  private final Janitor janitor;
   private @Nullable Connection connection;
   private @Nullable Transport transport;
   private boolean stopped;
@@ -47,12 +48,14 @@ final class ConsumerClient {
       SimulatedCluster cluster,
       Gateway gateway,
       ConsumerBehaviour manners,
-      Supplier<String> queues) {
+      Supplier<String> queues,
+      Janitor janitor) {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
     this.manners = manners;
     this.queues = queues;
+    this.janitor = janitor;
   }
 
   /** Subscribes after a short time, and again whenever the subscription ends. */
@@ -150,6 +153,7 @@ final class ConsumerClient {
     if (thisLife != life || stopped) {
       return;
     }
+    janitor.watch(held);
     if (chance().percent(manners.silentPercent())) {
       return;
     }

@@ -12,6 +12,7 @@ import java.util.List;
  * @param queue name of its queue
  * @param number of the message in the run
  * @param id of the message in the broker
+ * @param tenant its fairness key
  * @param lease of the delivery
  * @param leaseMillis remaining time of the lease at delivery
  * @param amounts what it has taken from its limits
@@ -20,6 +21,7 @@ record ConsumerMessage(
     String queue,
     long number,
     MessageId id,
+    String tenant,
     LeaseId lease,
     long leaseMillis,
     List<ThrottleAmount> amounts) {

@@ -233,6 +233,55 @@ final class Gateway {
             call(connection, called, () -> connection.node().maintenance().purge(purge), _ -> {}));
   }
 
+  void cancelAll(Connection connection, String queue, String tenant) {
+    Called called = new Event.PurgeCalled(world.nextNumber(), connection.incarnation(), queue);
+    connection.toNode(
+        () -> {
+          world.happened(new Event.Stopping(queue, 0));
+          call(
+              connection,
+              called,
+              () -> connection.node().maintenance().cancelAll(queue, tenant),
+              _ -> {});
+        });
+  }
+
+  /** Stops a job. If that succeeds, extends its lease as a worker would that ignores the stop. */
+  void stop(Connection connection, ConsumerMessage job, boolean isDropped, long extensionMillis) {
+    Called called =
+        new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), job.queue());
+    connection.toNode(
+        () -> {
+          world.happened(new Event.Stopping(job.queue(), isDropped ? job.number() : 0));
+          call(
+              connection,
+              called,
+              () -> connection.node().maintenance().stopJob(job.queue(), job.id(), isDropped),
+              answer -> {
+                if (answer == AuditedAnswer.ACCEPTED) {
+                  extendStopped(connection, job, extensionMillis);
+                }
+              });
+        });
+  }
+
+  private void extendStopped(Connection connection, ConsumerMessage job, long millis) {
+    Settlement extension = new Settlement.Extend(new LeasedMessage(job.id(), job.lease()), millis);
+    connection.toNode(
+        () ->
+            world.listen(
+                connection
+                    .node()
+                    .messaging()
+                    .settleBatch(SettleBatch.of(job.queue(), extension))
+                    .thenApply(Result::single),
+                result -> {
+                  if (result.equals(Result.accepted(Settled.APPLIED))) {
+                    world.happened(new Event.StopUnreported(job.lease()));
+                  }
+                }));
+  }
+
   void setConfig(
       Connection connection, String key, String value, Consumer<AuditedAnswer> onAnswer) {
     Called called =

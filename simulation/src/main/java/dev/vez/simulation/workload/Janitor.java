@@ -3,16 +3,22 @@ package dev.vez.simulation.workload;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueUpdate;
+import dev.vez.simulation.audit.Event.Verb;
 import dev.vez.simulation.cluster.SimulatedCluster;
 import dev.vez.simulation.world.Connection;
 import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 
-/** Repairs queues while messages are being delivered, until faults end. */
+/** Repairs queues and stops jobs while messages are being delivered, until faults end. */
 final class Janitor {
 
   private static final long PAUSE_MICROS_MAX = 20_000_000;
+  private static final int STOP_PERCENT = 3;
+  private static final long STOP_AFTER_MICROS_MAX = 2_000_000;
+
+  /** Up to twice the grace period of a stopped job. */
+  private static final long EXTENSION_MILLIS_MAX = 60_000;
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -41,6 +47,31 @@ final class Janitor {
               start();
             }
           });
+    }
+  }
+
+  /** Sometimes stops a job that a consumer has received, or cancels its tenant. */
+  void watch(ConsumerMessage job) {
+    SeededRandom chance = world.chance();
+    if (scenario.hasMaintenance() && chance.percent(STOP_PERCENT)) {
+      world.afterMicros(chance.skewed(0, STOP_AFTER_MICROS_MAX), () -> stop(job));
+    }
+  }
+
+  private void stop(ConsumerMessage job) {
+    SimulatedNode node = cluster.nodeToCall();
+    SeededRandom chance = world.chance();
+    if (node == null || world.faults().areOver()) {
+      return;
+    }
+    Connection connection = new Connection(world, node);
+    if (chance.percent(30)) {
+      gateway.settle(connection, job, Verb.EXTEND, job.lease(), EXTENSION_MILLIS_MAX, _ -> {});
+    }
+    if (chance.percent(25)) {
+      gateway.cancelAll(connection, job.queue(), job.tenant());
+    } else {
+      gateway.stop(connection, job, chance.percent(40), chance.skewed(1, EXTENSION_MILLIS_MAX));
     }
   }
 

@@ -252,6 +252,7 @@ final class Transport implements DeliverySink {
             queue,
             SentMessage.numberOf(delivery.content()),
             delivery.message().id(),
+            delivery.fairnessKey(),
             delivery.lease(),
             delivery.leaseMillis(),
             Amounts.of(delivery.message()));

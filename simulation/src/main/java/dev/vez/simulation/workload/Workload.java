@@ -41,6 +41,7 @@ public final class Workload {
   private final SimulatedCluster cluster;
   private final Scenario scenario;
   private final Gateway gateway;
+  private final Janitor janitor;
   private final RateAdministrator rates;
   private final KeySettingAdministrator keys;
   private final List<ConsumerClient> consumers = new ArrayList<>();
@@ -54,6 +55,7 @@ public final class Workload {
     this.cluster = cluster;
     this.scenario = scenario;
     this.gateway = new Gateway(world);
+    this.janitor = new Janitor(world, cluster, gateway, scenario);
     this.rates = new RateAdministrator(world, cluster, gateway, scenario);
     this.keys = new KeySettingAdministrator(world, cluster, gateway, scenario);
   }
@@ -61,7 +63,7 @@ public final class Workload {
   /** Starts all clients. */
   public void start() {
     new Administrator(world, cluster, gateway, scenario).start();
-    new Janitor(world, cluster, gateway, scenario).start();
+    janitor.start();
     rates.start();
     keys.start();
     for (int i = 0; i < scenario.keyAdministrators(); i++) {
@@ -72,7 +74,7 @@ public final class Workload {
     }
     for (int i = 0; i < scenario.consumers(); i++) {
       ConsumerClient consumer =
-          new ConsumerClient(world, cluster, gateway, scenario.manners(), this::anyQueue);
+          new ConsumerClient(world, cluster, gateway, scenario.manners(), this::anyQueue, janitor);
       consumers.add(consumer);
       consumer.start();
     }
@@ -225,7 +227,8 @@ public final class Workload {
 
   private ConsumerClient healthyConsumer(String queue) {
     ConsumerClient consumer =
-        new ConsumerClient(world, cluster, gateway, ConsumerBehaviour.HEALTHY, () -> queue);
+        new ConsumerClient(
+            world, cluster, gateway, ConsumerBehaviour.HEALTHY, () -> queue, janitor);
     consumer.start();
     return consumer;
   }

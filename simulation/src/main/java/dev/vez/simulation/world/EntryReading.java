@@ -7,7 +7,9 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.Sweep;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.ports.storage.StoreBatch;
 import dev.vez.simulation.audit.Event.Backlog;
@@ -20,6 +22,7 @@ import dev.vez.simulation.world.CatalogueReading.Executed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -147,6 +150,16 @@ final class EntryReading {
     }
     Set<RecordKey.OfFlow> flows = new HashSet<>();
     removed.forEach(each -> flows.add(new RecordKey.OfFlow(each.queue(), each.fairnessKey())));
+    // A cancellation also removes messages that become pending in the same entry.
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Mutation.Put(QueueRecord queue, _)) {
+        Sweep cancellation = StopRules.cancellationIn(queue);
+        if (cancellation != null) {
+          flows.add(
+              new RecordKey.OfFlow(queue.id(), Objects.requireNonNull(cancellation.fairnessKey())));
+        }
+      }
+    }
     return flows;
   }
 

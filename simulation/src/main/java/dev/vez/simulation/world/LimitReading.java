@@ -92,6 +92,7 @@ final class LimitReading {
   /** Ends a lease. Returns its message, or null if it has no such lease. */
   private @Nullable Standing end(MessageId message, LeaseId lease) {
     Standing held = ledger.leased(message);
+    isUncertain |= held != null && ledger.mayBeForcedToEnd(held, logTimeMicros);
     return held != null
             && (lease.equals(LeaseId.NONE) || lease.equals(held.lease()))
             && ended.add(held.lease())

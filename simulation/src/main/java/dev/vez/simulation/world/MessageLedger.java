@@ -66,7 +66,8 @@ final class MessageLedger {
    * @param untilMicros deadline of the lease, or end of the delay
    * @param isDeadLetter whether the message moves to the dead-letter queue after its delay
    * @param leaseState state of the lease, null without one
-   * @param isLast whether the message was replaced or cancelled during its lease
+   * @param fate whether the message was replaced or cancelled during its lease
+   * @param stopMicros when the lease of a stopped job ends at the latest
    */
   record Standing(
       QueueId queue,
@@ -79,7 +80,12 @@ final class MessageLedger {
       long untilMicros,
       boolean isDeadLetter,
       LeaseRecord.@Nullable State leaseState,
-      boolean isLast) {
+      LeaseRecord.Fate fate,
+      long stopMicros) {
+
+    boolean isLast() {
+      return fate != LeaseRecord.Fate.KEPT;
+    }
 
     /** Whether the attempt has failed and the message waits for a verdict. */
     boolean isFailed() {
@@ -93,7 +99,7 @@ final class MessageLedger {
 
     /** Returns its name in its queue, or null if it has none, or a newer message may have it. */
     @Nullable NameOf name() {
-      return isLast || lifetime().name().isEmpty() ? null : new NameOf(queue, lifetime().name());
+      return isLast() || lifetime().name().isEmpty() ? null : new NameOf(queue, lifetime().name());
     }
   }
 
@@ -122,6 +128,7 @@ final class MessageLedger {
   private int maxAttemptsOfGroup;
 
   private final Purges purges = new Purges();
+  private final StopRules stops = new StopRules(this::misstep);
 
   /** State of the entry that is being followed; cleared after each one. */
   private final Map<MessageId, Step> steps = new LinkedHashMap<>();
@@ -148,6 +155,7 @@ final class MessageLedger {
     told.clear();
     earlierQueues.clear();
     purges.before.putAll(purges.now);
+    stops.endEntry();
   }
 
   /**
@@ -185,13 +193,20 @@ final class MessageLedger {
         }
       }
     }
+    stops.read(index, nowMicros, commands, enqueued);
     if (!steps.isEmpty()) {
       judge();
     }
     judgeNames();
     judgeAccepted();
     purges.follow();
+    stops.judgeEntry(
+        this::leased, () -> standings.values().stream().flatMap(each -> each.values().stream()));
     for (Sweep redrive : told.values()) {
+      if (stops.hasBegunCancellation()) {
+        // The cancellation may have removed messages as soon as they had moved.
+        moved.put(redrive.id(), redrive.changed());
+      }
       if (moved.getOrDefault(redrive.id(), 0L) != redrive.changed()) {
         misstep(
             Invariant.MESSAGE_IN_EXACTLY_ONE_PLACE,
@@ -202,6 +217,7 @@ final class MessageLedger {
       }
     }
     List<Misstep> result = List.copyOf(missteps);
+    stops.endEntry();
     steps.clear();
     told.clear();
     earlierAttemptsMax.clear();
@@ -215,6 +231,11 @@ final class MessageLedger {
   /** Returns the messages that the last entry has removed from their queues. */
   List<KeyStep> left() {
     return List.copyOf(left);
+  }
+
+  /** Whether the broker may end a lease by this log time because its job was stopped. */
+  boolean mayBeForcedToEnd(Standing leased, long micros) {
+    return stops.mayBeForcedToEnd(leased, micros);
   }
 
   /** Returns a message that is in flight, or null. */
@@ -244,7 +265,8 @@ final class MessageLedger {
                   0,
                   false,
                   null,
-                  false));
+                  LeaseRecord.Fate.KEPT,
+                  LeaseRecord.NOT_STOPPED));
       case LeaseRecord leased ->
           position(
               leased.key(),
@@ -260,7 +282,8 @@ final class MessageLedger {
                   leased.deadlineMicros(),
                   false,
                   leased.state(),
-                  leased.isLast()));
+                  leased.fate(),
+                  leased.stopMicros()));
       case DelayedMessageRecord delayed ->
           position(
               delayed.key(),
@@ -276,7 +299,8 @@ final class MessageLedger {
                   delayed.dueMicros(),
                   delayed.isDeadLetter(),
                   null,
-                  false));
+                  LeaseRecord.Fate.KEPT,
+                  LeaseRecord.NOT_STOPPED));
       case UnkeyedMessageRecord unkeyed ->
           position(
               unkeyed.key(),
@@ -292,9 +316,11 @@ final class MessageLedger {
                   Long.MAX_VALUE,
                   false,
                   null,
-                  false));
+                  LeaseRecord.Fate.KEPT,
+                  LeaseRecord.NOT_STOPPED));
       case QueueRecord queue -> {
         purges.put(queue);
+        stops.put(queue);
         for (Sweep sweep : queue.sweeps()) {
           if (sweep.task() instanceof SweepTask.Redrive) {
             putRedrive(queue.id(), sweep);
@@ -417,6 +443,7 @@ final class MessageLedger {
               judgeCounted(step.before, now, counted, released, detached);
             }
             judgeStep(step.before, now, nacks);
+            stops.judgeStep(step.before, now);
           }
         });
   }
@@ -433,6 +460,7 @@ final class MessageLedger {
   private boolean mayHaveEnded(@Nullable Standing before) {
     return before != null
         && (before.isLast()
+            || stops.mayDrop(before)
             || before.lifetime().isOver(nowMicros)
             || enqueued.names.containsKey(before.name()));
   }
@@ -460,7 +488,9 @@ final class MessageLedger {
     for (NewMessage message : enqueued.accepted.values()) {
       if (!standings.containsKey(message.id())) {
         left.add(new KeyStep.Left(message.id(), false));
-        if (!enqueued.isOver(message) && deleted.isEmpty()) {
+        if (!enqueued.isOver(message)
+            && deleted.isEmpty()
+            && !stops.hasBegunCancellation(message.fairnessKey())) {
           misstep(
               Invariant.NO_ACCEPTED_MESSAGE_LOST,
               "message " + message.id() + " was accepted, but is in no queue");
@@ -486,6 +516,7 @@ final class MessageLedger {
         || before.state() != State.LEASED
         || counted.contains(before.lease())
         || nowMicros >= before.untilMicros()
+        || stops.mayBeForcedToEnd(before, nowMicros)
         || isReturned(before, released, detached);
   }
 
@@ -544,7 +575,10 @@ final class MessageLedger {
     }
     if (before.isLast() && !now.lease().equals(before.lease())) {
       misstep(Invariant.NAME_OF_NEWEST, before, now);
-    } else if (now.isLast() && !before.isLast() && !enqueued.names.containsKey(before.name())) {
+    } else if (now.isLast()
+        && !before.isLast()
+        && !enqueued.names.containsKey(before.name())
+        && !stops.mayDrop(before)) {
       misstep(Invariant.NO_ACCEPTED_MESSAGE_LOST, before, now);
     }
     if (before.queue().equals(now.queue())) {
@@ -610,6 +644,7 @@ final class MessageLedger {
         earlier.state() == State.LEASED
             || enqueued.cancelled.contains(now.name())
             || purges.mayRemove(earlier)
+            || stops.mayDrop(earlier)
             || commands.stream()
                 .anyMatch(
                     each ->
@@ -654,7 +689,7 @@ final class MessageLedger {
     // certainly has not: it alone leaves the message at its position.
     boolean isPaused =
         verdict instanceof NackVerdict.Pause && now.position().equals(before.position());
-    if (nowMicros >= before.untilMicros() && !isPaused) {
+    if ((nowMicros >= before.untilMicros() || stops.mayBeStopped(before)) && !isPaused) {
       verdict = NackVerdict.Retry.AT_ONCE;
     }
     switch (verdict) {

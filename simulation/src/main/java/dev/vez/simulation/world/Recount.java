@@ -404,6 +404,11 @@ final class Recount {
             misplaced.add("the name record of " + message + " is " + name);
           }
         });
+    // A job that was not cancelled by its name keeps the name until its lease ends.
+    leases.stream()
+        .filter(lease -> lease.fate() == LeaseRecord.Fate.CANCELLED)
+        .forEach(
+            lease -> names.values().removeIf(name -> name.message().equals(lease.message().id())));
     names.values().forEach(name -> misplaced.add("there is no message for " + name));
   }
 

@@ -1,0 +1,218 @@
+package dev.vez.simulation.world;
+
+import dev.vez.domain.command.StopJob;
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.SweepTask;
+import dev.vez.simulation.audit.Invariant;
+import dev.vez.simulation.world.CatalogueReading.Executed;
+import dev.vez.simulation.world.MessageLedger.Standing;
+import dev.vez.simulation.world.MessageLedger.State;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks for the {@link MessageLedger} what stops and cancellations do to leases and messages. */
+final class StopRules {
+
+  private static final long GRACE_MICROS = 30_000_000;
+
+  private final BiConsumer<Invariant, String> misstep;
+
+  /** The cancellations of tenants in progress, before and after the current entry. */
+  private final Map<QueueId, Sweep> before = new LinkedHashMap<>();
+
+  private final Map<QueueId, Sweep> now = new LinkedHashMap<>();
+
+  /** The jobs that the current entry should stop, and whether it should drop their messages. */
+  private final Map<MessageId, Boolean> stopped = new LinkedHashMap<>();
+
+  private EnqueueReading enqueued = new EnqueueReading(0, List.of(), List.of());
+  private long index;
+  private long nowMicros;
+
+  StopRules(BiConsumer<Invariant, String> misstep) {
+    this.misstep = misstep;
+  }
+
+  void put(QueueRecord queue) {
+    now.remove(queue.id());
+    Sweep cancellation = cancellationIn(queue);
+    if (cancellation != null) {
+      now.put(queue.id(), cancellation);
+    }
+  }
+
+  /** Returns the cancellation in progress in a queue, or null. */
+  static @Nullable Sweep cancellationIn(QueueRecord queue) {
+    return queue.sweeps().stream()
+        .filter(
+            sweep ->
+                sweep.isRunning()
+                    && sweep.task() instanceof SweepTask.Purge purge
+                    && purge.isCancellation())
+        .findFirst()
+        .orElse(null);
+  }
+
+  void read(long newIndex, long micros, List<Executed> commands, EnqueueReading newlyEnqueued) {
+    index = newIndex;
+    nowMicros = micros;
+    enqueued = newlyEnqueued;
+    for (Executed each : commands) {
+      if (each.command() instanceof StopJob stop) {
+        stopped.merge(stop.message(), stop.isDropped(), Boolean::logicalOr);
+      }
+    }
+  }
+
+  void endEntry() {
+    stopped.clear();
+    before.clear();
+    before.putAll(now);
+  }
+
+  /** Whether the entry has begun to cancel the messages of any tenant. */
+  boolean hasBegunCancellation() {
+    return now.values().stream().anyMatch(sweep -> sweep.id().index() == index);
+  }
+
+  /** Whether the entry has begun to cancel the messages of this tenant, in any queue. */
+  boolean hasBegunCancellation(String tenant) {
+    return now.values().stream()
+        .anyMatch(sweep -> sweep.id().index() == index && tenant.equals(sweep.fairnessKey()));
+  }
+
+  /** Whether the entry may have cancelled a message that had this state, other than by its name. */
+  boolean mayDrop(Standing standing) {
+    return stopped.getOrDefault(standing.message().id(), false)
+        || cancellationOf(standing, before) != null
+        || hasBegunCancellation(standing.fairnessKey());
+  }
+
+  /** Whether the job of a lease was stopped, or the entry may have stopped it. */
+  boolean mayBeStopped(Standing leased) {
+    return isStopped(leased) || stopped.containsKey(leased.message().id());
+  }
+
+  /** Whether the grace period of a lease from an earlier entry is over at this log time. */
+  boolean mayBeForcedToEnd(Standing leased, long micros) {
+    Sweep cancellation = cancellationOf(leased, before);
+    return leased.stopMicros() <= micros
+        || (cancellation != null && cancellation.startMicros() + GRACE_MICROS <= micros);
+  }
+
+  /** Checks a message that the entry has changed, and that still exists. */
+  void judgeStep(@Nullable Standing earlier, Standing later) {
+    if (later.state() == State.LEASED) {
+      if (later.untilMicros() > later.stopMicros()) {
+        breach("a lease lasts beyond its grace period: " + later);
+      }
+      if (later.lease().index() == index && cancellationOf(later, now) != null) {
+        breach("a cancelled message was leased: " + later);
+      }
+    }
+    if (earlier == null || earlier.state() != State.LEASED) {
+      return;
+    }
+    if (later.lease().equals(earlier.lease())) {
+      judgeLease(earlier, later);
+    } else if (cancellationOf(earlier, before) != null) {
+      breach("a cancelled message has returned: " + later);
+    } else if (isStopped(earlier) && later.attempts() <= earlier.attempts()) {
+      misstep.accept(
+          Invariant.ATTEMPTS_ONLY_GROW, "the attempt of a stopped job has not counted: " + later);
+    }
+  }
+
+  /** Checks a lease that continues. */
+  private void judgeLease(Standing earlier, Standing later) {
+    boolean isNameCancelled = enqueued.cancelled.contains(earlier.name());
+    long earliestMicros = earlier.stopMicros();
+    if (isNameCancelled || stopped.containsKey(earlier.message().id())) {
+      earliestMicros = Math.min(earliestMicros, nowMicros + GRACE_MICROS);
+    }
+    for (Map<QueueId, Sweep> cancellations : List.of(before, now)) {
+      Sweep cancellation = cancellationOf(earlier, cancellations);
+      if (cancellation != null) {
+        earliestMicros = Math.min(earliestMicros, cancellation.startMicros() + GRACE_MICROS);
+      }
+    }
+    if (later.stopMicros() < earliestMicros) {
+      misstep.accept(
+          Invariant.NO_LEASE_TAKEN_BEFORE_DEADLINE,
+          "a job was stopped without a reason, or too early: " + later);
+    }
+    if (later.stopMicros() > earlier.stopMicros()) {
+      breach("a grace period was prolonged: " + later);
+    }
+    // Unless the entry may have replaced the message before it cancelled the name.
+    if (isNameCancelled && enqueued.accepted.isEmpty()) {
+      expectStopped(later, nowMicros, /* isCancelled= */ true);
+    }
+  }
+
+  /**
+   * Checks that the entry has stopped the jobs that it should.
+   *
+   * @param leased returns a message if it has a lease
+   * @param all returns all messages
+   */
+  void judgeEntry(Function<MessageId, @Nullable Standing> leased, Supplier<Stream<Standing>> all) {
+    stopped.forEach(
+        (message, isDropped) -> {
+          Standing job = leased.apply(message);
+          if (job != null && job.lease().index() < index && !job.isFailed()) {
+            expectStopped(job, nowMicros, isDropped);
+          }
+        });
+    before.forEach(
+        (queue, cancellation) -> {
+          Sweep running = now.get(queue);
+          if (running == null || !running.id().equals(cancellation.id())) {
+            all.get()
+                .filter(
+                    each ->
+                        each.state() == State.LEASED
+                            && cancellation.equals(cancellationOf(each, before)))
+                .forEach(
+                    each ->
+                        expectStopped(each, cancellation.startMicros(), /* isCancelled= */ true));
+          }
+        });
+  }
+
+  private void expectStopped(Standing job, long sinceMicros, boolean isCancelled) {
+    if (job.stopMicros() > sinceMicros + GRACE_MICROS
+        || (isCancelled && job.fate() != LeaseRecord.Fate.CANCELLED)) {
+      breach("a job was " + (isCancelled ? "cancelled" : "stopped") + ", but has the state " + job);
+    }
+  }
+
+  private static boolean isStopped(Standing standing) {
+    return standing.stopMicros() != LeaseRecord.NOT_STOPPED;
+  }
+
+  private static @Nullable Sweep cancellationOf(
+      Standing standing, Map<QueueId, Sweep> cancellations) {
+    Sweep sweep = cancellations.get(standing.queue());
+    return sweep != null
+            && standing.fairnessKey().equals(sweep.fairnessKey())
+            && !standing.isDeadLetter()
+            && sweep.isAfter(standing.position())
+        ? sweep
+        : null;
+  }
+
+  private void breach(String what) {
+    misstep.accept(Invariant.STOPPED_JOB_ENDS, what);
+  }
+}
