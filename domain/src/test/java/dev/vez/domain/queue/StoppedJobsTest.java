@@ -113,6 +113,14 @@ class StoppedJobsTest {
     assertEndedWithoutAck(stop);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void shouldDropOrCountASnoozedJob(Stop stop) {
+    Deliver job = start();
+    group.apply(command(stop, job), nack(job, new NackVerdict.Snooze(1_000)));
+    assertEndedWithoutAck(stop);
+  }
+
   @Test
   void shouldMakeADeadLetterOfAJobThatIsStoppedInItsLastAttempt() {
     group.apply(nack(start()));

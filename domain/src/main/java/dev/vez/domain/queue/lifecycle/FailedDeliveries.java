@@ -154,7 +154,8 @@ public final class FailedDeliveries {
       ended.endSuperseded(lease, lease.message);
       return new NackMessage.Dropped(lease.message.nextAttempt());
     }
-    if (!isCounted) {
+    // The attempt of a stopped job counts, whatever the verdict.
+    if (!isCounted && !lease.isStopped()) {
       retry(lease, lease.message, verdict);
       return verdict instanceof NackVerdict.Pause
           ? new NackMessage.Paused(lease.message.attempts())
