@@ -13,6 +13,7 @@ import dev.vez.app.cli.queue.EnqueueCommand;
 import dev.vez.app.cli.queue.ExplainCommand;
 import dev.vez.app.cli.queue.QueueCommand;
 import dev.vez.app.cli.queue.RedriveCommand;
+import dev.vez.app.cli.queue.StopCommand;
 import dev.vez.app.cli.queue.TopCommand;
 import dev.vez.app.cli.script.ScriptCommand;
 import dev.vez.app.cli.store.StoreCommand;
@@ -83,6 +84,7 @@ public final class VezCommand implements Runnable {
           CertCommand.class,
           EnqueueCommand.class,
           CancelCommand.class,
+          StopCommand.class,
           RedriveCommand.class,
           ConsumeCommand.class,
           ExplainCommand.class,

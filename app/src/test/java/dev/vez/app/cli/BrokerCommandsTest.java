@@ -15,6 +15,8 @@ import dev.vez.protos.fila.v1.PerThrottleKeyStats;
 import dev.vez.protos.fila.v1.QueueConfig;
 import dev.vez.protos.fila.v1.QueueInfo;
 import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.CancelAllRequest;
+import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
@@ -41,7 +43,7 @@ import dev.vez.protos.vez.v1.ScriptPreview;
 import dev.vez.protos.vez.v1.ScriptState;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleStatus;
-import dev.vez.protos.vez.v1.SubscribeOpen;
+import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.UpdateQueueRequest;
 import dev.vez.protos.vez.v1.WaitReason;
@@ -49,6 +51,8 @@ import dev.vez.protos.vez.v1.WaitingTenants;
 import dev.vez.protos.vez.v1.Worker;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -58,8 +62,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -229,10 +231,10 @@ final class BrokerCommandsTest {
   @Test
   void shouldRedrive() {
     assertThat(vez("redrive", "orders.dlq"))
-        .isEqualTo(printed("Redrive complete: 1 message moved from \"orders.dlq\"\n"));
+        .isEqualTo(printed("Redrive complete: 1 message from \"orders.dlq\"\n"));
     broker.redriven = 2;
     assertThat(vez("redrive", "orders.dlq", "--count", "5"))
-        .isEqualTo(printed("Redrive complete: 2 messages moved from \"orders.dlq\"\n"));
+        .isEqualTo(printed("Redrive complete: 2 messages from \"orders.dlq\"\n"));
 
     assertThat(broker.requests)
         .containsExactly(
@@ -251,10 +253,10 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldRedriveOneKeySlowlyOrOnlyCount() {
+  void shouldRedriveOneTenantSlowlyOrOnlyCount() {
     broker.redriven = 3;
-    assertThat(vez("redrive", "orders.dlq", "--key", "acme", "--rate", "10", "--dry-run"))
-        .isEqualTo(printed("Would move 3 messages from \"orders.dlq\"\n"));
+    assertThat(vez("redrive", "orders.dlq", "--tenant", "acme", "--rate", "10", "--dry-run"))
+        .isEqualTo(printed("Would redrive 3 messages from \"orders.dlq\"\n"));
 
     assertThat(broker.requests)
         .containsExactly(
@@ -370,7 +372,7 @@ final class BrokerCommandsTest {
                     .startsWith("{\"on_enqueue_script\":\"\"")
                     .endsWith("\"scripts\":[]}"),
             settings -> assertThat(settings).startsWith("{\"entries\":[]"),
-            keys -> assertThat(keys).contains("\"keys\":[{\"key\":\"acme\""));
+            keys -> assertThat(keys).contains("\"tenants\":[{\"tenant\":\"acme\""));
     assertThat(broker.requests).contains(GetStatsRequest.newBuilder().setQueue("orders").build());
   }
 
@@ -400,15 +402,15 @@ final class BrokerCommandsTest {
     broker.peeked.add(
         PeekMessagesResponse.newBuilder().addMessages(leased).setNextPageToken("more").build());
 
-    Invocation shown = vez("queue", "peek", "orders", "--key", "acme", "--limit", "2");
+    Invocation shown = vez("queue", "peek", "orders", "--tenant", "acme", "--limit", "2");
 
     assertThat(shown.code()).isZero();
     assertThat(shown.out())
         .matches(
             """
-            id-1  key=acme  attempts=3  ready  age=\\d+d  size=6
+            id-1  tenant=acme  attempts=3  pending  age=\\d+d  size=6
               tenant: acme
-            id-2  key=acme  attempts=3  leased for 2m  age=\\d+d  size=6
+            id-2  tenant=acme  attempts=3  running  age=\\d+d  size=6
               tenant: acme
             """);
     PeekMessagesRequest first =
@@ -427,8 +429,8 @@ final class BrokerCommandsTest {
                     .setMessage(Message.newBuilder().setPayload(ByteString.copyFromUtf8("text"))))
             .build());
 
-    assertThat(vez("queue", "peek", "orders", "--state", "delayed", "--payload").out())
-        .contains("delayed")
+    assertThat(vez("queue", "peek", "orders", "--state", "scheduled", "--payload").out())
+        .contains("scheduled")
         .contains("  text\n");
     assertThat(vez("queue", "peek", "orders", "--output", "json").out())
         .contains("\"state\":\"MESSAGE_STATE_SCHEDULED\"", "\"payload\":\"dGV4dA==\"");
@@ -517,7 +519,7 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                MESSAGE  KEY               WEIGHT  THROTTLE KEYS
+                MESSAGE  TENANT            WEIGHT  SHARED LIMITS
                 id-1     all -> acme       1       - -> api
                 id-3     all               1       llm -> llm=950
                 id-2     error: no tenant
@@ -548,7 +550,7 @@ final class BrokerCommandsTest {
         .contains("such as 15m");
     assertThat(broker.requests).isEmpty();
 
-    assertThat(vez("queue", "purge", "orders", "--yes", "--key", "acme", "--older-than", "2h"))
+    assertThat(vez("queue", "purge", "orders", "--yes", "--tenant", "acme", "--older-than", "2h"))
         .isEqualTo(printed("Deleted 3 messages of queue \"orders\"\n"));
     assertThat(broker.requests)
         .containsExactly(
@@ -560,7 +562,7 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldExplainWhyAKeyWaits() {
+  void shouldExplainWhyATenantWaits() {
     broker.explanation =
         ExplainResponse.newBuilder()
             .setState(QueueState.QUEUE_STATE_DELIVERING)
@@ -584,8 +586,8 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                acme: 812 pending, 8 in flight.
-                Waiting for its concurrency limit: 8 of 8 in use (concurrency.jobs/KEY or concurrency.jobs/*).
+                acme: 812 pending, 8 running.
+                Waiting for its concurrency limit (8 of 8 running).
                   m2: 10.0.0.7:51234 (grpc-java) for 3m
                   m1: 10.0.0.7:51234 (billing, grpc-java) for 8s
                 """));
@@ -609,7 +611,7 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldShowWhoWaitsLongestAndWhoUsesTheConsumers() {
+  void shouldShowWhoWaitsLongestAndWhoUsesTheWorkers() {
     broker.explanation =
         ExplainResponse.newBuilder()
             .setState(QueueState.QUEUE_STATE_WORKERS_BUSY)
@@ -618,6 +620,8 @@ final class BrokerCommandsTest {
             .setRunning(4)
             .setLongestWaitMs(250_000)
             .setDeadLetters(2)
+            .setWorkersWanted(16)
+            .setOldestRunningMs(190_000)
             .addWaiting(
                 WaitingTenants.newBuilder().setReason(WaitReason.WAIT_REASON_TURN).setTenants(120))
             .addTenants(
@@ -640,12 +644,13 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                jobs: 3012 waiting, longest wait 4m, 4 consumers, 4 in flight, 2 dead letters
-                No deliveries: 4 consumers are attached, but none accepts more messages.
+                jobs: 3012 pending, 4 running (the oldest for 3m), 16 workers wanted
+                Longest wait 4m, 4 workers connected, 2 dead letters
+                No deliveries: 4 workers are connected, but none accepts more messages.
 
-                  KEY    WORKER TIME  WAITING  IN FLIGHT  LONGEST WAIT            WAITING FOR
-                  small           0%       12          0            4m               its turn
-                  big              ?     3000          4            9s  its concurrency limit
+                  TENANT  WORKER TIME  PENDING  RUNNING  LONGEST WAIT            WAITING FOR
+                  small            0%       12        0            4m               its turn
+                  big               ?     3000        4            9s  its concurrency limit
                   and 118 more
                 """));
     assertThat(broker.requests)
@@ -682,17 +687,18 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                No deliveries: 12 consumers are attached, but none accepts more messages.
-                  WAITING FOR                                      KEYS
-                  its turn                                          212
-                  a limit of its own, or the end of its pause         3
-                  a token of llm (340 in debt)                     9871
-                  a slot of smtp (4 of 4 in use)                      2
+                No deliveries: 12 workers are connected, but none accepts more messages.
+                0 pending, 0 running, 0 workers wanted.
+                  WAITING FOR                              TENANTS
+                  its turn                                     212
+                  its own limit, or the end of its pause         3
+                  a token of llm (340 in debt)                9871
+                  a slot of smtp (4 of 4 running)                2
                 """));
   }
 
   @Test
-  void shouldShowWhichKeysHaveTheMostMessages() {
+  void shouldShowWhichTenantsHaveTheMostMessages() {
     ExplainResponse.Builder explanation =
         ExplainResponse.newBuilder()
             .setState(QueueState.QUEUE_STATE_DELIVERING)
@@ -709,8 +715,9 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                Ready to deliver: 1 consumer is attached.
-                  WAITING FOR      KEYS
+                Ready to deliver: 1 worker is connected.
+                0 pending, 0 running, 0 workers wanted.
+                  WAITING FOR   TENANTS
                   its turn            7
                   LONGEST BACKLOGS   PENDING
                   tenant-5000           5000
@@ -857,24 +864,20 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                id-a  key=acme  attempts=1
+                id-a  tenant=acme  attempts=1
                   evil: ?[31m
                   looks-like-acme: ?emca????
                   tenant: acme
                   hello
                   world
-                id-b  key=acme  attempts=1
+                id-b  tenant=acme  attempts=1
                   base64:AAE=
-                id-c  key=acme  attempts=1
+                id-c  tenant=acme  attempts=1
                   (no payload)
                 """));
-    assertThat(broker.requests.getFirst())
-        .isEqualTo(SubscribeOpen.newBuilder().setQueue("orders").build());
-    assertThat(broker.requests.stream().skip(1).map(SettleRequest.class::cast))
-        .as("all of them acked, in batches of any size")
-        .allSatisfy(settle -> assertThat(settle.getNacksList()).isEmpty())
-        .flatExtracting(SettleRequest::getAcksList)
-        .containsExactly(lease("id-a"), lease("id-b"), lease("id-c"));
+    assertThat(broker.requests)
+        .endsWith(
+            settlement().addAllAcks(List.of(lease("id-a"), lease("id-b"), lease("id-c"))).build());
   }
 
   @Test
@@ -887,12 +890,12 @@ final class BrokerCommandsTest {
 
     assertThat(lines)
         .containsExactly(
-            "{\"id\":\"id-a\",\"queue\":\"orders\",\"fairness_key\":\"acme\",\"weight\":2,"
-                + "\"throttle_keys\":[],\"attempts\":1,\"enqueued_at\":\"1970-01-01T00:00:00Z\","
+            "{\"id\":\"id-a\",\"queue\":\"orders\",\"tenant\":\"acme\",\"weight\":2,"
+                + "\"shared_limits\":[],\"attempts\":1,\"published_at\":\"1970-01-01T00:00:00Z\","
                 + "\"leased_at\":\"1970-01-01T00:00:00Z\",\"headers\":{},"
                 + "\"payload_base64\":\"c2F5ICJoaSIH\"}",
-            "{\"id\":\"id-b\",\"queue\":\"orders\",\"fairness_key\":\"acme\",\"weight\":2,"
-                + "\"throttle_keys\":[],\"attempts\":1,\"enqueued_at\":\"1970-01-01T00:00:00Z\","
+            "{\"id\":\"id-b\",\"queue\":\"orders\",\"tenant\":\"acme\",\"weight\":2,"
+                + "\"shared_limits\":[],\"attempts\":1,\"published_at\":\"1970-01-01T00:00:00Z\","
                 + "\"leased_at\":\"1970-01-01T00:00:00Z\",\"headers\":{\"a\":\"b\"},"
                 + "\"payload\":\"tab\\t\"}");
   }
@@ -903,26 +906,64 @@ final class BrokerCommandsTest {
     broker.deliveries.add(message("id-b", "b").build());
 
     assertThat(vez("consume", "orders", "--count", "1").out()).contains("id-a").doesNotContain("b");
-    assertThat(broker.credit).hasValue(1);
-    assertThat(broker.requests)
-        .endsWith(SettleRequest.newBuilder().addAcks(lease("id-a")).build())
-        .hasSize(2);
+    assertThat(broker.deliveries).hasSize(1);
+    assertThat(broker.requests).endsWith(settlement().addAcks(lease("id-a")).build()).hasSize(2);
   }
 
   @Test
   void shouldNackMessagesOrGiveThemBack() {
     broker.deliveries.add(message("id-a", "a").build());
+    broker.deliveries.add(message("id-b", "b").build());
 
     vez("consume", "orders", "--count", "1", "--nack", "--error", "too hot");
-    vez("consume", "orders", "--count", "1", "--no-ack");
+    vez("consume", "orders", "--timeout", "100ms", "--no-ack");
+
+    assertThat(broker.requests)
+        .filteredOn(SettleRequest.class::isInstance)
+        .containsExactly(
+            settlement()
+                .addNacks(Nack.newBuilder().setLeaseId(lease("id-a")).setError("too hot"))
+                .build(),
+            settlement().addReleases(lease("id-b")).build());
+  }
+
+  @Test
+  void shouldReleaseMessagesThatItCannotPrint() {
+    broker.deliveries.add(message("id-a", "a").build());
+    PrintWriter closed = new PrintWriter(new StringWriter());
+    closed.close();
+
+    int code =
+        VezCommand.run(Map.of("VEZ_ADDR", broker.address()), closed, closed, "consume", "orders");
+
+    assertThat(code).isZero();
+    assertThat(broker.requests)
+        .endsWith(settlement().addReleases(lease("id-a")).build())
+        .hasSize(2);
+  }
+
+  @Test
+  void shouldCancelMessagesAndStopJobs() {
+    assertThat(vez("cancel", "mail", "--tenant", "acme", "--all").err()).contains("add --yes");
+    assertThat(vez("cancel", "mail", "--tenant", "acme", "--all", "--yes"))
+        .isEqualTo(printed("Cancelled 1 message of tenant \"acme\" in queue \"mail\"\n"));
+    assertThat(vez("cancel", "mail", "invoice", "--tenant", "acme"))
+        .isEqualTo(printed("Running: \"invoice\" is told to stop\n"));
+    assertThat(vez("stop", "mail", "id-1", "--drop")).isEqualTo(printed("Told job id-1 to stop\n"));
 
     assertThat(broker.requests)
         .containsExactly(
-            SubscribeOpen.newBuilder().setQueue("orders").build(),
-            SettleRequest.newBuilder()
-                .addNacks(Nack.newBuilder().setLeaseId(lease("id-a")).setError("too hot"))
+            CancelAllRequest.newBuilder().setQueue("mail").setTenant("acme").build(),
+            CancelRequest.newBuilder()
+                .setQueue("mail")
+                .setTenant("acme")
+                .addNames("invoice")
                 .build(),
-            SubscribeOpen.newBuilder().setQueue("orders").build());
+            StopJobRequest.newBuilder()
+                .setQueue("mail")
+                .setMessageId("id-1")
+                .setDrop(true)
+                .build());
   }
 
   @ParameterizedTest
@@ -959,14 +1000,8 @@ final class BrokerCommandsTest {
   void shouldFailWhereItCannotSettleTheLastOfThoseAskedFor() {
     broker.deliveries.add(message("id-a", "a").build());
     broker.settleFailure = NO_SUCH_LEASE;
-    CountDownLatch ended = new CountDownLatch(1);
-    // A late thread must not turn this into a success.
-    for (int i = 0; i < 2 + ForkJoinPool.commonPool().getParallelism(); i++) {
-      ForkJoinPool.commonPool().execute(() -> await(ended));
-    }
 
     Invocation run = vez("consume", "orders", "--count", "1");
-    ended.countDown();
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).isEqualTo("Error: no such lease\n");
@@ -976,15 +1011,19 @@ final class BrokerCommandsTest {
   @ValueSource(strings = {"--ack", "--nack", "--no-ack"})
   void shouldContinueAfterTheBrokerWasRestarted(String settling) {
     broker.deliveries.add(message("id-a", "a").build());
-    broker.brokenStreams.set(1);
+    broker.unavailable.set(1);
 
-    assertThat(vez("consume", "orders", "--count", "1", settling).out()).startsWith("id-a");
+    Invocation run = vez("consume", "orders", "--count", "1", settling);
+
+    assertThat(run.out()).startsWith("id-a");
+    assertThat(run.err())
+        .matches("Warning: .*restarting; reconnecting\nReconnected to " + broker.address() + "\n");
   }
 
   @Test
   void shouldFollowARekeyWhileTheBrokerRestarts() {
     broker.rekey = RekeyProgress.newBuilder().setId("1.0").setDone(true).build();
-    broker.brokenStreams.set(1);
+    broker.unavailable.set(1);
 
     Invocation run = vez("queue", "update", "orders", "--rekey");
 
@@ -993,7 +1032,7 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldTellWhyAStreamEnds() {
+  void shouldTellWhyConsumingEnds() {
     broker.failure = Status.NOT_FOUND.withDescription("queue \"orders\" does not exist");
 
     assertThat(vez("consume", "orders"))
@@ -1100,38 +1139,38 @@ final class BrokerCommandsTest {
   void shouldEndWithACodeOfItsOwnWhenNoMessageArrives() {
     broker.deliveries.add(message("id-a", "a").build());
 
-    Invocation run = vez("consume", "orders", "--timeout", "1");
+    Invocation run = vez("consume", "orders", "--timeout", "1s");
 
     assertThat(run.code()).isEqualTo(3);
     assertThat(run.out()).startsWith("id-a");
-    assertThat(run.err()).isEqualTo("Error: no message arrived within 1 s\n");
-    assertThat(broker.requests).contains(SettleRequest.newBuilder().addAcks(lease("id-a")).build());
+    assertThat(run.err()).isEqualTo("Error: no message arrived within 1s\n");
+    assertThat(broker.requests).contains(settlement().addAcks(lease("id-a")).build());
   }
 
   @Test
   void shouldNotReportAnEmptyQueueWhileTheBrokerIsDown() {
     CompletableFuture<Invocation> run =
         CompletableFuture.supplyAsync(
-            () -> vez("consume", "orders", "--timeout", "5"), Thread::startVirtualThread);
+            () -> vez("consume", "orders", "--timeout", "3s"), Thread::startVirtualThread);
     Conditions.await(() -> !broker.requests.isEmpty());
     broker.close();
 
     assertThat(run.join().code()).isEqualTo(1);
-    assertThat(run.join().err()).contains("was lost");
+    assertThat(run.join().err()).contains("; reconnecting\nError: ", "was lost");
   }
 
   @Test
   void shouldNotWaitForTheTimeoutOnceAllMessagesHaveArrived() {
     broker.deliveries.add(message("id-a", "a").build());
 
-    assertThat(vez("consume", "orders", "--count", "1", "--timeout", "50").code()).isZero();
+    assertThat(vez("consume", "orders", "--count", "1", "--timeout", "50s").code()).isZero();
   }
 
   @Test
-  void shouldTellWhyAStreamEndsBeforeTheTimeout() {
+  void shouldTellWhyConsumingEndsBeforeTheTimeout() {
     broker.failure = Status.NOT_FOUND.withDescription("queue \"orders\" does not exist");
 
-    assertThat(vez("consume", "orders", "--timeout", "50"))
+    assertThat(vez("consume", "orders", "--timeout", "50s"))
         .isEqualTo(new Invocation(1, "", "Error: queue \"orders\" does not exist\n"));
   }
 
@@ -1179,7 +1218,11 @@ final class BrokerCommandsTest {
         "consume orders --count -1",
         "consume orders --count 0",
         "consume orders --timeout 0",
-        "consume orders --timeout soon",
+        "consume orders --timeout 5",
+        "cancel orders",
+        "cancel orders --all --yes",
+        "cancel orders name --tenant acme --all --yes",
+        "stop orders",
         "queue list --addr 5555",
         "queue list --addr :5555",
         "create queue orders",
@@ -1240,14 +1283,6 @@ final class BrokerCommandsTest {
     assertThat(broker.tokens).isEmpty();
   }
 
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   private Invocation vez(String... args) {
     return Invocation.of(
         Stream.concat(Stream.of("--addr", broker.address()), Stream.of(args))
@@ -1274,6 +1309,10 @@ final class BrokerCommandsTest {
                 .setTenant("acme")
                 .setWeight(2)
                 .setAttempts(1));
+  }
+
+  private static SettleRequest.Builder settlement() {
+    return SettleRequest.newBuilder().setQueue("orders");
   }
 
   private static ByteString lease(String id) {

@@ -19,6 +19,11 @@ import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RedriveResponse;
 import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.fila.v1.SetConfigResponse;
+import dev.vez.protos.vez.v1.CancelAllRequest;
+import dev.vez.protos.vez.v1.CancelAllResponse;
+import dev.vez.protos.vez.v1.CancelRequest;
+import dev.vez.protos.vez.v1.CancelResponse;
+import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ExplainRequest;
@@ -40,13 +45,15 @@ import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
+import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.ReceiveResponse;
 import dev.vez.protos.vez.v1.RekeyProgress;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.StartRekeyRequest;
-import dev.vez.protos.vez.v1.SubscribeRequest;
-import dev.vez.protos.vez.v1.SubscribeResponse;
+import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipResponse;
 import dev.vez.protos.vez.v1.UpdateQueueRequest;
@@ -65,13 +72,13 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A fake broker on a free port. It records requests and returns the responses set by the test. */
@@ -80,9 +87,6 @@ final class CannedBroker implements AutoCloseable {
   final List<MessageLite> requests = new CopyOnWriteArrayList<>();
   final List<String> tokens = new CopyOnWriteArrayList<>();
   final List<Message> deliveries = new CopyOnWriteArrayList<>();
-
-  /** Total credit granted by all subscribers. */
-  final AtomicLong credit = new AtomicLong();
 
   /** Result of all settlements. */
   volatile SettleStatus settled = SettleStatus.SETTLE_STATUS_SETTLED;
@@ -110,8 +114,8 @@ final class CannedBroker implements AutoCloseable {
   /** Failure of all calls, if set. */
   volatile @Nullable Status failure;
 
-  /** Number of streams that break at their first request, or of calls for a rekey's progress. */
-  final AtomicInteger brokenStreams = new AtomicInteger();
+  /** Number of calls for messages or for a rekey's progress that fail as in a restart. */
+  final AtomicInteger unavailable = new AtomicInteger();
 
   private final Server server;
 
@@ -268,7 +272,7 @@ final class CannedBroker implements AutoCloseable {
     @Override
     public void getRekeyProgress(
         GetRekeyProgressRequest request, StreamObserver<RekeyProgress> to) {
-      if (brokenStreams.getAndDecrement() > 0) {
+      if (unavailable.getAndDecrement() > 0) {
         to.onError(Status.UNAVAILABLE.asRuntimeException());
       } else {
         answer(request, rekey, to);
@@ -306,7 +310,7 @@ final class CannedBroker implements AutoCloseable {
     }
   }
 
-  /** Delivers messages as far as the credit allows. The message ID is also the lease ID. */
+  /** Delivers each message once. The message ID is also the lease ID. */
   private final class Streams extends VezServiceGrpc.VezServiceImplBase {
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> to) {
@@ -333,47 +337,49 @@ final class CannedBroker implements AutoCloseable {
     }
 
     @Override
-    public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> to) {
-      Queue<Message> left = new ArrayDeque<>(deliveries);
-      return new StreamObserver<>() {
-        @Override
-        public void onNext(SubscribeRequest request) {
-          Status told = brokenStreams.getAndDecrement() > 0 ? Status.UNAVAILABLE : failure;
-          if (told != null) {
-            to.onError(told.asRuntimeException());
-            return;
-          }
-          if (request.hasOpen()) {
-            requests.add(request.getOpen());
-          }
-          credit.addAndGet(request.getCredit());
-          SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
-          if (request.hasSettle()) {
-            requests.add(request.getSettle().toBuilder().clearSequence().build());
-            response.addSettled(answer(request.getSettle()));
-          }
-          for (long i = request.getCredit(); i > 0 && !left.isEmpty(); i--) {
-            Message next = left.remove();
-            response.addDeliveries(
-                Delivery.newBuilder()
-                    .setLeaseId(ByteString.copyFromUtf8(next.getId()))
-                    .setLeaseMs(30_000)
-                    .setMessage(next));
-          }
-          to.onNext(response.build());
-        }
-
-        @Override
-        public void onError(Throwable cancelled) {}
-
-        @Override
-        public void onCompleted() {
-          to.onCompleted();
-        }
-      };
+    public void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> to) {
+      if (unavailable.getAndDecrement() > 0) {
+        to.onError(Status.UNAVAILABLE.withDescription("restarting").asRuntimeException());
+        return;
+      }
+      ReceiveResponse.Builder response = ReceiveResponse.newBuilder();
+      while (response.getDeliveriesCount() < request.getMaxMessages() && !deliveries.isEmpty()) {
+        Message next = deliveries.removeFirst();
+        response.addDeliveries(
+            Delivery.newBuilder()
+                .setLeaseId(ByteString.copyFromUtf8(next.getId()))
+                .setMessage(next));
+      }
+      if (response.getDeliveriesCount() == 0 && failure == null) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(request.getWaitMs()));
+      }
+      answer(request, response.build(), to);
     }
 
-    private SettleResponse answer(SettleRequest request) {
+    @Override
+    public void settleMessages(SettleRequest request, StreamObserver<SettleResponse> to) {
+      answer(request, resultOf(request), to);
+    }
+
+    @Override
+    public void cancel(CancelRequest request, StreamObserver<CancelResponse> to) {
+      answer(
+          request,
+          CancelResponse.newBuilder().addResults(CancelResult.CANCEL_RESULT_RUNNING).build(),
+          to);
+    }
+
+    @Override
+    public void cancelAll(CancelAllRequest request, StreamObserver<CancelAllResponse> to) {
+      answer(request, CancelAllResponse.newBuilder().setCancelled(redriven).build(), to);
+    }
+
+    @Override
+    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> to) {
+      answer(request, StopJobResponse.getDefaultInstance(), to);
+    }
+
+    private SettleResponse resultOf(SettleRequest request) {
       SettleResponse.Builder response =
           SettleResponse.newBuilder().setSequence(request.getSequence());
       Failure told = settleFailure;

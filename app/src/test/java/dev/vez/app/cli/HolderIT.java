@@ -68,14 +68,14 @@ final class HolderIT {
                 ApiKeys.create(root, "viewer", "view:jobs").getKey());
 
         assertThat(Invocation.in(viewer, "top", "jobs", "--once").out())
-            .startsWith("jobs: 1 waiting, longest wait ")
-            .contains(", 1 in flight, 0 dead letters")
+            .startsWith("jobs: 1 pending, 1 running (the oldest for ")
+            .contains(", 0 dead letters")
             .containsPattern("acme +100% +1 +1 +\\ds +its concurrency limit");
         String holder = "127\\.0\\.0\\.1:\\d+ \\(worker-7, grpc-java-netty/\\S+\\) for \\ds";
         assertThat(Invocation.in(viewer, "explain", "jobs", "acme").out())
-            .containsPattern("1 of 1 in use .*\\n  \\S{36}: " + holder);
+            .containsPattern("1 of 1 running.*\\n  \\S{36}: " + holder);
         assertThat(Invocation.in(viewer, "queue", "peek", "jobs").out())
-            .containsPattern("leased for .* consumer=" + holder)
+            .containsPattern("running .* worker=" + holder)
             .as("no headers")
             .doesNotContain("tenant: ");
         assertThat(Invocation.in(viewer, "queue", "list").out())

@@ -209,7 +209,7 @@ public final class ImportCommand extends BrokerCommand {
             .flatMap(names -> names)
             .collect(Collectors.joining(", "));
     if (!remaining.isEmpty()) {
-      note("the file does not contain %s; the broker keeps them".formatted(remaining));
+      note("Note: the file does not contain %s; the broker keeps them".formatted(remaining));
     }
   }
 
@@ -226,7 +226,7 @@ public final class ImportCommand extends BrokerCommand {
             (name, permissions) -> {
               if (!present.apiKeys().containsKey(name)) {
                 note(
-                    "there is no such API key yet; create it: vez auth create --name \"%s\"%s"
+                    "Note: there is no such API key yet; create it: vez auth create --name \"%s\"%s"
                         .formatted(
                             TerminalText.of(name),
                             permissions.stream()
@@ -234,11 +234,6 @@ public final class ImportCommand extends BrokerCommand {
                                 .collect(Collectors.joining())));
               }
             });
-  }
-
-  private void note(String text) {
-    err().println("Note: " + text);
-    err().flush();
   }
 
   private void report(String text) {

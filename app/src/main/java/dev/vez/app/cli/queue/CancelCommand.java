@@ -2,23 +2,33 @@ package dev.vez.app.cli.queue;
 
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.app.cli.support.Confirmation;
 import dev.vez.app.cli.support.TerminalText;
+import dev.vez.protos.vez.v1.CancelAllRequest;
+import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code vez cancel}. */
 @Command(
     name = "cancel",
     description = {
-      "Cancels messages by name, so that they are not delivered any more.",
-      "A consumer that already has a message can still finish it."
+      "Cancels messages by name, or all messages of a tenant.",
+      "They are not delivered any more, and running jobs are told to stop."
     },
-    footer = {"", "Example: vez cancel mail acme/invoice-42"})
+    footer = {
+      "",
+      "Examples:",
+      "  vez cancel mail invoice-42 --tenant acme",
+      "  vez cancel mail --tenant acme --all"
+    })
 public final class CancelCommand extends BrokerCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
@@ -26,24 +36,77 @@ public final class CancelCommand extends BrokerCommand {
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "NAME",
-      description = "Names that were given with `vez enqueue --name`, at most 1,000.")
+      description = "Names that were given with `vez publish --name`, at most 1,000.")
   private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "The tenant with which the messages were published.")
+  private String tenant = "";
+
+  @Option(
+      names = "--all",
+      description = "Cancel all messages of --tenant. Messages without a tenant belong to default.")
+  private boolean all;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected void check() {
+    if (all != names.isEmpty()) {
+      throw usageError("expected either NAME or --all");
+    }
+    if (all && tenant.isEmpty()) {
+      throw usageError("--all: requires --tenant");
+    }
+    if (all) {
+      confirmation.require("Cancel all messages of " + whose() + ", and stop its running jobs?");
+    }
+  }
+
+  private String whose() {
+    return "tenant \"%s\" in queue \"%s\"".formatted(TerminalText.of(tenant), queue);
+  }
 
   @Override
   protected void run(BrokerSession session) {
+    if (all) {
+      cancelAll(session);
+    } else {
+      cancelByName(session);
+    }
+  }
+
+  private void cancelAll(BrokerSession session) {
+    CancelAllResponse response =
+        session.callForLong(
+            VezServiceGrpc.getCancelAllMethod(),
+            CancelAllRequest.newBuilder().setQueue(queue).setTenant(tenant).build());
+    long count = response.getCancelled();
+    print(
+        response,
+        "Cancelled %d %s of %s".formatted(count, count == 1 ? "message" : "messages", whose()));
+  }
+
+  private void cancelByName(BrokerSession session) {
     CancelResponse response =
         session.call(
             VezServiceGrpc.getCancelMethod(),
-            CancelRequest.newBuilder().setQueue(queue).addAllNames(names).build());
+            CancelRequest.newBuilder()
+                .setQueue(queue)
+                .setTenant(tenant)
+                .addAllNames(names)
+                .build());
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       String name = "\"" + TerminalText.of(names.get(i)) + "\"";
       lines.add(
           switch (response.getResults(i)) {
             case CANCEL_RESULT_CANCELLED -> "Cancelled: " + name;
-            case CANCEL_RESULT_RUNNING -> "In flight: " + name + " will not be delivered again";
+            case CANCEL_RESULT_RUNNING -> "Running: " + name + " is told to stop";
             case CANCEL_RESULT_NOT_FOUND -> "Not found: " + name;
             case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + name;
           });

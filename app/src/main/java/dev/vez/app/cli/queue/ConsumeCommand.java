@@ -1,18 +1,25 @@
 package dev.vez.app.cli.queue;
 
+import com.google.protobuf.ByteString;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
-import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.SettleResult;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.protos.fila.v1.GetStatsResponse;
+import dev.vez.app.cli.support.DurationConverter;
+import dev.vez.app.cli.support.Polling;
+import dev.vez.protos.vez.v1.Delivery;
+import dev.vez.protos.vez.v1.Failure;
+import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.SettleRequest;
+import dev.vez.protos.vez.v1.SettleResponse;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -26,19 +33,30 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Runs until Ctrl-C, until --count messages were printed, or until no message arrived for"
-          + " --timeout seconds. Acks each message after printing it, which removes it from the"
+          + " the --timeout. Acks each message after printing it, which removes it from the"
           + " queue. With --no-ack, all messages return to the queue when the command ends. End it"
           + " before their leases expire: an expired lease counts as a failed attempt.",
       "",
-      "Reconnects if the broker restarts. Messages that were not acked are then printed again.",
+      "Reconnects if the broker restarts, and reports this on standard error.",
       "",
       "Examples:",
-      "  vez consume orders --count 1 --timeout 10",
+      "  vez consume orders --count 1 --timeout 10s",
       "  vez consume orders --nack --error 'not today'"
     })
 public final class ConsumeCommand extends BrokerCommand {
 
   private static final int NOTHING_ARRIVED = 3;
+
+  /** Few, because the leases are not extended while a slow reader blocks the output. */
+  private static final int RECEIVE_MAX = 32;
+
+  private static final int RELEASE_MAX = 1_000;
+
+  /** Short, because Ctrl-C takes effect between calls. */
+  private static final int WAIT_MILLIS = 1_000;
+
+  /** How long Ctrl-C waits for the last acks and releases. */
+  private static final int STOP_SECONDS = 5;
 
   @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
@@ -51,20 +69,24 @@ public final class ConsumeCommand extends BrokerCommand {
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
       description =
           "End with exit code "
               + NOTHING_ARRIVED
-              + " if no message arrives for this long (default: never).")
-  private @Nullable Integer timeoutSeconds;
+              + " if no message arrives for this long, such as 10s (default: never).")
+  private @Nullable Duration timeout;
 
   @ArgGroup private Settlement settlement = new Settlement();
 
-  @Option(
-      names = "--error",
-      paramLabel = "TEXT",
-      description = "With --nack: error text for the queue's on_failure script.")
+  @Option(names = "--error", paramLabel = "TEXT", description = "With --nack: the error to report.")
   private @Nullable String error;
+
+  /** Leases to release at the end, which does not count as an attempt. */
+  private final List<ByteString> unsettled = new ArrayList<>();
+
+  private volatile boolean isStopping;
+  private long idleSinceNanos;
 
   /** How to settle messages; at most one of these options. */
   static final class Settlement {
@@ -84,8 +106,8 @@ public final class ConsumeCommand extends BrokerCommand {
     if (count != null && count < 1) {
       throw usageError("--count: expected 1 or more");
     }
-    if (timeoutSeconds != null && timeoutSeconds < 1) {
-      throw usageError("--timeout: expected 1 or more seconds");
+    if (timeout != null && timeout.isZero()) {
+      throw usageError("--timeout: expected more than 0");
     }
     if (error != null && !settlement.nack) {
       throw usageError("--error: requires --nack");
@@ -94,158 +116,160 @@ public final class ConsumeCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    // Otherwise, the consumer would wait for ever for a broker at a wrong address.
-    session.await(session.client().connect());
-    Printing printing = new Printing();
-    Consumer consumer = session.client().subscribe(queue, options(), printing::handle);
-    // Asynchronously, since close() waits for the thread that completes this future.
-    CompletionStage<Void> _ = printing.enough.whenCompleteAsync((_, _) -> consumer.close());
-    Thread onInterrupt = new Thread(consumer::close, "interrupted");
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    Thread onInterrupt =
+        new Thread(
+            () -> {
+              isStopping = true;
+              ended.completeOnTimeout(false, STOP_SECONDS, TimeUnit.SECONDS).join();
+            },
+            "interrupted");
     Runtime.getRuntime().addShutdownHook(onInterrupt);
-    if (timeoutSeconds != null) {
-      // On a busy machine, the first response to a new process takes seconds. The timeout starts
-      // after it.
-      CompletionStage<GetStatsResponse> _ =
-          session.client().queueStats(queue).whenComplete((_, _) -> printing.endWork());
-    }
-    boolean isLate = !endsInTime(consumer.ended().toCompletableFuture(), printing);
-    if (isLate) {
-      consumer.close();
-    }
-    session.await(consumer.ended());
-    // Waits for the handler, which may not have seen yet that the last ack has failed.
-    consumer.close();
-    if (printing.enough.isDone()) {
-      session.await(printing.enough);
-    }
-    removeHook(onInterrupt);
-    // The last message may have arrived while the consumer was being closed.
-    if (isLate && (count == null || printing.printed.get() < count)) {
-      session.await(session.client().connect()); // A broker that is down is not an empty queue.
-      throw new CommandFailure(
-          "no message arrived within " + timeoutSeconds + " s", NOTHING_ARRIVED);
+    try {
+      consume(session);
+    } finally {
+      release(session);
+      ended.complete(true);
+      removeHook(onInterrupt);
     }
   }
 
-  /** Waits for the end of the consumer. Returns false if no message arrived within the timeout. */
-  private boolean endsInTime(CompletableFuture<Void> ended, Printing printing) {
-    if (timeoutSeconds == null) {
-      return true;
-    }
-    long timeoutNanos = TimeUnit.SECONDS.toNanos(timeoutSeconds);
-    while (!ended.isDone()) {
-      long leftNanos = timeoutNanos - printing.idleNanos();
-      if (leftNanos <= 0) {
-        return false;
+  private void consume(BrokerSession session) {
+    long left = count == null ? Long.MAX_VALUE : count;
+    idleSinceNanos = System.nanoTime();
+    while (left > 0 && !isStopping) {
+      ReceiveRequest request =
+          ReceiveRequest.newBuilder()
+              .setQueue(queue)
+              .setMaxMessages((int) Math.min(left, RECEIVE_MAX))
+              .setWaitMs(Math.clamp(millisUntilTimeout(), 0, WAIT_MILLIS))
+              .build();
+      List<Delivery> deliveries =
+          callPatiently(session, VezServiceGrpc.getReceiveMethod(), request).getDeliveriesList();
+      if (!deliveries.isEmpty()) {
+        left -= deliveries.size();
+        List<Delivery> printed = printAll(deliveries);
+        idleSinceNanos = System.nanoTime();
+        settle(session, printed);
+      } else if (timeout != null && millisUntilTimeout() <= 0) {
+        throw new CommandFailure(
+            "no message arrived within " + DurationConverter.text(timeout), NOTHING_ARRIVED);
       }
-      // A message that arrives in the meantime restarts the timeout.
-      ended.handle((_, _) -> true).completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS).join();
     }
-    return true;
   }
 
-  /** Unsettled messages return to the queue when the consumer ends, without a counted attempt. */
-  private SubscribeOptions options() {
-    return SubscribeOptions.DEFAULT
-        .withWaitsForQueue(false)
-        .withLimit(count == null ? 0 : count)
-        .withSettling(
-            settlement.none
-                ? SubscribeOptions.Settling.NOBODY
-                : SubscribeOptions.Settling.BY_HANDLER);
+  private long millisUntilTimeout() {
+    return timeout == null
+        ? Long.MAX_VALUE
+        : timeout.minusNanos(System.nanoTime() - idleSinceNanos).toMillis();
+  }
+
+  /** Prints messages, and returns the ones to ack or nack. */
+  private List<Delivery> printAll(List<Delivery> deliveries) {
+    List<Delivery> printed = new ArrayList<>();
+    for (Delivery delivery : deliveries) {
+      new MessagePrinter(format(), out()).print(delivery.getMessage());
+      if (out().checkError()) {
+        // The reader of the output has ended, as in "vez consume q | head".
+        isStopping = true;
+        unsettled.add(delivery.getLeaseId());
+      } else if (settlement.none) {
+        unsettled.add(delivery.getLeaseId());
+      } else {
+        printed.add(delivery);
+      }
+    }
+    return printed;
+  }
+
+  private void settle(BrokerSession session, List<Delivery> deliveries) {
+    if (deliveries.isEmpty()) {
+      return;
+    }
+    SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(queue);
+    for (Delivery delivery : deliveries) {
+      if (settlement.nack) {
+        request.addNacks(
+            Nack.newBuilder()
+                .setLeaseId(delivery.getLeaseId())
+                .setError(error == null ? "" : error));
+      } else {
+        request.addAcks(delivery.getLeaseId());
+      }
+    }
+    SettleResponse response =
+        callPatiently(session, VezServiceGrpc.getSettleMessagesMethod(), request.build());
+    if (response.hasFailure()) {
+      report(response.getFailure());
+    }
+    response.getFailuresList().forEach(each -> report(each.getFailure()));
+    for (int i = 0; i < response.getResultsCount(); i++) {
+      String fate =
+          switch (response.getResults(i)) {
+            case SETTLE_STATUS_LEASE_LOST -> "the message has been delivered again";
+            case SETTLE_STATUS_NOT_FOUND ->
+                "the message will be delivered again, unless it is already settled";
+            default -> "";
+          };
+      if (!fate.isEmpty()) {
+        note(
+            "Warning: the lease of %s expired before the message was %s: %s"
+                .formatted(
+                    deliveries.get(i).getMessage().getId(),
+                    settlement.nack ? "nacked" : "acked",
+                    fate));
+      }
+    }
+  }
+
+  /** A leader change does not end the command. */
+  private void report(Failure failure) {
+    if (failure.getCode() != Status.Code.UNAVAILABLE.value()) {
+      throw new CommandFailure(failure.getMessage());
+    }
+    note("Warning: a message may be delivered again: " + failure.getMessage());
+  }
+
+  private void release(BrokerSession session) {
+    try {
+      for (int from = 0; from < unsettled.size(); from += RELEASE_MAX) {
+        List<ByteString> leases =
+            unsettled.subList(from, Math.min(from + RELEASE_MAX, unsettled.size()));
+        session.call(
+            VezServiceGrpc.getSettleMessagesMethod(),
+            SettleRequest.newBuilder().setQueue(queue).addAllReleases(leases).build());
+      }
+    } catch (CommandFailure failure) {
+      note("Warning: messages return only when their leases expire: " + failure.getMessage());
+    }
+  }
+
+  /** Repeats a call while the broker is unavailable, until Ctrl-C or the timeout. */
+  private <Q, R> R callPatiently(BrokerSession session, MethodDescriptor<Q, R> method, Q request) {
+    for (boolean isRetry = false; ; isRetry = true) {
+      try {
+        R response = session.call(method, request);
+        if (isRetry) {
+          note("Reconnected to " + session.place());
+        }
+        return response;
+      } catch (CommandFailure failure) {
+        if (!BrokerSession.isTemporary(failure) || isStopping || millisUntilTimeout() <= 0) {
+          throw failure;
+        }
+        if (!isRetry) {
+          note("Warning: " + failure.getMessage() + "; reconnecting");
+        }
+        Polling.pause();
+      }
+    }
   }
 
   private static void removeHook(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException stopping) {
-      // The JVM is already shutting down, and the hook has closed the consumer.
-    }
-  }
-
-  /** Prints and settles one message after the other. */
-  private final class Printing {
-    private final MessagePrinter printer = new MessagePrinter(format(), out());
-
-    /**
-     * Completes if the command must end before {@code --count} messages. Fails if an ack or nack
-     * failed.
-     */
-    private final CompletableFuture<Void> enough = new CompletableFuture<>();
-
-    private final AtomicLong printed = new AtomicLong();
-
-    /** Running handlers, plus 1 until the broker has sent its first response. */
-    private final AtomicInteger work = new AtomicInteger(1);
-
-    private volatile long idleSinceNanos = System.nanoTime();
-
-    /** Time since the last message, in nanoseconds; 0 while one is being handled. */
-    long idleNanos() {
-      return work.get() > 0 ? 0 : System.nanoTime() - idleSinceNanos;
-    }
-
-    void handle(Delivery delivery) {
-      work.incrementAndGet();
-      try {
-        printAndSettle(delivery);
-      } finally {
-        endWork();
-      }
-    }
-
-    void endWork() {
-      idleSinceNanos = System.nanoTime();
-      work.decrementAndGet();
-    }
-
-    private void printAndSettle(Delivery delivery) {
-      if (enough.isDone()) {
-        return;
-      }
-      printer.print(delivery.message());
-      printed.incrementAndGet();
-      if (out().checkError()) {
-        // The reader of our output has ended, as in "vez consume q | head". Do not settle this
-        // message.
-        enough.complete(null);
-        return;
-      }
-      if (settlement.none) {
-        return;
-      }
-      CompletionStage<SettleResult> _ =
-          settle(delivery)
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure != null) {
-                      enough.completeExceptionally(failure);
-                    } else {
-                      warnOf(result, delivery);
-                    }
-                  });
-    }
-
-    private CompletionStage<SettleResult> settle(Delivery delivery) {
-      return settlement.nack ? delivery.nack(error == null ? "" : error) : delivery.ack();
-    }
-
-    private void warnOf(SettleResult result, Delivery delivery) {
-      String fate =
-          switch (result) {
-            case SETTLED -> "";
-            case LEASE_LOST -> "the message has been delivered again";
-            case NOT_FOUND -> "the message will be delivered again, unless it is already settled";
-          };
-      if (!fate.isEmpty()) {
-        err()
-            .println(
-                "Warning: the lease of "
-                    + delivery.message().id()
-                    + " expired before the message was "
-                    + (settlement.nack ? "nacked: " : "acked: ")
-                    + fate);
-      }
+      // The JVM is already shutting down.
     }
   }
 }

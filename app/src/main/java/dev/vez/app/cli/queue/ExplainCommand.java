@@ -24,12 +24,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "explain",
     description =
-        "Explains why messages of a queue or of one fairness key wait, and which keys have the most.",
+        "Explains why messages of a queue or of one tenant wait, and which tenants have the most.",
     footer = {"", "Examples:", "  vez explain orders", "  vez explain orders acme"})
 public final class ExplainCommand extends BrokerCommand {
 
   private static final int LONGEST_BACKLOGS = 5;
-  private static final int HOLDERS_MAX = 5;
+  private static final int JOBS_MAX = 5;
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
@@ -37,41 +37,42 @@ public final class ExplainCommand extends BrokerCommand {
   @Parameters(
       index = "1",
       arity = "0..1",
-      paramLabel = "KEY",
-      description = "Fairness key; without it, the whole queue is explained.")
-  private @Nullable String key;
+      paramLabel = "TENANT",
+      description = "Tenant; without it, the whole queue is explained.")
+  private @Nullable String tenant;
 
   @Override
   protected void run(BrokerSession session) {
     ExplainRequest.Builder request = ExplainRequest.newBuilder().setQueue(queue);
-    if (key != null) {
-      request.setTenant(key);
+    if (tenant != null) {
+      request.setTenant(tenant);
     }
     ExplainResponse explanation = session.call(VezAdminGrpc.getExplainMethod(), request.build());
     print(explanation, this::printForPeople);
-    if (key != null
+    if (tenant != null
         && explanation.getTenantsList().stream()
             .anyMatch(status -> status.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY)) {
-      PeekMessagesRequest inFlight =
+      PeekMessagesRequest running =
           PeekMessagesRequest.newBuilder()
               .setQueue(queue)
-              .setTenant(key)
+              .setTenant(tenant)
               .setState(MessageState.MESSAGE_STATE_RUNNING)
               .setLimit(100)
               .build();
-      print(session.call(VezAdminGrpc.getPeekMessagesMethod(), inFlight), this::printHolders);
+      print(session.call(VezAdminGrpc.getPeekMessagesMethod(), running), this::printRunningJobs);
     }
   }
 
   private void printForPeople(ExplainResponse explanation) {
-    if (key != null) {
+    if (tenant != null) {
       explanation.getTenantsList().forEach(this::print);
     }
-    if (key == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {
+    if (tenant == null || explanation.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       out().println(WaitTexts.of(explanation, queue));
     }
-    if (key == null) {
-      Columns waiting = new Columns("  ", List.of("WAITING FOR", "KEYS"), 8);
+    if (tenant == null) {
+      out().println(WaitTexts.load(explanation) + ".");
+      Columns waiting = new Columns("  ", List.of("WAITING FOR", "TENANTS"), 8);
       explanation
           .getWaitingList()
           .forEach(each -> waiting.row(WaitTexts.of(each), each.getTenants()));
@@ -81,9 +82,9 @@ public final class ExplainCommand extends BrokerCommand {
   }
 
   /** Shows whose messages fill the queue. */
-  private void printLongestBacklogs(List<TenantStatus> keys) {
+  private void printLongestBacklogs(List<TenantStatus> tenants) {
     Columns columns = new Columns("  ", List.of("LONGEST BACKLOGS", "PENDING"), 8);
-    keys.stream()
+    tenants.stream()
         .filter(status -> status.getPending() > 0)
         .sorted(Comparator.comparingLong(TenantStatus::getPending).reversed())
         .limit(LONGEST_BACKLOGS)
@@ -94,21 +95,19 @@ public final class ExplainCommand extends BrokerCommand {
   private void print(TenantStatus status) {
     out()
         .println(
-            "%s: %d pending, %d in flight%s."
+            "%s: %d pending, %d running%s."
                 .formatted(
                     TerminalText.of(status.getTenant()),
                     status.getPending(),
                     status.getRunning(),
-                    status.getScheduled() == 0 ? "" : ", " + status.getScheduled() + " delayed"));
+                    status.getScheduled() == 0 ? "" : ", " + status.getScheduled() + " scheduled"));
     if (status.getReason() == WaitReason.WAIT_REASON_NO_MESSAGES) {
       out().println("There is nothing to deliver.");
       return;
     }
     String details = status.hasWaitMs() ? ", in " + status.getWaitMs() + " ms" : "";
     if (status.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY) {
-      details =
-          ": %d of %d in use (concurrency.%s/KEY or concurrency.%s/*)"
-              .formatted(status.getRunning(), status.getConcurrencyLimit(), queue, queue);
+      details = " (%d of %d running)".formatted(status.getRunning(), status.getConcurrencyLimit());
     }
     out()
         .println(
@@ -118,14 +117,14 @@ public final class ExplainCommand extends BrokerCommand {
                 + ".");
   }
 
-  /** Shows who has the messages of the key, because it waits for the end of one of them. */
-  private void printHolders(PeekMessagesResponse inFlight) {
-    inFlight.getMessagesList().stream()
+  /** Shows the oldest running jobs of the tenant, which waits for one of them to finish. */
+  private void printRunningJobs(PeekMessagesResponse running) {
+    running.getMessagesList().stream()
         .filter(PeekedMessage::hasWorker)
         .sorted(
             Comparator.comparingLong((PeekedMessage message) -> message.getWorker().getRunningMs())
                 .reversed())
-        .limit(HOLDERS_MAX)
+        .limit(JOBS_MAX)
         .forEach(
             message ->
                 out()

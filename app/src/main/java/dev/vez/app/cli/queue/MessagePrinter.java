@@ -1,11 +1,13 @@
 package dev.vez.app.cli.queue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.vez.app.cli.support.Json;
 import dev.vez.app.cli.support.OutputFormat;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.client.ReceivedMessage;
+import dev.vez.protos.vez.v1.Message;
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,7 +24,7 @@ final class MessagePrinter {
     this.out = out;
   }
 
-  void print(ReceivedMessage message) {
+  void print(Message message) {
     switch (format) {
       case TABLE -> print(message, /* details= */ "", /* hasPayload= */ true);
       case JSON -> out.println(Json.of(members(message)));
@@ -32,53 +34,57 @@ final class MessagePrinter {
   /**
    * Prints a message for people.
    *
-   * @param details printed after its ID, key and attempts
+   * @param details printed after its ID, tenant and attempts
    */
-  void print(ReceivedMessage message, String details, boolean hasPayload) {
+  void print(Message message, String details, boolean hasPayload) {
     out.println(
-        message.id()
-            + "  key="
-            + TerminalText.of(message.fairnessKey())
+        message.getId()
+            + "  tenant="
+            + TerminalText.of(message.getMetadata().getTenant())
             + "  attempts="
-            + message.attempts()
+            + message.getMetadata().getAttempts()
             + details);
-    new TreeMap<>(message.headers())
+    new TreeMap<>(message.getHeadersMap())
         .forEach(
             (name, value) ->
                 out.println("  " + TerminalText.of(name) + ": " + TerminalText.of(value)));
     if (!hasPayload) {
       return;
     }
-    if (message.payload().isEmpty()) {
+    if (message.getPayload().isEmpty()) {
       out.println("  (no payload)");
-    } else if (isText(message.payload())) {
+    } else if (isText(message.getPayload())) {
       message
-          .payload()
+          .getPayload()
           .toStringUtf8()
           .lines()
           .forEach(line -> out.println("  " + TerminalText.ofLine(line)));
     } else {
-      out.println("  base64:" + base64(message.payload()));
+      out.println("  base64:" + base64(message.getPayload()));
     }
   }
 
-  private static Map<String, Object> members(ReceivedMessage message) {
+  private static Map<String, Object> members(Message message) {
     Map<String, Object> members = new LinkedHashMap<>();
-    members.put("id", message.id());
-    members.put("queue", message.queue());
-    members.put("fairness_key", message.fairnessKey());
-    members.put("weight", message.weight());
-    members.put("throttle_keys", message.throttleKeys());
-    members.put("attempts", message.attempts());
-    members.put("enqueued_at", message.enqueuedAt());
-    members.put("leased_at", message.leasedAt());
-    members.put("headers", new TreeMap<>(message.headers()));
-    if (isText(message.payload())) {
-      members.put("payload", message.payload().toStringUtf8());
+    members.put("id", message.getId());
+    members.put("queue", message.getMetadata().getQueue());
+    members.put("tenant", message.getMetadata().getTenant());
+    members.put("weight", message.getMetadata().getWeight());
+    members.put("shared_limits", message.getMetadata().getSharedLimitsList());
+    members.put("attempts", message.getMetadata().getAttempts());
+    members.put("published_at", instant(message.getTimestamps().getPublishedAt()));
+    members.put("leased_at", instant(message.getTimestamps().getLeasedAt()));
+    members.put("headers", new TreeMap<>(message.getHeadersMap()));
+    if (isText(message.getPayload())) {
+      members.put("payload", message.getPayload().toStringUtf8());
     } else {
-      members.put("payload_base64", base64(message.payload()));
+      members.put("payload_base64", base64(message.getPayload()));
     }
     return members;
+  }
+
+  static Instant instant(Timestamp time) {
+    return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
   }
 
   /** Whether the payload is UTF-8 without control characters other than tabs and line breaks. */

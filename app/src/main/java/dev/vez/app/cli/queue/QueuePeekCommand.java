@@ -3,7 +3,7 @@ package dev.vez.app.cli.queue;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.OutputFormat;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.client.ReceivedMessage;
+import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
@@ -21,15 +21,15 @@ import picocli.CommandLine.Parameters;
     name = "peek",
     description = {
       "Shows messages of a queue without receiving them.",
-      "Prints the ID, state, fairness key, attempts, age, size and headers of each message,",
-      "and which consumer has it."
+      "Prints the ID, state, tenant, attempts, age, size and headers of each message,",
+      "and the worker that runs it."
     },
     footer = {
       "",
       "Examples:",
-      "  vez queue peek orders --key acme --limit 5",
+      "  vez queue peek orders --tenant acme --limit 5",
       "  vez queue peek orders.dlq --payload",
-      "  vez queue peek orders --state leased --output json"
+      "  vez queue peek orders --state running --output json"
     })
 final class QueuePeekCommand extends QueueSubcommand {
 
@@ -37,9 +37,10 @@ final class QueuePeekCommand extends QueueSubcommand {
 
   /** States that can be selected. */
   enum SelectedState {
-    READY(MessageState.MESSAGE_STATE_PENDING),
-    DELAYED(MessageState.MESSAGE_STATE_SCHEDULED),
-    LEASED(MessageState.MESSAGE_STATE_RUNNING);
+    PENDING(MessageState.MESSAGE_STATE_PENDING),
+    SCHEDULED(MessageState.MESSAGE_STATE_SCHEDULED),
+    RUNNING(MessageState.MESSAGE_STATE_RUNNING),
+    RETRYING(MessageState.MESSAGE_STATE_RETRYING);
 
     private final MessageState state;
 
@@ -52,21 +53,22 @@ final class QueuePeekCommand extends QueueSubcommand {
   private String queue = "";
 
   @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = "Show only messages of this fairness key.")
-  private @Nullable String key;
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Show only messages of this tenant.")
+  private @Nullable String tenant;
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Show only the message with this name.")
+      description = "Show only the message with this name; add the --tenant that it has.")
   private String name = "";
 
   @Option(
       names = "--state",
       paramLabel = "STATE",
-      description = "Show only messages that are ready, leased or delayed (default: all).")
+      description =
+          "Show only messages that are pending, running, scheduled or retrying (default: all).")
   private @Nullable SelectedState state;
 
   @Option(
@@ -93,8 +95,8 @@ final class QueuePeekCommand extends QueueSubcommand {
     if (state != null) {
       request.setState(state.state);
     }
-    if (key != null) {
-      request.setTenant(key);
+    if (tenant != null) {
+      request.setTenant(tenant);
     }
     int left = limit == 0 ? Integer.MAX_VALUE : limit;
     boolean isEmpty = true;
@@ -114,12 +116,12 @@ final class QueuePeekCommand extends QueueSubcommand {
   }
 
   private void printForPeople(PeekedMessage peeked) {
-    ReceivedMessage message = ReceivedMessage.of(peeked.getMessage());
+    Message message = peeked.getMessage();
     String state =
         switch (peeked.getState()) {
-          case MESSAGE_STATE_PENDING -> "ready";
-          case MESSAGE_STATE_RUNNING -> "leased";
-          case MESSAGE_STATE_SCHEDULED -> "delayed";
+          case MESSAGE_STATE_PENDING -> "pending";
+          case MESSAGE_STATE_RUNNING -> "running";
+          case MESSAGE_STATE_SCHEDULED -> "scheduled";
           case MESSAGE_STATE_RETRYING -> "retrying";
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
@@ -128,15 +130,20 @@ final class QueuePeekCommand extends QueueSubcommand {
                 .formatted(
                     state,
                     peeked.hasRemainingMs()
-                        ? " for " + WaitTexts.duration(Duration.ofMillis(peeked.getRemainingMs()))
+                            && peeked.getState() != MessageState.MESSAGE_STATE_RUNNING
+                        ? ", due in "
+                            + WaitTexts.duration(Duration.ofMillis(peeked.getRemainingMs()))
                         : "",
-                    WaitTexts.duration(Duration.between(message.enqueuedAt(), Instant.now())),
+                    WaitTexts.duration(
+                        Duration.between(
+                            MessagePrinter.instant(message.getTimestamps().getPublishedAt()),
+                            Instant.now())),
                     peeked.getPayloadBytes())
             + (peeked.getName().isEmpty() ? "" : "  name=" + TerminalText.of(peeked.getName()))
             + (peeked.hasExpiresInMs()
                 ? "  expires in " + WaitTexts.duration(Duration.ofMillis(peeked.getExpiresInMs()))
                 : "")
-            + (peeked.hasWorker() ? "  consumer=" + WaitTexts.of(peeked.getWorker()) : "");
+            + (peeked.hasWorker() ? "  worker=" + WaitTexts.of(peeked.getWorker()) : "");
     new MessagePrinter(format(), out()).print(message, details, payload);
   }
 }

@@ -18,13 +18,13 @@ import picocli.CommandLine.Parameters;
     name = "purge",
     description = {
       "Permanently deletes messages of a queue, including scheduled ones.",
-      "Messages that a consumer is working on remain. A purge continues in the broker even if this"
+      "Running jobs remain. A purge continues in the broker even if this"
           + " command is interrupted."
     },
     footer = {
       "",
       "Examples:",
-      "  vez queue purge orders --key acme",
+      "  vez queue purge orders --tenant acme",
       "  vez queue purge orders --older-than 7d --yes"
     })
 final class QueuePurgeCommand extends QueueSubcommand {
@@ -33,10 +33,10 @@ final class QueuePurgeCommand extends QueueSubcommand {
   private String queue = "";
 
   @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = "Delete only messages of this fairness key.")
-  private @Nullable String key;
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Delete only messages of this tenant.")
+  private @Nullable String tenant;
 
   @Option(
       names = "--older-than",
@@ -56,18 +56,16 @@ final class QueuePurgeCommand extends QueueSubcommand {
                     ? "all messages"
                     : "messages older than " + DurationConverter.text(olderThan),
                 queue,
-                key == null ? "" : " with fairness key \"" + key + "\"",
-                olderThan.isZero()
-                    ? ", including those that are scheduled or wait for a retry"
-                    : ""));
+                tenant == null ? "" : " and tenant \"" + tenant + "\"",
+                olderThan.isZero() ? ", including those that are scheduled or retrying" : ""));
   }
 
   @Override
   protected void run(BrokerSession session) {
     PurgeMessagesRequest.Builder request =
         PurgeMessagesRequest.newBuilder().setQueue(queue).setOlderThanMs(olderThan.toMillis());
-    if (key != null) {
-      request.setTenant(key);
+    if (tenant != null) {
+      request.setTenant(tenant);
     }
     PurgeMessagesResponse response =
         session.callForLong(VezAdminGrpc.getPurgeMessagesMethod(), request.build());

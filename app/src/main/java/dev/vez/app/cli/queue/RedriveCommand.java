@@ -14,10 +14,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "redrive",
     description = {
-      "Moves messages from a dead-letter queue back to their original queue.",
+      "Redrives dead letters: returns them to their original queue.",
       "A redrive continues in the broker even if this command is interrupted."
     },
-    footer = {"", "Example: vez redrive orders.dlq --key acme --dry-run"})
+    footer = {"", "Example: vez redrive orders.dlq --tenant acme --dry-run"})
 public final class RedriveCommand extends BrokerCommand {
 
   private static final int RATE_MAX = 1_000_000;
@@ -32,10 +32,10 @@ public final class RedriveCommand extends BrokerCommand {
   private long count;
 
   @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = "Move only messages of this fairness key.")
-  private @Nullable String key;
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Move only messages of this tenant.")
+  private @Nullable String tenant;
 
   @Option(
       names = "--error",
@@ -73,8 +73,8 @@ public final class RedriveCommand extends BrokerCommand {
             .setCount(count)
             .setRatePerSecond(rate)
             .setDryRun(dryRun);
-    if (key != null) {
-      request.setTenant(key);
+    if (tenant != null) {
+      request.setTenant(tenant);
     }
     if (error != null) {
       request.setError(error);
@@ -86,7 +86,7 @@ public final class RedriveCommand extends BrokerCommand {
     print(
         response,
         dryRun
-            ? "Would move " + messages + " from \"" + queue + "\""
-            : "Redrive complete: " + messages + " moved from \"" + queue + "\"");
+            ? "Would redrive " + messages + " from \"" + queue + "\""
+            : "Redrive complete: " + messages + " from \"" + queue + "\"");
   }
 }

@@ -16,10 +16,10 @@ final class ScriptPreviewPrinter {
 
   static void print(PreviewScriptResponse response, PrintWriter out) {
     if (response.getPreviewsList().isEmpty()) {
-      out.println("No message waits in this queue.");
+      out.println("No pending messages.");
       return;
     }
-    Columns columns = Columns.ofTexts("MESSAGE", "KEY", "WEIGHT", "THROTTLE KEYS");
+    Columns columns = Columns.ofTexts("MESSAGE", "TENANT", "WEIGHT", "SHARED LIMITS");
     long changed = 0;
     long failed = 0;
     for (ScriptPreview preview : response.getPreviewsList()) {
@@ -36,7 +36,7 @@ final class ScriptPreviewPrinter {
           preview.getMessageId(),
           change(present.getTenant(), next.getTenant()),
           change(present.getWeight(), next.getWeight()),
-          change(throttleKeys(present), throttleKeys(next)));
+          change(sharedLimits(present), sharedLimits(next)));
     }
     columns.print(out);
     out.println(
@@ -44,12 +44,12 @@ final class ScriptPreviewPrinter {
             .formatted(response.getPreviewsCount(), response.getDepth(), changed, failed));
   }
 
-  /** Returns keys and amounts, such as {@code api, llm:tokens=950}. An amount of 1 is left out. */
-  private static String throttleKeys(Scheduling keys) {
+  /** Returns names and amounts, such as {@code api, llm:tokens=950}. An amount of 1 is left out. */
+  private static String sharedLimits(Scheduling scheduling) {
     List<String> texts = new ArrayList<>();
-    for (int i = 0; i < keys.getSharedLimitsCount(); i++) {
-      int amount = i < keys.getAmountsCount() ? keys.getAmounts(i) : 1;
-      texts.add(keys.getSharedLimits(i) + (amount == 1 ? "" : "=" + amount));
+    for (int i = 0; i < scheduling.getSharedLimitsCount(); i++) {
+      int amount = i < scheduling.getAmountsCount() ? scheduling.getAmounts(i) : 1;
+      texts.add(scheduling.getSharedLimits(i) + (amount == 1 ? "" : "=" + amount));
     }
     return String.join(", ", texts);
   }

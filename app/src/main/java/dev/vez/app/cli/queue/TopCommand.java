@@ -25,14 +25,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "top",
     description = {
-      "Shows which fairness keys of a queue wait longest, what for, and who uses the consumers.",
-      "Refreshes every second until Ctrl+C."
+      "Shows which tenants of a queue wait longest, what for, and who uses the workers.",
+      "Refreshes every second until Ctrl-C."
     },
     footer = {"", "Examples:", "  vez top orders", "  vez top orders --once"})
 public final class TopCommand extends BrokerCommand {
 
   /** Fits on a terminal with 24 lines. */
-  private static final int KEYS_MAX = 18;
+  private static final int TENANTS_MAX = 18;
 
   /** Moves to the first line. Long lines are then cut at the margin, and do not wrap. */
   private static final String START_PICTURE = "\u001b[H\u001b[?7l";
@@ -84,26 +84,22 @@ public final class TopCommand extends BrokerCommand {
   }
 
   private void draw(ExplainResponse state, PrintWriter lines) {
+    lines.println("%s: %s".formatted(queue, WaitTexts.load(state)));
     lines.println(
-        "%s: %d waiting, longest wait %s, %d consumers, %d in flight, %d dead letters"
+        "Longest wait %s, %d workers connected, %d dead letters"
             .formatted(
-                queue,
-                state.getPending(),
-                duration(state.getLongestWaitMs()),
-                state.getWorkers(),
-                state.getRunning(),
-                state.getDeadLetters()));
+                duration(state.getLongestWaitMs()), state.getWorkers(), state.getDeadLetters()));
     if (state.getState() != QueueState.QUEUE_STATE_DELIVERING) {
       lines.println(WaitTexts.of(state, queue));
     }
     lines.println();
-    Columns keys =
+    Columns tenants =
         new Columns(
             "  ",
-            List.of("KEY", "WORKER TIME", "WAITING", "IN FLIGHT", "LONGEST WAIT", "WAITING FOR"));
-    List<TenantStatus> shown = state.getTenantsList().stream().limit(KEYS_MAX).toList();
-    shown.forEach(key -> keys.row(row(key)));
-    keys.print(lines, "No messages wait.");
+            List.of("TENANT", "WORKER TIME", "PENDING", "RUNNING", "LONGEST WAIT", "WAITING FOR"));
+    List<TenantStatus> shown = state.getTenantsList().stream().limit(TENANTS_MAX).toList();
+    shown.forEach(tenant -> tenants.row(row(tenant)));
+    tenants.print(lines, "No pending messages.");
     long others =
         state.getWaitingList().stream().mapToLong(WaitingTenants::getTenants).sum() - shown.size();
     if (others > 0) {
@@ -111,14 +107,14 @@ public final class TopCommand extends BrokerCommand {
     }
   }
 
-  private static Object[] row(TenantStatus key) {
+  private static Object[] row(TenantStatus tenant) {
     return new Object[] {
-      TerminalText.of(key.getTenant()),
-      key.hasWorkerShare() ? Math.round(100 * key.getWorkerShare()) + "%" : "?",
-      key.getPending(),
-      key.getRunning(),
-      duration(key.getWaitedMs()),
-      WaitTexts.of(key.getReason(), key.getSharedLimit(), key.getLimit())
+      TerminalText.of(tenant.getTenant()),
+      tenant.hasWorkerShare() ? Math.round(100 * tenant.getWorkerShare()) + "%" : "?",
+      tenant.getPending(),
+      tenant.getRunning(),
+      duration(tenant.getWaitedMs()),
+      WaitTexts.of(tenant.getReason(), tenant.getSharedLimit(), tenant.getLimit())
     };
   }
 

@@ -10,43 +10,55 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Texts for the reasons why messages wait, and for who has them. */
+/** Texts for the reasons why messages wait, and for running jobs. */
 final class WaitTexts {
 
   private WaitTexts() {}
 
+  /** Describes how much work a queue has. */
+  static String load(ExplainResponse explanation) {
+    String oldest = duration(Duration.ofMillis(explanation.getOldestRunningMs()));
+    return "%d pending, %d running%s, %d %s wanted"
+        .formatted(
+            explanation.getPending(),
+            explanation.getRunning(),
+            explanation.getRunning() == 0 ? "" : " (the oldest for " + oldest + ")",
+            explanation.getWorkersWanted(),
+            explanation.getWorkersWanted() == 1 ? "worker" : "workers");
+  }
+
   /** Describes whether a queue delivers messages. */
   static String of(ExplainResponse explanation, String queue) {
-    String consumers =
+    String workers =
         explanation.getWorkers() == 1
-            ? "1 consumer is attached"
-            : explanation.getWorkers() + " consumers are attached";
+            ? "1 worker is connected"
+            : explanation.getWorkers() + " workers are connected";
     return switch (explanation.getState()) {
-      case QUEUE_STATE_DELIVERING -> "Ready to deliver: " + consumers + ".";
+      case QUEUE_STATE_DELIVERING -> "Ready to deliver: " + workers + ".";
       case QUEUE_STATE_PAUSED ->
           "No deliveries: the queue is paused (vez queue resume " + queue + ").";
-      case QUEUE_STATE_NO_WORKER -> "No deliveries: no consumer is attached.";
+      case QUEUE_STATE_NO_WORKER -> "No deliveries: no worker is connected.";
       case QUEUE_STATE_RUNNING_LIMIT ->
-          "No deliveries: the limit on messages in flight is reached (queue.max_in_flight).";
+          "No deliveries: the limit on running jobs is reached (queue.max_in_flight).";
       case QUEUE_STATE_WORKERS_BUSY ->
-          "No deliveries: " + consumers + ", but none accepts more messages.";
+          "No deliveries: " + workers + ", but none accepts more messages.";
       case QUEUE_STATE_UNSPECIFIED, UNRECOGNIZED ->
           "No deliveries, for a reason that only newer versions know.";
     };
   }
 
   /**
-   * Describes what a fairness key waits for.
+   * Describes what a tenant waits for.
    *
-   * @param limit the limit of the throttle key, if the key waits for one
+   * @param limit the limit of the shared limit, if the tenant waits for one
    */
-  static String of(WaitReason reason, String throttleKey, LimitStatus limit) {
-    String name = TerminalText.of(throttleKey);
+  static String of(WaitReason reason, String sharedLimit, LimitStatus limit) {
+    String name = TerminalText.of(sharedLimit);
     return switch (reason) {
       case WAIT_REASON_NO_MESSAGES -> "-";
-      case WAIT_REASON_SCHEDULED -> "the end of a delay";
+      case WAIT_REASON_SCHEDULED -> "its next scheduled message";
       case WAIT_REASON_TURN -> "its turn";
-      case WAIT_REASON_WORKER_TIME -> "other keys to use as much worker time";
+      case WAIT_REASON_WORKER_TIME -> "other tenants to use as much worker time";
       case WAIT_REASON_TENANT_CONCURRENCY -> "its concurrency limit";
       case WAIT_REASON_TENANT_PAUSED -> "the end of its pause";
       case WAIT_REASON_TENANT_RATE -> "its rate limit";
@@ -55,22 +67,22 @@ final class WaitTexts {
               + name
               + (limit.getTokens() < 0 ? " (" + -limit.getTokens() + " in debt)" : "");
       case WAIT_REASON_SHARED_LIMIT_CONCURRENCY ->
-          "a slot of %s (%d of %d in use)"
+          "a slot of %s (%d of %d running)"
               .formatted(name, limit.getRunning(), limit.getConcurrencyLimit());
       case WAIT_REASON_SHARED_LIMIT_PAUSED -> "the end of the pause of " + name;
       case WAIT_REASON_UNSPECIFIED, UNRECOGNIZED -> "a reason that only newer versions know";
     };
   }
 
-  /** Describes who has a message, and since when. */
-  static String of(Worker holder) {
+  /** Describes the worker that runs a job, and for how long. */
+  static String of(Worker worker) {
     String details =
-        Stream.of(holder.getApiKey(), holder.getClient())
+        Stream.of(worker.getApiKey(), worker.getClient())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
-    return TerminalText.of(holder.getAddress() + (details.isEmpty() ? "" : " (" + details + ")"))
+    return TerminalText.of(worker.getAddress() + (details.isEmpty() ? "" : " (" + details + ")"))
         + " for "
-        + duration(Duration.ofMillis(holder.getRunningMs()));
+        + duration(Duration.ofMillis(worker.getRunningMs()));
   }
 
   /**
@@ -90,12 +102,12 @@ final class WaitTexts {
   }
 
   /**
-   * Describes what a group of fairness keys waits for. Those that wait because of limits of their
-   * own are not counted separately.
+   * Describes what a group of tenants waits for. Those that wait because of limits of their own are
+   * not counted separately.
    */
   static String of(WaitingTenants waiting) {
     return waiting.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY
-        ? "a limit of its own, or the end of its pause"
+        ? "its own limit, or the end of its pause"
         : of(waiting.getReason(), waiting.getSharedLimit(), waiting.getLimit());
   }
 }

@@ -33,6 +33,12 @@ public abstract class BaseCommand implements Callable<Integer> {
     return spec().commandLine().getErr();
   }
 
+  /** Prints a line on standard error at once. */
+  public final void note(String line) {
+    err().println(line);
+    err().flush();
+  }
+
   public final ParameterException usageError(String text) {
     return new ParameterException(spec().commandLine(), text);
   }

@@ -26,7 +26,8 @@ public final class Polling {
     return true;
   }
 
-  static void pause() {
+  /** Waits for the interval between two checks. */
+  public static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     } catch (InterruptedException e) {

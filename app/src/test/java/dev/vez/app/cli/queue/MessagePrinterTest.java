@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.cli.support.OutputFormat;
-import dev.vez.client.ReceivedMessage;
+import dev.vez.protos.vez.v1.Message;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class MessagePrinterTest {
@@ -18,18 +15,8 @@ final class MessagePrinterTest {
   @Test
   void shouldPrintNoInvisibleCharactersOfPayloads() {
     StringWriter out = new StringWriter();
-    ReceivedMessage message =
-        new ReceivedMessage(
-            "1",
-            "orders",
-            "acme",
-            1,
-            List.of(),
-            1,
-            Map.of(),
-            ByteString.copyFromUtf8("a\tb\u202Ec\nd"),
-            Instant.EPOCH,
-            Instant.EPOCH);
+    Message message =
+        Message.newBuilder().setPayload(ByteString.copyFromUtf8("a\tb\u202Ec\nd")).build();
 
     new MessagePrinter(OutputFormat.TABLE, new PrintWriter(out, true)).print(message);
 
