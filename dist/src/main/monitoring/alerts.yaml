@@ -147,6 +147,17 @@ groups:
           description: The oldest message has waited for {{ $value | humanizeDuration }}.
           runbook_url: docs/operations.md#vezqueuewithoutconsumer
 
+      - alert: VezJobRunsLong
+        # Workers extend the lease of a hung handler for ever, unless the queue has a timeout_ms.
+        expr: vez_queue_oldest_running_age_seconds > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A job of queue {{ $labels.queue_id }} has been running for more than an hour
+          description: It started {{ $value | humanizeDuration }} ago, and occupies a worker and a slot of its tenant.
+          runbook_url: docs/operations.md#vezjobrunslong
+
       - alert: VezDeadLetters
         expr: sum by (job, queue_id) (vez_queue_depth{queue_id=~".+\\.dlq"}) > 0
         labels:

@@ -268,6 +268,23 @@ tests:
           - labels: '{alertname="VezQueueStuck"}'
             value: 1
 
+  - name: VezJobRunsLong
+    interval: 1m
+    input_series:
+      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue_id="hung"}'
+        values: '0+60x80'
+      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue_id="slow"}'
+        values: '0+60x50 0+60x29'
+    promql_expr_test:
+      - expr: count by (alertname, queue_id) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples: []
+      - expr: count by (alertname, queue_id) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - labels: '{alertname="VezJobRunsLong", queue_id="hung"}'
+            value: 1
+
   - name: VezBackupOld
     interval: 1h
     input_series:

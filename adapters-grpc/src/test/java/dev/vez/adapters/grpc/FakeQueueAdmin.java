@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc;
 
 import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.queue.stats.DeliveryStatus;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueAdmin;
@@ -64,7 +65,7 @@ final class FakeQueueAdmin implements QueueAdmin {
 
   @Override
   public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String fairnessKey) {
-    return answer(new Explanation(status, 0, WorkerUse.NONE));
+    return answer(new Explanation(status, 0, WorkerUse.NONE, QueueLoad.NONE));
   }
 
   @Override

@@ -48,6 +48,8 @@ final class QueueGauges {
   private final ObservableLongMeasurement delayed;
   private final ObservableLongMeasurement consumers;
   private final ObservableDoubleMeasurement oldest;
+  private final ObservableDoubleMeasurement oldestRunning;
+  private final ObservableLongMeasurement workersWanted;
   private final ObservableLongMeasurement activeKeys;
   private final ObservableLongMeasurement deficit;
   private final ObservableLongMeasurement weight;
@@ -79,6 +81,18 @@ final class QueueGauges {
             "vez.queue.oldest_pending_age",
             "s",
             "Time since the oldest pending message of a queue was enqueued, 0 if none is pending");
+    oldestRunning =
+        value(
+            meter,
+            "vez.queue.oldest_running_age",
+            "s",
+            "Time since the oldest running job of a queue was delivered, 0 if none is running");
+    workersWanted =
+        count(
+            meter,
+            "vez.queue.workers_wanted",
+            "{job}",
+            "Jobs that would be running with unlimited workers, given all limits and pauses");
     activeKeys =
         count(
             meter,
@@ -175,6 +189,8 @@ final class QueueGauges {
     delayed.record(queue.delayed(), attributes);
     consumers.record(queue.consumers(), attributes);
     queue.oldestMillis().ifPresent(millis -> oldest.record(millis / 1e3, attributes));
+    oldestRunning.record(queue.load().oldestRunningMillis() / 1e3, attributes);
+    workersWanted.record(queue.load().workersWanted(), attributes);
     activeKeys.record(queue.activeKeys(), attributes);
     if (counters.queues().showsKeys) {
       for (KeyStats key : queue.nextKeys()) {

@@ -62,6 +62,7 @@ class KeyLimitIT extends SharedBroker {
       assertThat(bigStarted.tryAcquire(8, 60, TimeUnit.SECONDS)).isTrue();
 
       ExplainResponse explanation = explain("jobs", "big");
+      assertThat(explanation.getWorkersWanted()).isEqualTo(8);
       assertThat(explanation.getTenantsList())
           .map(key -> key.toBuilder().clearWaitedMs().clearWorkerShare().build())
           .containsExactly(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.app.runtime.DiskSpace;
 import dev.vez.app.server.TestConfig;
 import dev.vez.domain.effect.MessagesDropped;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.KeyStats;
 import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.hooks.HookKind;
@@ -77,7 +78,15 @@ final class MetricsDocumentIT {
         new QueueReadings(
             List.of(
                 new QueueReading(
-                    "q", 1, 1, 1, 1, 1, OptionalLong.of(1), List.of(new KeyStats("k", 1, 1, 1)))),
+                    "q",
+                    1,
+                    1,
+                    1,
+                    1,
+                    1,
+                    OptionalLong.of(1),
+                    List.of(new KeyStats("k", 1, 1, 1)),
+                    QueueLoad.NONE)),
             List.of(new KeyWait("q", "k", 1)),
             List.of(new ThrottleStats("t", 1, 1, 1))));
     try (BrokerTelemetry telemetry =

@@ -2,6 +2,7 @@ package dev.vez.app.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.KeyStats;
 import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.hooks.HookKind;
@@ -51,7 +52,8 @@ class QueueGaugesTest {
             4,
             1,
             OptionalLong.of(90_500),
-            List.of(new KeyStats("acme", 3, 2, 4))),
+            List.of(new KeyStats("acme", 3, 2, 4)),
+            new QueueLoad(5, 7_500)),
         empty("orders.dlq"));
 
     assertThat(check())
@@ -60,6 +62,8 @@ class QueueGaugesTest {
         .containsEntry("vez.leases.active{orders}", 2.0)
         .containsEntry("vez.queue.consumers{orders}", 4.0)
         .containsEntry("vez.queue.oldest_pending_age{orders}", 90.5)
+        .containsEntry("vez.queue.oldest_running_age{orders}", 7.5)
+        .containsEntry("vez.queue.workers_wanted{orders}", 5.0)
         .containsEntry("vez.scheduler.active_keys{orders}", 1.0)
         .containsEntry("vez.scheduler.deficit{acme, orders}", 2.0)
         .containsEntry("vez.scheduler.weight{acme, orders}", 4.0)
@@ -72,7 +76,8 @@ class QueueGaugesTest {
   @Test
   void shouldOmitAnUnknownAge() {
     register(true);
-    node.has(new QueueReading("orders", 3, 0, 0, 0, 1, OptionalLong.empty(), List.of()));
+    node.has(
+        new QueueReading("orders", 3, 0, 0, 0, 1, OptionalLong.empty(), List.of(), QueueLoad.NONE));
 
     assertThat(check())
         .containsEntry("vez.queue.depth{orders}", 3.0)
@@ -94,7 +99,15 @@ class QueueGaugesTest {
     counters.hookFailed(HookKind.ON_ENQUEUE, "orders");
     node.has(
         new QueueReading(
-            "orders", 3, 1, 2, 4, 1, OptionalLong.of(9), List.of(new KeyStats("acme", 3, 2, 4))));
+            "orders",
+            3,
+            1,
+            2,
+            4,
+            1,
+            OptionalLong.of(9),
+            List.of(new KeyStats("acme", 3, 2, 4)),
+            QueueLoad.NONE));
 
     assertThat(reader.collectAllMetrics())
         .hasSizeGreaterThanOrEqualTo(QueueEvent.values().length + 17)
@@ -198,7 +211,7 @@ class QueueGaugesTest {
   }
 
   private static QueueReading empty(String queue) {
-    return new QueueReading(queue, 0, 0, 0, 0, 0, OptionalLong.of(0), List.of());
+    return new QueueReading(queue, 0, 0, 0, 0, 0, OptionalLong.of(0), List.of(), QueueLoad.NONE);
   }
 
   private List<String> named(String metric) {
@@ -246,7 +259,8 @@ class QueueGaugesTest {
                 0,
                 1,
                 OptionalLong.of(5),
-                List.of(new KeyStats(fairnessKey, 1, 0, 1)))),
+                List.of(new KeyStats(fairnessKey, 1, 0, 1)),
+                QueueLoad.NONE)),
         List.of(new KeyWait("orders", fairnessKey, 5)),
         List.of(new ThrottleStats(throttleKey, 1, 1, 1)));
   }

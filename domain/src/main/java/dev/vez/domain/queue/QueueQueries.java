@@ -10,6 +10,7 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
+import dev.vez.domain.queue.flow.LoadEstimator;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.scheduling.DeliveryStatusReader;
 import dev.vez.domain.queue.scheduling.WaitSampler;
@@ -18,12 +19,15 @@ import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.QueueCounts;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.domain.queue.stats.RekeyBatch;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Sweep;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +131,27 @@ public final class QueueQueries {
    */
   public LongestWaits longestWaits() {
     return waitSampler.sample();
+  }
+
+  /**
+   * Returns the load of a queue, {@link QueueLoad#NONE} if it does not exist. Looks at a limited
+   * number of flows.
+   *
+   * @param nowMicros the current log time
+   */
+  public QueueLoad load(QueueId id, long nowMicros) {
+    return queue(id)
+        .map(new LoadEstimator(group, parts.limitTable, nowMicros, 1)::of)
+        .orElse(QueueLoad.NONE);
+  }
+
+  /** Returns the {@link #load} of each queue. The queues share the limit on flows. */
+  public SortedMap<QueueId, QueueLoad> loads(long nowMicros) {
+    int waiting = (int) group.queues().stream().filter(queue -> queue.pending() > 0).count();
+    LoadEstimator estimator = new LoadEstimator(group, parts.limitTable, nowMicros, waiting);
+    SortedMap<QueueId, QueueLoad> loads = new TreeMap<>();
+    group.queues().forEach(queue -> loads.put(queue.id, estimator.of(queue)));
+    return loads;
   }
 
   /**

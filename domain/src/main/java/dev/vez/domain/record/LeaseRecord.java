@@ -18,7 +18,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param consumer the consumer
  * @param deadlineMicros deadline of the lease, as log time in microseconds
  * @param state what has happened to it
- * @param startMicros log time at which it started, 0 if its worker time is not charged
+ * @param startMicros log time at which it started
  * @param chargedMicros worker time that its flow has been charged for it so far
  * @param fate whether the message was replaced or cancelled during the lease
  * @param stopMicros log time at which the lease ends at the latest, because its job was stopped or

@@ -64,6 +64,9 @@ public final class MapStore implements StateReader {
   /** Number of calls of {@link #readFlows}. */
   public int flowReads;
 
+  /** Number of calls of {@link #readMessages}. */
+  public int messageReads;
+
   public MapStore() {
     for (RecordKey.Type type : RecordKey.Type.values()) {
       records.put(type, new TreeMap<>());
@@ -97,6 +100,7 @@ public final class MapStore implements StateReader {
   @Override
   public List<MessageRecord> readMessages(
       QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+    messageReads++;
     List<MessageRecord> page = new ArrayList<>();
     RecordKey start = new RecordKey.OfMessage(queue, fairnessKey, from);
     for (StateRecord record :

@@ -219,11 +219,7 @@ class WorkerTimeTest {
               assertThat(flow.meanMicros()).isZero();
             });
     assertThat(group.store.all(LeaseRecord.class))
-        .allSatisfy(
-            lease -> {
-              assertThat(lease.startMicros()).isZero();
-              assertThat(lease.chargedMicros()).isZero();
-            });
+        .allSatisfy(lease -> assertThat(lease.chargedMicros()).isZero());
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.queue.stats.QueueCounts;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.api.QueueStats.KeyStats;
@@ -50,6 +51,7 @@ public final class QueueMonitor {
     LongestWaits waits = queries.longestWaits();
     Map<QueueId, Long> oldest = new HashMap<>();
     waits.perQueue().forEach(wait -> oldest.put(wait.queue(), ageMillis(wait, nowMillis)));
+    Map<QueueId, QueueLoad> loads = queries.loads(nowMicros);
     List<QueueReading> queues = new ArrayList<>();
     int withKeys = 0;
     for (QueueCounts counts : queries.counts()) {
@@ -65,7 +67,8 @@ public final class QueueMonitor {
                 counts.consumers(),
                 counts.activeFlows(),
                 oldest(counts, oldest.get(counts.queue())),
-                hasKeys ? nextKeys(queries, counts.queue()) : List.of()));
+                hasKeys ? nextKeys(queries, counts.queue()) : List.of(),
+                loads.getOrDefault(counts.queue(), QueueLoad.NONE)));
       }
     }
     return new QueueReadings(

@@ -6,6 +6,7 @@ import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.QueueCounts;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -151,9 +152,10 @@ final class QueueStatsReader {
         .<Optional<Supplier<Explanation>>>ask(
             queries -> {
               Supplier<WorkerUse> workers = group.workerUse(queue.id());
+              QueueLoad load = queries.load(queue.id(), group.logTimeMicros());
               return status
                   .apply(queries)
-                  .map(found -> () -> new Explanation(found, nowMillis, workers.get()));
+                  .map(found -> () -> new Explanation(found, nowMillis, workers.get(), load));
             })
         .thenApplyAsync(result -> found(result, queue.name()).map(Supplier::get), executor);
   }

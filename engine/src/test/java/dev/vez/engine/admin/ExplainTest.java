@@ -3,6 +3,7 @@ package dev.vez.engine.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Explanation;
@@ -49,6 +50,18 @@ class ExplainTest {
     assertThat(workers.share("slow").orElseThrow())
         .isGreaterThan(workers.share("fast").orElseThrow());
     assertThat(workers.share("unknown")).isEqualTo(OptionalDouble.of(0));
+  }
+
+  @Test
+  void shouldShowTheCurrentLoad() {
+    node.enqueued(QUEUE, "a");
+    assertThat(explain().load()).isEqualTo(new QueueLoad(1, 0));
+    node.enqueued(QUEUE, "b");
+    node.consume(QUEUE, 1);
+
+    node.scheduler.advanceMillis(2_000);
+
+    assertThat(explain().load()).isEqualTo(new QueueLoad(2, 2_000));
   }
 
   @Test

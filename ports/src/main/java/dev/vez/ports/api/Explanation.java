@@ -1,6 +1,7 @@
 package dev.vez.ports.api;
 
 import dev.vez.domain.queue.stats.DeliveryStatus;
+import dev.vez.domain.queue.stats.QueueLoad;
 
 /**
  * Why the messages of a queue wait.
@@ -8,5 +9,7 @@ import dev.vez.domain.queue.stats.DeliveryStatus;
  * @param status what they wait for
  * @param atMillis when this was read, as wall clock in epoch milliseconds
  * @param workers which fairness keys have occupied the consumers
+ * @param load the workers wanted, and the age of the oldest running job
  */
-public record Explanation(DeliveryStatus status, long atMillis, WorkerUse workers) {}
+public record Explanation(
+    DeliveryStatus status, long atMillis, WorkerUse workers, QueueLoad load) {}

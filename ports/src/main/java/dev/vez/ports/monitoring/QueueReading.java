@@ -1,5 +1,6 @@
 package dev.vez.ports.monitoring;
 
+import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.QueueStats.KeyStats;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
  *     may miss an older message
  * @param nextKeys the next fairness keys in scheduling order; empty if none waits, or if many
  *     queues have pending messages
+ * @param load the workers wanted, and the age of the oldest running job
  */
 public record QueueReading(
     String name,
@@ -28,7 +30,8 @@ public record QueueReading(
     int consumers,
     long activeKeys,
     OptionalLong oldestMillis,
-    List<KeyStats> nextKeys) {
+    List<KeyStats> nextKeys,
+    QueueLoad load) {
 
   public QueueReading {
     nextKeys = List.copyOf(nextKeys);

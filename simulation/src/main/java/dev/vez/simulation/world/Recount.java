@@ -238,7 +238,7 @@ final class Recount {
         leases.add(lease);
         copies.merge(new Enqueued(lease.queue(), lease.message().enqueued()), 1, Integer::sum);
         leased.merge(new FlowOf(lease.queue(), lease.fairnessKey()), 1L, Long::sum);
-        if (lease.state() == LeaseRecord.State.ACTIVE && lease.startMicros() != 0) {
+        if (lease.state() == LeaseRecord.State.ACTIVE) {
           running.add(lease);
         }
         if (!lease.isLast()) {

@@ -35,6 +35,8 @@ public final class ExplainResponses {
             .setPending(status.pending())
             .setRunning(status.inFlight())
             .setDeadLetters(status.deadLetters())
+            .setWorkersWanted(explanation.load().workersWanted())
+            .setOldestRunningMs(explanation.load().oldestRunningMillis())
             .addAllLastDeliveries(workers.lastDeliveries());
     workers.periods().forEach(period -> response.addWorkerUse(use(workers.busiestKeys(), period)));
     for (DeliveryStatus.WaitingKeys waiting : status.waiting()) {

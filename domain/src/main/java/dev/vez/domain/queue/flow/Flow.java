@@ -12,6 +12,7 @@ import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.TokenBucketRecord;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -585,6 +586,15 @@ public final class Flow extends Ring.Link<Flow> {
     return isAtConcurrencyLimit()
         || pausedUntilMicros > nowMicros
         || (now != null && !now.hasToken());
+  }
+
+  /** Returns how many of its pending messages its own limits allow it to deliver at once. */
+  long startable(long nowMicros) {
+    TokenBucket now = bucket(nowMicros);
+    long tokens = now == null ? Long.MAX_VALUE : now.tokensMicros() / TokenBucketRecord.MICROS;
+    return pausedUntilMicros > nowMicros
+        ? 0
+        : Math.clamp(Math.min(tokens, concurrencyMax() - leased), 0, pending);
   }
 
   /**

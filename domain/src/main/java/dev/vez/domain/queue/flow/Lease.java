@@ -47,7 +47,7 @@ public final class Lease {
   long deadlineMicros;
   private LeaseRecord.State state = LeaseRecord.State.ACTIVE;
 
-  /** Log time at which it started, 0 if its worker time is not charged. */
+  /** Log time at which it started. */
   long startMicros;
 
   /** Worker time that its flow has been charged for it so far. */

@@ -42,6 +42,7 @@ public final class LeaseRegistry {
             record.message(),
             consumer.id,
             group.logTimeMicros + queue.settings().number(Setting.VISIBILITY_TIMEOUT) * 1_000);
+    lease.startMicros = group.logTimeMicros;
     workerTime.start(lease);
     lease.write();
     add(lease);
@@ -54,7 +55,7 @@ public final class LeaseRegistry {
             flow.key,
             lease.message,
             lease.deadlineMicros,
-            lease.startMicros != 0,
+            queue.ring.isByTime(),
             queue.areUsedUp(lease.message.nextAttempt()) && queue.deadLetterQueue() != null,
             queue.settings()));
     flow.restIfEmpty();

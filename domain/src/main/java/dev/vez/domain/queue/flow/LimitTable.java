@@ -154,6 +154,24 @@ public final class LimitTable {
         .toList();
   }
 
+  /** Returns what a key has left at a log time, without creating a limit from its pattern. */
+  LoadEstimator.Capacity capacity(String key, long nowMicros) {
+    Limit own = group.limits.get(key);
+    Limit limit = own == null ? patternOf(key) : own;
+    if (limit == null) {
+      return new LoadEstimator.Capacity(Long.MAX_VALUE, Long.MAX_VALUE);
+    } else if (own != null && own.pausedUntilMicros > nowMicros) {
+      return new LoadEstimator.Capacity(0, 0);
+    }
+    long tokensMicros =
+        own == null ? limit.bucket.burstMicros() : own.counts(nowMicros).tokensMicros();
+    return new LoadEstimator.Capacity(
+        limit.concurrency == KeySetting.UNSET
+            ? Long.MAX_VALUE
+            : limit.concurrency - (own == null ? 0 : own.occupied),
+        limit.hasNoRate ? Long.MAX_VALUE : tokensMicros / TokenBucketRecord.MICROS);
+  }
+
   void restore(TokenBucketRecord record) {
     Limit limit = new Limit(monitor, record, group.changes.hashOf(record));
     add(limit);

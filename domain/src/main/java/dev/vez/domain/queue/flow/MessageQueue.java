@@ -16,10 +16,12 @@ import dev.vez.domain.statemachine.DigestSum;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -92,8 +94,8 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /** When something is due, by {@link QueueDeadlines.Kind}; {@link Long#MAX_VALUE} for never. */
   final long[] dueMicros = new long[QueueDeadlines.Kind.values().length];
 
-  /** For look-up by message. Never iterated, because the order is undefined. */
-  final Map<MessageId, Lease> leases = new HashMap<>();
+  /** Its leases by message, the oldest first. */
+  final SequencedMap<MessageId, Lease> leases = new LinkedHashMap<>();
 
   /** Sum of {@link Lease#units} of its leases. */
   long leaseUnits;

@@ -85,7 +85,6 @@ public final class WorkerTime {
   /** Notes what a new lease costs. */
   void start(Lease lease) {
     if (lease.flow.queue.ring.isByTime()) {
-      lease.startMicros = group.logTimeMicros;
       lease.chargedMicros = lease.flow.cost();
       schedule(lease);
     }
@@ -171,7 +170,7 @@ public final class WorkerTime {
   /** Whether the worker time of a lease is charged. Leases from before the setting are not. */
   private static boolean isCharged(Lease lease) {
     FlowRing ring = lease.flow.queue.ring;
-    return lease.startMicros != 0 && ring.isByTime() && lease.id.index() >= ring.sinceIndex();
+    return ring.isByTime() && lease.id.index() >= ring.sinceIndex();
   }
 
   /** Sets when a lease is charged next, if ever. */
