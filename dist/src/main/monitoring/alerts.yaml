@@ -123,29 +123,29 @@ groups:
           runbook_url: docs/operations.md#vezcertificateexpires
 
       - alert: VezQueueStuck
-        # Messages wait, consumers are attached, and nothing was delivered.
+        # Messages wait, workers are connected, and nothing was delivered.
         expr: |-
           vez_queue_oldest_pending_age_seconds > 900
-            and vez_queue_consumers > 0
-            unless on (job, queue_id) sum by (job, queue_id) (rate(vez_messages_leased_total[10m])) > 0
+            and vez_queue_workers > 0
+            unless on (job, queue) sum by (job, queue) (rate(vez_messages_delivered_total[10m])) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Queue {{ $labels.queue_id }} delivers nothing although it has consumers
+          summary: Queue {{ $labels.queue }} delivers nothing although it has workers
           description: The oldest message has waited for {{ $value | humanizeDuration }}.
           runbook_url: docs/operations.md#vezqueuestuck
 
-      - alert: VezQueueWithoutConsumer
+      - alert: VezQueueWithoutWorker
         expr: |-
-          vez_queue_oldest_pending_age_seconds{queue_id!~".*\\.dlq"} > 900 and vez_queue_consumers == 0
+          vez_queue_oldest_pending_age_seconds{queue!~".*\\.dlq"} > 900 and vez_queue_workers == 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Messages wait in queue {{ $labels.queue_id }}, which has no consumer
+          summary: Messages wait in queue {{ $labels.queue }}, which has no worker
           description: The oldest message has waited for {{ $value | humanizeDuration }}.
-          runbook_url: docs/operations.md#vezqueuewithoutconsumer
+          runbook_url: docs/operations.md#vezqueuewithoutworker
 
       - alert: VezJobRunsLong
         # Workers extend the lease of a hung handler for ever, unless the queue has a timeout_ms.
@@ -154,25 +154,25 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A job of queue {{ $labels.queue_id }} has been running for more than an hour
+          summary: A job of queue {{ $labels.queue }} has been running for more than an hour
           description: It started {{ $value | humanizeDuration }} ago, and occupies a worker and a slot of its tenant.
           runbook_url: docs/operations.md#vezjobrunslong
 
       - alert: VezDeadLetters
-        expr: sum by (job, queue_id) (vez_queue_depth{queue_id=~".+\\.dlq"}) > 0
+        expr: sum by (job, queue) (vez_queue_depth{queue=~".+\\.dlq"}) > 0
         labels:
           severity: warning
         annotations:
-          summary: Dead letters wait in {{ $labels.queue_id }}
+          summary: Dead letters wait in {{ $labels.queue }}
           description: '{{ $value }} messages have failed too often.'
           runbook_url: docs/operations.md#vezdeadletters
 
       - alert: VezScriptErrors
-        expr: sum by (job, queue_id, hook) (rate(vez_lua_errors_total[5m])) > 0
+        expr: sum by (job, queue, hook) (rate(vez_lua_errors_total[5m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.hook }} script of queue {{ $labels.queue_id }} fails
+          summary: The {{ $labels.hook }} script of queue {{ $labels.queue }} fails
           description: If an on_enqueue script fails, the message is rejected.
           runbook_url: docs/operations.md#vezscripterrors

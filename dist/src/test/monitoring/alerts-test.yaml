@@ -53,37 +53,37 @@ tests:
         values: '0+6000x180'
       - series: 'vez_commit_latency_seconds_bucket{job="vez", instance="b:9464", le="+Inf"}'
         values: '0+6001x180'
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
         values: '0.1x180'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
         values: '3x180'
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders"}'
         values: '5x180'
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="reports"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="reports"}'
         values: '7200x180'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="reports"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="reports"}'
         values: '3x180'
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue_id="reports"}'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="reports"}'
         values: '90000x180'
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="orders.dlq"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x180'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="orders.dlq"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x180'
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue_id="orders.dlq"}'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x180'
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="idle"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="idle"}'
         values: '0x180'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="idle"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="idle"}'
         values: '0x180'
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue_id="idle"}'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="idle"}'
         values: '0x180'
-      - series: 'vez_messages_leased_total{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_messages_delivered_total{job="vez", instance="a:9464", queue="orders"}'
         values: '0+600x180'
-      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue_id="orders", hook="on_enqueue"}'
+      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue="orders", hook="on_enqueue"}'
         values: '2x180'
-      - series: 'vez_messages_leased_total{job="vez", instance="a:9464", queue_id="reports"}'
+      - series: 'vez_messages_delivered_total{job="vez", instance="a:9464", queue="reports"}'
         values: '0+600x180'
-      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue_id="reports", hook="on_enqueue"}'
+      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue="reports", hook="on_enqueue"}'
         values: '2x180'
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
@@ -257,9 +257,9 @@ tests:
   - name: VezQueueStuck
     interval: 1m
     input_series:
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
         values: '0+60x40'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
         values: '2x40'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -271,18 +271,18 @@ tests:
   - name: VezJobRunsLong
     interval: 1m
     input_series:
-      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue_id="hung"}'
+      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue="hung"}'
         values: '0+60x80'
-      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue_id="slow"}'
+      - series: 'vez_queue_oldest_running_age_seconds{job="vez", instance="a:9464", queue="slow"}'
         values: '0+60x50 0+60x29'
     promql_expr_test:
-      - expr: count by (alertname, queue_id) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
         eval_time: 60m
         exp_samples: []
-      - expr: count by (alertname, queue_id) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
         eval_time: 70m
         exp_samples:
-          - labels: '{alertname="VezJobRunsLong", queue_id="hung"}'
+          - labels: '{alertname="VezJobRunsLong", queue="hung"}'
             value: 1
 
   - name: VezBackupOld
@@ -321,24 +321,24 @@ tests:
           - labels: '{alertname="VezCertificateExpires", connections="clients"}'
             value: 1
 
-  - name: VezQueueWithoutConsumer
+  - name: VezQueueWithoutWorker
     interval: 1m
     input_series:
-      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_oldest_pending_age_seconds{job="vez", instance="a:9464", queue="orders"}'
         values: '0+60x40'
-      - series: 'vez_queue_consumers{job="vez", instance="a:9464", queue_id="orders"}'
+      - series: 'vez_queue_workers{job="vez", instance="a:9464", queue="orders"}'
         values: '0x40'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - labels: '{alertname="VezQueueWithoutConsumer"}'
+          - labels: '{alertname="VezQueueWithoutWorker"}'
             value: 1
 
   - name: VezDeadLetters
     interval: 1m
     input_series:
-      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue_id="orders.dlq"}'
+      - series: 'vez_queue_depth{job="vez", instance="a:9464", queue="orders.dlq"}'
         values: '0x5 2x10'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -350,7 +350,7 @@ tests:
   - name: VezScriptErrors
     interval: 1m
     input_series:
-      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue_id="orders", hook="on_enqueue"}'
+      - series: 'vez_lua_errors_total{job="vez", instance="a:9464", queue="orders", hook="on_enqueue"}'
         values: '1+5x30'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})

@@ -55,7 +55,7 @@ public final class ConfigKeys {
           "queue.max_in_flight",
           wholeNumber(1, 100_000_000),
           (long) ENGINE.initialSettings().inFlightPerGroupMax(),
-          "Maximum number of in-flight messages of all queues together. Deliveries pause at the limit. At most one for each 4 KiB of heap that the broker has when it creates the data folder, or 8 KiB in a cluster. [Shared by the queues](#what-queues-share).");
+          "Maximum number of running jobs of all queues together. Deliveries pause at the limit. At most one for each 4 KiB of heap that the broker has when it creates the data folder, or 8 KiB in a cluster. [Shared by the queues](#what-queues-share).");
 
   public static final ConfigKey<Long> MAX_ATTEMPTS =
       new ConfigKey<>(
@@ -90,7 +90,7 @@ public final class ConfigKeys {
           "lua.on_error",
           choice(OnScriptError.class),
           ENGINE.hooks().onError(),
-          "What to do if an `on_enqueue` script fails: reject the message, or accept it with the default fairness key and without rate limits. With `default`, a tenant that can make the script fail evades its rate limits.");
+          "What to do if an `on_enqueue` script fails: reject the message, or accept it as if the queue had no script. With `default`, a tenant that can make the script fail evades the script's limits.");
 
   public static final ConfigKey<Long> STORE_BYTES =
       new ConfigKey<>(
@@ -104,7 +104,7 @@ public final class ConfigKeys {
           "memory.message_cache_bytes",
           wholeNumber(MIB, 64 * GIB),
           ENGINE.messageCacheBytesMax(),
-          "Heap for caching the next messages of all fairness keys, in bytes. The rest of the backlog stays on disk. The payloads of new messages may use a quarter as much in addition.");
+          "Heap for caching the next messages of all tenants, in bytes. The rest of the backlog stays on disk. The payloads of new messages may use a quarter as much in addition.");
 
   public static final ConfigKey<Long> REQUEST_BYTES =
       new ConfigKey<>(
@@ -157,10 +157,10 @@ public final class ConfigKeys {
 
   public static final ConfigKey<Boolean> METRICS_KEYS =
       new ConfigKey<>(
-          "telemetry.fairness_keys",
+          "telemetry.tenant_labels",
           flag(),
           true,
-          "Whether metrics name the busiest fairness keys and throttle keys, and those that wait longest. Keys may identify your customers. If false, all keys are counted as `other`.");
+          "Whether metrics name the busiest tenants and shared limits, and the tenants that wait longest. Their names may identify your customers. If false, all are counted as `other`.");
 
   public static final ConfigKey<Level> LOG_LEVEL =
       new ConfigKey<>(

@@ -21,7 +21,7 @@ final class BrokerMeter implements Telemetry {
 
   private static final int THROTTLE_LABELS_MAX = 64;
 
-  private static final AttributeKey<String> THROTTLE_KEY = AttributeKey.stringKey("throttle_key");
+  private static final AttributeKey<String> THROTTLE_KEY = AttributeKey.stringKey("shared_limit");
   private static final AttributeKey<String> VERSION = AttributeKey.stringKey("version");
   private static final AttributeKey<String> RESULT = AttributeKey.stringKey("result");
   private static final AttributeKey<String> REASON = AttributeKey.stringKey("reason");
@@ -71,7 +71,13 @@ final class BrokerMeter implements Telemetry {
                 build.record(
                     1, queues.common.toBuilder().put(VERSION, BuildVersion.number()).build()));
     for (QueueEvent event : QueueEvent.values()) {
-      String name = "vez.messages." + event.name().toLowerCase(Locale.ROOT);
+      String name =
+          "vez.messages."
+              + switch (event) {
+                case ENQUEUED -> "published";
+                case LEASED -> "delivered";
+                default -> event.name().toLowerCase(Locale.ROOT);
+              };
       events.put(event, counter(name, "{message}", describe(event)));
     }
     dropped =
@@ -83,23 +89,20 @@ final class BrokerMeter implements Telemetry {
         histogram(
             "vez.delivery.latency",
             "s",
-            "From the enqueue of a message to its delivery",
+            "From publishing a message to its delivery",
             LATENCY_BOUNDS);
-    throughput =
-        counter("vez.fairness.throughput", "{message}", "Messages delivered, by fairness key");
+    throughput = counter("vez.tenant.deliveries", "{message}", "Messages delivered, by tenant");
     rounds =
         counter(
             "vez.scheduler.drr.rounds",
             "{round}",
-            "Completed scheduling rounds, in which every active fairness key had its turn");
+            "Completed scheduling rounds, in which every active tenant had its turn");
     visits =
         counter(
-            "vez.scheduler.drr.keys_processed",
-            "{key}",
-            "Turns that fairness keys had in scheduling rounds");
+            "vez.scheduler.drr.turns", "{tenant}", "Turns that tenants had in scheduling rounds");
     decisions =
         counter(
-            "vez.throttle.decisions",
+            "vez.shared_limit.decisions",
             "{decision}",
             "Rate limit decisions: tokens taken (pass) and messages that had to wait (hit)");
     commits =
@@ -134,12 +137,12 @@ final class BrokerMeter implements Telemetry {
 
   private static String describe(QueueEvent event) {
     return switch (event) {
-      case ENQUEUED -> "Messages enqueued";
-      case LEASED -> "Messages delivered to a consumer under a lease";
+      case ENQUEUED -> "Messages published";
+      case LEASED -> "Messages delivered to a worker under a lease";
       case ACKED -> "Messages acked";
       case NACKED -> "Messages nacked";
-      case EXPIRED -> "Messages whose lease expired while a consumer worked on them";
-      case DISCONNECTED -> "Messages whose consumer lost its connection while it worked on them";
+      case EXPIRED -> "Messages whose lease expired while they were running";
+      case DISCONNECTED -> "Messages whose worker lost its connection while they were running";
       case SNOOZED -> "Messages that a worker has snoozed";
       case STOPPED -> "Running jobs that an operator has told to stop";
       case DEAD_LETTERED -> "Messages moved to a dead-letter queue";

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Attributes of the metrics of a queue, and its busiest fairness keys. Thread-safe. */
 final class MeteredQueue {
 
-  static final AttributeKey<String> QUEUE = AttributeKey.stringKey("queue_id");
-  static final AttributeKey<String> KEY = AttributeKey.stringKey("fairness_key");
+  static final AttributeKey<String> QUEUE = AttributeKey.stringKey("queue");
+  static final AttributeKey<String> KEY = AttributeKey.stringKey("tenant");
   private static final AttributeKey<String> HOOK = AttributeKey.stringKey("hook");
   private static final int KEY_LABELS_MAX = 32;
 

@@ -70,17 +70,16 @@ final class QueueGauges {
             meter,
             "vez.queue.depth",
             "{message}",
-            "Messages in a queue: pending, delayed and in flight");
-    leases = count(meter, "vez.leases.active", "{lease}", "Messages in flight");
-    delayed =
-        count(meter, "vez.queue.delayed", "{message}", "Messages that wait for the end of a delay");
-    consumers = count(meter, "vez.queue.consumers", "{consumer}", "Attached consumers");
+            "Messages in a queue: scheduled, pending, running and retrying");
+    leases = count(meter, "vez.queue.running", "{job}", "Running jobs");
+    delayed = count(meter, "vez.queue.scheduled", "{message}", "Scheduled and retrying messages");
+    consumers = count(meter, "vez.queue.workers", "{worker}", "Connected workers");
     oldest =
         value(
             meter,
             "vez.queue.oldest_pending_age",
             "s",
-            "Time since the oldest pending message of a queue was enqueued, 0 if none is pending");
+            "Time since the oldest pending message of a queue was published, 0 if none is pending");
     oldestRunning =
         value(
             meter,
@@ -96,35 +95,31 @@ final class QueueGauges {
     activeKeys =
         count(
             meter,
-            "vez.scheduler.active_keys",
-            "{key}",
-            "Fairness keys with pending messages that are not throttled, paused or at their limit");
+            "vez.scheduler.active_tenants",
+            "{tenant}",
+            "Tenants with pending messages that are not paused or waiting for a limit");
     deficit =
         count(
             meter,
             "vez.scheduler.deficit",
             "{message}",
-            "Messages that a fairness key may still deliver in its turn");
-    weight = count(meter, "vez.scheduler.weight", "", "Weight of a fairness key");
+            "Messages that a tenant may still deliver in its turn");
+    weight = count(meter, "vez.scheduler.weight", "", "Weight of a tenant");
     longestWait =
         value(
             meter,
-            "vez.fairness.longest_wait",
+            "vez.tenant.longest_wait",
             "s",
-            "Time since the first pending message of a fairness key was enqueued, for the keys that"
+            "Time since the first pending message of a tenant was published, for the tenants that"
                 + " wait longest");
     tokens =
-        value(
-            meter,
-            "vez.throttle.tokens_remaining",
-            "{token}",
-            "Tokens left in the bucket of a throttle key");
+        value(meter, "vez.shared_limit.tokens", "{token}", "Available tokens of a shared limit");
     ratio =
         value(
             meter,
-            "vez.fairness.fair_share_ratio",
+            "vez.tenant.fair_share_ratio",
             "1",
-            "Share of deliveries of a fairness key over its share by weight");
+            "Share of deliveries of a tenant over its share by weight");
     meter.batchCallback(
         this::record,
         all.getFirst(),

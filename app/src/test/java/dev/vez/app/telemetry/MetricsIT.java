@@ -61,14 +61,14 @@ final class MetricsIT {
       String page = metrics(port);
 
       assertThat(page)
-          .containsPattern("(?m)^vez_messages_enqueued_total\\{.*queue_id=\"orders\".*} 3")
-          .containsPattern("(?m)^vez_messages_acked_total\\{.*queue_id=\"orders\".*} [123]")
-          .containsPattern("(?m)^vez_messages_leased_total\\{.*queue_id=\"orders\".*} [123]")
-          .containsPattern("(?m)^vez_queue_depth\\{.*queue_id=\"orders\".*} [012]")
-          .containsPattern("(?m)^vez_queue_depth\\{.*queue_id=\"orders.dlq\".*} 0")
-          .containsPattern("(?m)^vez_delivery_latency_seconds_count\\{.*queue_id=\"orders\"")
+          .containsPattern("(?m)^vez_messages_published_total\\{.*queue=\"orders\".*} 3")
+          .containsPattern("(?m)^vez_messages_acked_total\\{.*queue=\"orders\".*} [123]")
+          .containsPattern("(?m)^vez_messages_delivered_total\\{.*queue=\"orders\".*} [123]")
+          .containsPattern("(?m)^vez_queue_depth\\{.*queue=\"orders\".*} [012]")
+          .containsPattern("(?m)^vez_queue_depth\\{.*queue=\"orders.dlq\".*} 0")
+          .containsPattern("(?m)^vez_delivery_latency_seconds_count\\{.*queue=\"orders\"")
           .containsPattern(
-              "(?m)^vez_fairness_throughput_total\\{.*fairness_key=\"default\".*queue_id=\"orders\"");
+              "(?m)^vez_tenant_deliveries_total\\{.*queue=\"orders\".*tenant=\"default\"");
 
       client.deleteQueue("orders").toCompletableFuture().join();
       assertThat(metrics(port))
@@ -108,14 +108,13 @@ final class MetricsIT {
 
         assertThat(page)
             .containsPattern(
-                "(?m)^vez_throttle_decisions_total\\{.*result=\"pass\".*throttle_key=\"api\".*} 2")
+                "(?m)^vez_shared_limit_decisions_total\\{.*result=\"pass\".*shared_limit=\"api\".*} 2")
             .containsPattern(
-                "(?m)^vez_throttle_decisions_total\\{.*result=\"hit\".*throttle_key=\"api\".*} [1-9]")
-            .containsPattern("(?m)^vez_throttle_tokens_remaining\\{.*throttle_key=\"api\".*} 0")
+                "(?m)^vez_shared_limit_decisions_total\\{.*result=\"hit\".*shared_limit=\"api\".*} [1-9]")
+            .containsPattern("(?m)^vez_shared_limit_tokens\\{.*shared_limit=\"api\".*} 0")
+            .containsPattern("(?m)^vez_scheduler_drr_turns_total\\{.*queue=\"orders\".*} [1-9]")
             .containsPattern(
-                "(?m)^vez_scheduler_drr_keys_processed_total\\{.*queue_id=\"orders\".*} [1-9]")
-            .containsPattern(
-                "(?m)^vez_lua_execution_duration_us_count\\{.*hook=\".*queue_id=\"orders\"");
+                "(?m)^vez_lua_execution_duration_us_count\\{.*hook=\".*queue=\"orders\"");
         assertThat(undescribed(page)).isEmpty();
       }
     }

@@ -74,7 +74,7 @@ final class OtlpExportIT {
       join(client.createQueue(NewQueue.named("orders")));
       join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
     }
-    awaitRequest("metrics.v1.MetricsService/Export", "vez.messages.enqueued", "orders");
+    awaitRequest("metrics.v1.MetricsService/Export", "vez.messages.published", "orders");
     awaitRequest("trace.v1.TraceService/Export", "fila.v1.FilaService/Enqueue");
   }
 

@@ -58,18 +58,18 @@ class QueueGaugesTest {
 
     assertThat(check())
         .containsEntry("vez.queue.depth{orders}", 6.0)
-        .containsEntry("vez.queue.delayed{orders}", 1.0)
-        .containsEntry("vez.leases.active{orders}", 2.0)
-        .containsEntry("vez.queue.consumers{orders}", 4.0)
+        .containsEntry("vez.queue.scheduled{orders}", 1.0)
+        .containsEntry("vez.queue.running{orders}", 2.0)
+        .containsEntry("vez.queue.workers{orders}", 4.0)
         .containsEntry("vez.queue.oldest_pending_age{orders}", 90.5)
         .containsEntry("vez.queue.oldest_running_age{orders}", 7.5)
         .containsEntry("vez.queue.workers_wanted{orders}", 5.0)
-        .containsEntry("vez.scheduler.active_keys{orders}", 1.0)
-        .containsEntry("vez.scheduler.deficit{acme, orders}", 2.0)
-        .containsEntry("vez.scheduler.weight{acme, orders}", 4.0)
+        .containsEntry("vez.scheduler.active_tenants{orders}", 1.0)
+        .containsEntry("vez.scheduler.deficit{orders, acme}", 2.0)
+        .containsEntry("vez.scheduler.weight{orders, acme}", 4.0)
         .containsEntry("vez.queue.depth{orders.dlq}", 0.0)
         .containsEntry("vez.queue.oldest_pending_age{orders.dlq}", 0.0)
-        .containsEntry("vez.scheduler.active_keys{orders.dlq}", 0.0);
+        .containsEntry("vez.scheduler.active_tenants{orders.dlq}", 0.0);
   }
 
   /** An age of 0 would keep the alerts on old messages silent. */
@@ -125,10 +125,10 @@ class QueueGaugesTest {
                 .toList(),
             List.of()));
 
-    assertThat(named("vez.fairness.longest_wait"))
+    assertThat(named("vez.tenant.longest_wait"))
         .containsExactlyInAnyOrderElementsOf(
             IntStream.rangeClosed(43, 62)
-                .mapToObj(seconds -> "vez.fairness.longest_wait{key-" + seconds + ", orders}")
+                .mapToObj(seconds -> "vez.tenant.longest_wait{orders, key-" + seconds + "}")
                 .toList());
   }
 
@@ -140,7 +140,7 @@ class QueueGaugesTest {
     node.has(readings("secret", "secret"));
 
     assertThat(check())
-        .containsEntry("vez.fairness.throughput{other, orders}", 1.0)
+        .containsEntry("vez.tenant.deliveries{orders, other}", 1.0)
         .containsEntry("vez.queue.depth{orders}", 1.0)
         .allSatisfy((name, _) -> assertThat(name).doesNotContain("secret"));
   }
@@ -159,8 +159,8 @@ class QueueGaugesTest {
                 new ThrottleStats("never-asked-for", 7, 1, 1))));
 
     assertThat(check())
-        .containsEntry("vez.throttle.tokens_remaining{api}", 2.5)
-        .doesNotContainKey("vez.throttle.tokens_remaining{never-asked-for}");
+        .containsEntry("vez.shared_limit.tokens{api}", 2.5)
+        .doesNotContainKey("vez.shared_limit.tokens{never-asked-for}");
   }
 
   /** A collector gives up after some seconds, and would then get no metrics at all. */
@@ -171,7 +171,7 @@ class QueueGaugesTest {
 
     assertThat(check())
         .doesNotContainKey("vez.queue.depth{orders}")
-        .containsKey("vez.fairness.throughput{acme, orders}");
+        .containsKey("vez.tenant.deliveries{orders, acme}");
   }
 
   /** Clients can create and delete any number of queues. */
@@ -179,11 +179,11 @@ class QueueGaugesTest {
   void shouldForgetDeletedQueues() {
     BrokerMeter counters = register(true);
     counters.delivered("temporary", "acme", 1, 5);
-    assertThat(check()).containsKey("vez.fairness.fair_share_ratio{acme, temporary}");
+    assertThat(check()).containsKey("vez.tenant.fair_share_ratio{temporary, acme}");
 
     node.deleted.add("temporary");
 
-    assertThat(check()).doesNotContainKey("vez.fairness.fair_share_ratio{acme, temporary}");
+    assertThat(check()).doesNotContainKey("vez.tenant.fair_share_ratio{temporary, acme}");
     assertThat(counters.queues().all()).isEmpty();
   }
 
@@ -198,8 +198,8 @@ class QueueGaugesTest {
 
     assertThat(check().keySet())
         .allSatisfy(name -> assertThat(name).hasSizeLessThan(200))
-        .anyMatch(name -> name.startsWith("vez.throttle.tokens_remaining{ttt"))
-        .anyMatch(name -> name.startsWith("vez.scheduler.weight{fff"));
+        .anyMatch(name -> name.startsWith("vez.shared_limit.tokens{ttt"))
+        .anyMatch(name -> name.startsWith("vez.scheduler.weight{orders, fff"));
   }
 
   private BrokerMeter register(boolean showsKeys) {

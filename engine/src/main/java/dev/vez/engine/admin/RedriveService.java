@@ -34,7 +34,8 @@ final class RedriveService {
    * Validates everything in the request except the suffix of the queue name. Returns null if valid.
    */
   static @Nullable Rejection check(Redrive redrive, RequestValidator checks) {
-    Rejection problem = RequestValidator.existingQueue("dlq_queue", redrive.deadLetterQueue());
+    Rejection problem =
+        RequestValidator.existingQueue("dead_letter_queue", redrive.deadLetterQueue());
     if (problem == null) {
       problem = checks.fairnessKey(redrive.fairnessKey());
     }
@@ -83,7 +84,7 @@ final class RedriveService {
       answer.complete(
           Result.rejected(
               new Rejection.InvalidArgument(
-                  "dlq_queue",
+                  "dead_letter_queue",
                   "Expected the name of a dead-letter queue, which ends in "
                       + Catalogue.DEAD_LETTER_SUFFIX)));
       return;

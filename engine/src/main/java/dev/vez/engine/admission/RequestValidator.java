@@ -196,7 +196,7 @@ public final class RequestValidator {
 
   /** Checks a fairness key; null if the request concerns all. */
   public @Nullable InvalidArgument fairnessKey(@Nullable String key) {
-    return key == null ? null : size("fairness_key", key, limits.keyBytesMax());
+    return key == null ? null : size("tenant", key, limits.keyBytesMax());
   }
 
   /** Checks a required tenant, which a producer or a script may have chosen. */

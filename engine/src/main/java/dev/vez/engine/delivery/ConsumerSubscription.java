@@ -164,7 +164,7 @@ final class ConsumerSubscription implements Subscription {
     try {
       output.deliver(delivery);
     } catch (RuntimeException faulty) {
-      LOG.warn("Consumer {}: its transport failed, so it is detached", id, faulty);
+      LOG.warn("Worker {} is disconnected because its transport failed", id, faulty);
       close();
     }
   }

@@ -47,8 +47,8 @@ final class DeliveryWarnings {
         if (isFull.test(last)) {
           warn(
               pauses,
-              "Delivery from queue {} pauses until a message in flight is settled or its lease"
-                  + " expires: the limit on messages in flight is reached (queue.max_in_flight;"
+              "Delivery from queue {} pauses until a running job is settled or its lease"
+                  + " expires: the limit on running jobs is reached (queue.max_in_flight;"
                   + " logged at most once per minute)",
               last);
         }

@@ -108,7 +108,7 @@ public final class ScriptRunner {
     return switch (kind) {
       case ON_ENQUEUE ->
           isReplacedByDefaults(cause)
-              ? "the message was accepted without its key and limits"
+              ? "the message was accepted without the script's tenant and limits"
               : "the message is rejected";
       case ON_FAILURE -> "the message is retried at once";
     };

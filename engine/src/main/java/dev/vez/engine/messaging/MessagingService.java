@@ -103,7 +103,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.scriptKeys =
         new SharedLimit<>(
             "script_key_bytes",
-            "bytes for keys that scripts have chosen",
+            "bytes for tenants and shared limits that scripts have chosen",
             hookOptions.keyBytesMax(),
             KEY_SHARES);
     this.clock = clock;

@@ -290,7 +290,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
           Result.rejected(
               new Rejection.ResourceExhausted(
                   "fairness_key_bytes",
-                  "the messages in queue \"%s\" and its dead-letter queue have too many different fairness keys for another one: all queues together may use %d bytes of memory for them"
+                  "the messages in queue \"%s\" and its dead-letter queue have too many different tenants for another one: all queues together may use %d bytes of memory for them"
                       .formatted(queue.name(), fairnessKeyBytesMax),
                   BACKLOG_RETRY_AFTER_MILLIS));
     };

@@ -96,8 +96,7 @@ record RejectionDetails(
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TENANT_BACKLOG_FULL,
-                  "%d messages are already pending for the fairness key of this message (limit:"
-                      + " backlog.QUEUE/KEY or backlog.QUEUE/*)",
+                  "the tenant of this message already has %d pending messages (limit: the setting backlog, or per_tenant.backlog)",
                   max)
               .retried(retryAfterMillis, "");
       case Rejection.NodeBehind(var nodeId, var entries) ->

@@ -115,7 +115,7 @@ public final class SettleCodec {
     return Result.rejected(
         new InvalidArgument(
             field,
-            "expected at most %d throttle keys, with amounts from 0 to %d"
+            "expected at most %d shared limits, with amounts from 0 to %d"
                 .formatted(WorkReport.USED_MAX, ThrottleAmount.MAX)));
   }
 

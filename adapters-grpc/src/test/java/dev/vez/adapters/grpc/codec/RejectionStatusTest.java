@@ -46,8 +46,8 @@ class RejectionStatusTest {
         Arguments.of(
             new KeyBacklogFull(500, 1_000),
             Status.Code.RESOURCE_EXHAUSTED,
-            "500 messages are already pending for the fairness key of this message"
-                + " (limit: backlog.QUEUE/KEY or backlog.QUEUE/*)",
+            "the tenant of this message already has 500 pending messages"
+                + " (limit: the setting backlog, or per_tenant.backlog)",
             "TENANT_BACKLOG_FULL"),
         Arguments.of(
             new QueueNotFound("orders"),

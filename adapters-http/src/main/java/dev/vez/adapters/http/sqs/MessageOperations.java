@@ -303,7 +303,7 @@ final class MessageOperations {
       request.addNacks(
           Nack.newBuilder()
               .setLeaseId(leaseId(entry))
-              .setError("the consumer has set the visibility timeout to 0"));
+              .setError("the worker has set the visibility timeout to 0"));
     }
     settle(request, true);
   }

@@ -276,7 +276,7 @@ public final class StoreSalvage {
     }
     if (reported.add(key)) {
       losses.accept(
-          "Lost message %s of queue %s, fairness key \"%s\", enqueued at %s"
+          "Lost message %s of queue %s, tenant \"%s\", published at %s"
               .formatted(
                   message.id(),
                   queues.get(queue),
