@@ -1,32 +1,19 @@
-import com.google.protobuf.ByteString;
-import dev.vez.client.Producer;
-import dev.vez.client.ProducerOptions;
+import dev.vez.client.ClientOptions;
+import dev.vez.client.Message;
 import dev.vez.client.VezClient;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /** Sends messages to a queue: {@code java SendMessages.java QUEUE TENANT PAYLOAD...} */
 final class SendMessages {
 
   public static void main(String[] arguments) {
     // With idempotency keys, the broker recognises messages that the client has to repeat.
-    ProducerOptions options = ProducerOptions.DEFAULT.withIdempotency(true);
-    try (VezClient client = Connection.open();
-        Producer producer = client.producer(options)) {
-      List<CompletableFuture<?>> sent = new ArrayList<>();
+    try (VezClient client = VezClient.fromEnvironment(ClientOptions.DEFAULT.withIdempotency(true))) {
       for (int i = 2; i < arguments.length; i++) {
-        String payload = arguments[i];
-        sent.add(
-            producer
-                .send(
-                    arguments[0], Map.of("tenant", arguments[1]), ByteString.copyFromUtf8(payload))
-                // From here on, the message survives a crash of the broker.
-                .thenAccept(id -> System.out.println("sent " + payload + " " + id))
-                .toCompletableFuture());
+        Message message = Message.of(arguments[i]).header("tenant", arguments[1]);
+        String id = client.publish(arguments[0], message).id();
+        // From here on, the message survives a crash of the broker.
+        System.out.println("sent " + arguments[i] + " " + id);
       }
-      sent.forEach(CompletableFuture::join);
     }
   }
 }

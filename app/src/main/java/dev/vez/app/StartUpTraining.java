@@ -1,6 +1,5 @@
 package dev.vez.app;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.cli.VezCommand;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConsensusLibrary;
@@ -12,14 +11,14 @@ import dev.vez.app.runtime.NettySettings;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.Producer;
-import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Message;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -27,11 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,7 +43,7 @@ final class StartUpTraining {
   private static final int NOISY_MESSAGES = 500;
   private static final String QUEUE = "training";
   private static final int MESSAGES = 5_000;
-  private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1_024]);
+  private static final Message MESSAGE = Message.of(new byte[1_024]);
   private static final long LEADING_MILLIS = 500;
 
   private StartUpTraining() {}
@@ -84,7 +82,7 @@ final class StartUpTraining {
   private static void createQueue(Path data) {
     try (VezServer server = VezServer.start(DemoConfig.of(data));
         VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
-      client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
+      client.declareQueue(QUEUE);
     }
   }
 
@@ -100,30 +98,24 @@ final class StartUpTraining {
       "--set=server.drain_timeout_ms=1000"
     };
     Thread.ofPlatform().daemon().name("server").start(() -> VezCommand.main(command));
-    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port));
-        Producer producer = client.producer()) {
-      // The producer retries until the server accepts calls.
-      producer.sendAndWait(QUEUE, Map.of(), PAYLOAD);
+    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port))) {
+      // The client retries until the server accepts calls.
+      client.publish(QUEUE, MESSAGE);
     }
   }
 
   /**
    * Sends and consumes messages through one node of a cluster, and transfers its leadership.
    *
-   * @throws CompletionException if the cluster does not accept all messages
+   * @throws dev.vez.client.VezException if the cluster does not accept all messages
    */
   static void workInCluster(Path folder, ConsensusLibrary library) throws InterruptedException {
     List<VezServer> servers = start(folder, library);
     BrokerAddress last = new BrokerAddress("127.0.0.1", servers.getLast().port());
-    try (VezClient client = VezClient.of(last);
-        Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true))) {
-      client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
-      Consumer _ = client.subscribe(QUEUE, SubscribeOptions.DEFAULT, _ -> {});
-      List<CompletionStage<String>> sent = new ArrayList<>();
-      for (int i = 0; i < MESSAGES; i++) {
-        sent.add(producer.send(QUEUE, Map.of(), PAYLOAD));
-      }
-      sent.forEach(each -> each.toCompletableFuture().join());
+    try (VezClient client = VezClient.of(last, ClientOptions.DEFAULT.withIdempotency(true))) {
+      client.declareQueue(QUEUE);
+      Consumer _ = client.consume(QUEUE, 1, _ -> {});
+      client.publishAll(QUEUE, Collections.nCopies(MESSAGES, MESSAGE));
       transferLeadership(client);
     } finally {
       // One by one, so that each node can transfer its leadership to a remaining one.
@@ -157,14 +149,14 @@ final class StartUpTraining {
   /** Transfers the leadership to each node in turn. */
   private static void transferLeadership(VezClient client) throws InterruptedException {
     for (int node = 1; node <= DemoCluster.NODES; node++) {
-      // A failed transfer is ignored: it only makes the cache less complete.
-      client
-          .call(
-              ClusterAdminGrpc.getTransferLeadershipMethod(),
-              TransferLeadershipRequest.newBuilder().setNodeId(node).build())
-          .handle((_, failure) -> failure == null)
-          .toCompletableFuture()
-          .join();
+      try {
+        var _ =
+            ClusterAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
+                .withDeadlineAfter(Duration.ofSeconds(30))
+                .transferLeadership(TransferLeadershipRequest.newBuilder().setNodeId(node).build());
+      } catch (StatusRuntimeException failed) {
+        // A failed transfer only makes the cache less complete.
+      }
       TimeUnit.MILLISECONDS.sleep(LEADING_MILLIS);
     }
   }

@@ -4,6 +4,8 @@ import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.VezClient;
+import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.ListQueuesRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -212,7 +214,9 @@ public final class BrokerUnderTest implements AutoCloseable {
     // starting broker needs.
     try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port);
         VezClient client = connect()) {
-      client.listQueues().toCompletableFuture().join();
+      RawCalls.call(
+              client, FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+          .join();
       return true;
     } catch (IOException | CompletionException notYet) {
       return false;

@@ -4,6 +4,8 @@ import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.VezClient;
+import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.GetStatsRequest;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.ClusterNode;
@@ -119,16 +121,20 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   private static GetStatusResponse status(VezClient client) {
-    return client
-        .call(ClusterAdminGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
-        .toCompletableFuture()
+    return RawCalls.call(
+            client, ClusterAdminGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
         .join();
   }
 
   /** Returns the leader of a queue as seen by a running node. */
   public int leaderOf(String queue, int asked) {
     return Math.toIntExact(
-        client(asked).queueStats(queue).toCompletableFuture().join().getLeaderNodeId());
+        RawCalls.call(
+                client(asked),
+                FilaAdminGrpc.getGetStatsMethod(),
+                GetStatsRequest.newBuilder().setQueue(queue).build())
+            .join()
+            .getLeaderNodeId());
   }
 
   /** The current term. Its increase is the number of elections. */

@@ -1,20 +1,23 @@
 package dev.vez.app.demo;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.config.Config;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
+import dev.vez.client.Published;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
+import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.GetStatsRequest;
+import io.grpc.Channel;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -65,7 +68,7 @@ public final class Demo {
    * Prefetches only one message beyond the current one. More would fix the order of delivery too
    * early.
    */
-  private static final SubscribeOptions WORKER = SubscribeOptions.DEFAULT.withPrefetch(2);
+  private static final ConsumeOptions WORKER = ConsumeOptions.DEFAULT.withPrefetch(2);
 
   /** Short, so that messages leased before a leader change are delivered again during the demo. */
   private static final Duration VISIBILITY = Duration.ofSeconds(2);
@@ -153,10 +156,9 @@ public final class Demo {
 
   /** Creates the queues and sends all messages. Returns the number of noisy ones. */
   private int send(VezClient client) throws InterruptedException {
-    for (NewQueue queue :
-        List.of(NewQueue.named(TURNS).withOnEnqueue(SCRIPT), NewQueue.named(ARRIVAL))) {
-      await(client.createQueue(queue.withVisibilityTimeout(VISIBILITY)));
-    }
+    Settings settings = Settings.of().visibilityTimeout(VISIBILITY);
+    client.declareQueue(TURNS, settings.onEnqueue(SCRIPT));
+    client.declareQueue(ARRIVAL, settings);
     long start = System.nanoTime();
     int noisy = enqueueAll(client, start);
     out.println(
@@ -194,11 +196,11 @@ public final class Demo {
 
   private void enqueue(VezClient client, Semaphore room, String tenant, int number)
       throws InterruptedException {
-    ByteString payload = ByteString.copyFromUtf8(tenant + " " + number);
+    Message message = Message.of(tenant + " " + number).header(TENANT, tenant);
     for (String queue : List.of(TURNS, ARRIVAL)) {
       room.acquire();
       failIfAnyFailed();
-      CompletionStage<String> sent = client.enqueue(queue, Map.of(TENANT, tenant), payload);
+      CompletionStage<Published> sent = client.send(queue, message);
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);
@@ -226,11 +228,11 @@ public final class Demo {
     for (int i = 0; i < WORKERS; i++) {
       for (Lane lane : List.of(turns, arrival)) {
         Consumer worker =
-            client.subscribe(
+            client.consume(
                 lane.queue(),
                 WORKER,
-                delivery -> {
-                  work(lane, delivery, began);
+                job -> {
+                  work(lane, job, began);
                   if (turns.left() + arrival.left() == 0) {
                     finished.complete(null);
                   }
@@ -253,16 +255,22 @@ public final class Demo {
     return lost(client, turns) + lost(client, arrival);
   }
 
-  private void work(Lane lane, Delivery delivery, long began) {
-    String tenant = delivery.message().headers().getOrDefault(TENANT, "");
-    String id = delivery.message().id();
+  private void work(Lane lane, Job job, long began) {
+    String tenant = job.headers().getOrDefault(TENANT, "");
+    String id = job.id();
     lane.delivered(tenant, id, System.nanoTime() - began);
     LockSupport.parkNanos(WORK.toNanos());
     lane.done(tenant, id, System.nanoTime() - began);
   }
 
   private static long lost(VezClient client, Lane lane) {
-    return Math.max(0, lane.left() - await(client.queueStats(lane.queue())).getDepth());
+    GetStatsRequest request = GetStatsRequest.newBuilder().setQueue(lane.queue()).build();
+    long depth =
+        FilaAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
+            .withDeadlineAfter(Duration.ofSeconds(30))
+            .getStats(request)
+            .getDepth();
+    return Math.max(0, lane.left() - depth);
   }
 
   private void stopOn(@Nullable Throwable problem) {
@@ -288,9 +296,5 @@ public final class Demo {
     if (problem != null) {
       throw new CompletionException(problem);
     }
-  }
-
-  static <T> T await(CompletionStage<T> answer) {
-    return answer.toCompletableFuture().join();
   }
 }

@@ -7,6 +7,8 @@ import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.GetStatusRequest;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -90,16 +91,15 @@ public final class DemoCluster implements AutoCloseable {
     while (System.nanoTime() - end < 0) {
       try {
         ClusterGroup group =
-            Demo.await(
-                    client.call(
-                        ClusterAdminGrpc.getGetStatusMethod(),
-                        GetStatusRequest.getDefaultInstance()))
+            ClusterAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
+                .withDeadlineAfter(Duration.ofSeconds(30))
+                .getStatus(GetStatusRequest.getDefaultInstance())
                 .getGroup();
         long leader = group.getLeaderNodeId();
         if (group.getVotersCount() == NODES && leader != 0 && leader != besides) {
           return leader;
         }
-      } catch (CompletionException notYet) {
+      } catch (StatusRuntimeException notYet) {
         // No node answers.
       }
       LockSupport.parkNanos(POLL_NANOS);

@@ -1,17 +1,17 @@
 package dev.vez.app.demo;
 
-import com.google.protobuf.ByteString;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
+import dev.vez.client.Published;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -42,7 +42,7 @@ final class WorkerTimeDemo {
   private static final int BAR_CHARS = 40;
 
   /** A worker holds one job besides the one that it processes. */
-  private static final SubscribeOptions WORKER = SubscribeOptions.DEFAULT.withPrefetch(2);
+  private static final ConsumeOptions WORKER = ConsumeOptions.DEFAULT.withPrefetch(2);
 
   private final VezClient client;
   private final PrintWriter out;
@@ -70,7 +70,8 @@ final class WorkerTimeDemo {
     out.println("This is how much of the time the workers work for each of them:");
     out.println();
     out.flush();
-    Demo.await(client.createQueue(NewQueue.named(QUEUE).withOnEnqueue(script)));
+    Settings settings = Settings.of().onEnqueue(script);
+    client.declareQueue(QUEUE, settings);
     long seconds = SETTLING.plus(measured).toSeconds() + 1;
     // Enough that neither tenant runs out of jobs, even if it had all workers.
     enqueue(SLOW, 2 * seconds * WORKERS);
@@ -78,11 +79,11 @@ final class WorkerTimeDemo {
     List<Consumer> workers = new ArrayList<>();
     for (int i = 0; i < WORKERS; i++) {
       int worker = i;
-      workers.add(client.subscribe(QUEUE, WORKER, delivery -> work(worker, delivery)));
+      workers.add(client.consume(QUEUE, WORKER, job -> work(worker, job)));
     }
     try {
       print("fair by messages", share());
-      Demo.await(client.setConfig("queue." + QUEUE + ".fair_by", "time"));
+      client.declareQueue(QUEUE, settings.fairBy(Settings.FairBy.TIME));
       print("fair by time", share());
     } finally {
       workers.forEach(Consumer::close);
@@ -97,8 +98,8 @@ final class WorkerTimeDemo {
     Semaphore room = new Semaphore(PIPELINE);
     for (long i = 0; i < jobs; i++) {
       room.acquire();
-      CompletionStage<String> sent =
-          client.enqueue(QUEUE, Map.of(Demo.TENANT, tenant), ByteString.EMPTY);
+      CompletionStage<Published> sent =
+          client.send(QUEUE, Message.of("").header(Demo.TENANT, tenant));
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);
@@ -112,8 +113,8 @@ final class WorkerTimeDemo {
     }
   }
 
-  private void work(int worker, Delivery delivery) {
-    String tenant = delivery.message().headers().getOrDefault(Demo.TENANT, "");
+  private void work(int worker, Job job) {
+    String tenant = job.headers().getOrDefault(Demo.TENANT, "");
     busy.set(worker, tenant);
     LockSupport.parkNanos((tenant.equals(SLOW) ? SLOW_JOB : FAST_JOB).toNanos());
     busy.set(worker, null);

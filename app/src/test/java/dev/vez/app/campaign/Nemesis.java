@@ -8,8 +8,8 @@ import dev.vez.app.harness.Event;
 import dev.vez.app.harness.FaultyNetwork;
 import dev.vez.app.harness.FaultyNetwork.Cut;
 import dev.vez.app.harness.Recorder;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.harness.TestCluster;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.consensus.SnapshotSchedule;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
@@ -228,7 +228,7 @@ final class Nemesis {
         WHOLE_LIMIT,
         () -> {
           ClusterMember asked = others.get(random.nextInt(others.size()));
-          try (VezClient client = VezClient.of(asked.process().address())) {
+          try (TestClient client = TestClient.of(asked.process().address())) {
             client
                 .call(
                     ClusterAdminGrpc.getRemoveNodeMethod(),
@@ -331,7 +331,7 @@ final class Nemesis {
     List<ClusterMember> others = cluster.others(leader);
     int node = others.get(random.nextInt(others.size())).node();
     recorder.fault("the leadership goes to node " + node);
-    try (VezClient client = VezClient.of(any().process().address())) {
+    try (TestClient client = TestClient.of(any().process().address())) {
       client
           .call(
               ClusterAdminGrpc.getTransferLeadershipMethod(),

@@ -8,17 +8,16 @@ import dev.vez.app.config.ConfigLoader;
 import dev.vez.app.config.ConfigResult;
 import dev.vez.app.config.ConfigSources;
 import dev.vez.app.harness.ApiKeys;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
-import io.grpc.Status;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -217,13 +216,13 @@ class AuthCommandsIT {
   @Test
   void shouldEndAStreamWhenItsKeyIsRevoked() {
     try (VezServer server = start("VEZ_BOOTSTRAP_APIKEY", ROOT);
-        VezClient root = connect(server, ROOT)) {
+        TestClient root = connect(server, ROOT)) {
       root.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       CreateApiKeyResponse key = ApiKeys.create(root, "worker", "consume:orders");
-      try (VezClient worker = connect(server, key.getKey())) {
+      try (TestClient worker = connect(server, key.getKey())) {
         CompletableFuture<?> received = new CompletableFuture<>();
         Consumer consumer =
-            worker.subscribe("orders", SubscribeOptions.DEFAULT, _ -> received.complete(null));
+            worker.subscribe("orders", ConsumeOptions.DEFAULT, _ -> received.complete(null));
         root.enqueue("orders", Map.of(), ByteString.copyFromUtf8("hello"))
             .toCompletableFuture()
             .join();
@@ -235,7 +234,7 @@ class AuthCommandsIT {
             .cause()
             .isInstanceOfSatisfying(
                 VezException.class,
-                end -> assertThat(end.code()).isEqualTo(Status.Code.UNAUTHENTICATED));
+                end -> assertThat(end.code()).isEqualTo(VezException.Code.UNAUTHENTICATED));
       }
     }
   }
@@ -244,7 +243,7 @@ class AuthCommandsIT {
   void shouldStillRequireKeysWithoutTheBootstrapKey() {
     String token;
     try (VezServer server = start("VEZ_BOOTSTRAP_APIKEY", "short");
-        VezClient root = connect(server, "short")) {
+        TestClient root = connect(server, "short")) {
       token = ApiKeys.createSuperadmin(root, "root").getKey();
     }
     try (VezServer server = start("VEZ_LOG_LEVEL", "info")) {
@@ -284,8 +283,8 @@ class AuthCommandsIT {
     return VezServer.start(((ConfigResult.Loaded) result).config());
   }
 
-  private static VezClient connect(VezServer server, String token) {
-    return VezClient.of(
+  private static TestClient connect(VezServer server, String token) {
+    return TestClient.of(
         new BrokerAddress("127.0.0.1", server.port()), ClientOptions.DEFAULT.withApiKey(token));
   }
 

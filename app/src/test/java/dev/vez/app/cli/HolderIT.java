@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.harness.ApiKeys;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,8 @@ final class HolderIT {
             VezServer.start(
                 TestConfig.with(
                     folder.resolve("data"), "auth.bootstrap_apikey_file=" + bootstrapKey));
-        VezClient root = connect(server, ROOT);
-        VezClient worker =
+        TestClient root = connect(server, ROOT);
+        TestClient worker =
             connect(server, ApiKeys.create(root, "worker-7", "consume:jobs").getKey())) {
       join(root.createQueue(new NewQueue("jobs", SCRIPT, "", Duration.ofMinutes(1))));
       join(root.createQueue(NewQueue.named("other")));
@@ -54,7 +54,7 @@ final class HolderIT {
       try (Consumer _ =
           worker.subscribe(
               "jobs",
-              SubscribeOptions.DEFAULT,
+              ConsumeOptions.DEFAULT,
               _ -> {
                 started.countDown();
                 end.await();
@@ -92,8 +92,8 @@ final class HolderIT {
     }
   }
 
-  private static VezClient connect(VezServer server, String apiKey) {
-    return VezClient.of(
+  private static TestClient connect(VezServer server, String apiKey) {
+    return TestClient.of(
         new BrokerAddress("127.0.0.1", server.port()), ClientOptions.DEFAULT.withApiKey(apiKey));
   }
 }

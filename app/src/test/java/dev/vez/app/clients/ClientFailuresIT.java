@@ -9,11 +9,9 @@ import com.google.protobuf.Value;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.Elapse;
 import dev.vez.app.harness.LinkProxy;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Job;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import java.io.IOException;
@@ -25,7 +23,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -65,8 +62,8 @@ final class ClientFailuresIT extends SharedBroker {
       assertThat(driver.publish("reuse", queue, Map.of(), lines)).isEmpty();
     }
 
-    List<ReceivedMessage> messages = take(queue, lines.size());
-    assertThat(messages).map(each -> each.payload().toStringUtf8()).isEqualTo(lines);
+    List<Job> messages = client.take(queue, lines.size());
+    assertThat(messages).map(Job::text).isEqualTo(lines);
     assertThat(messages).map(each -> "line " + each.headers().get("index")).isEqualTo(lines);
   }
 
@@ -78,7 +75,7 @@ final class ClientFailuresIT extends SharedBroker {
       var _ = publish(driver, queue, Map.of("delay_ms", "-3600000"));
     }
 
-    assertThat(take(queue, 1)).hasSize(1);
+    assertThat(client.take(queue, 1)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -183,7 +180,7 @@ final class ClientFailuresIT extends SharedBroker {
       Conditions.await(() -> stats(queue).getDepth() == 0);
       assertThat(driver.events("finished")).hasSize(1);
     }
-    assertThat(take(queue + ".dlq", failures.size()))
+    assertThat(client.take(queue + ".dlq", failures.size()))
         .allMatch(each -> each.headers().getOrDefault("vez-attempts", "").contains("nacked"))
         .map(each -> each.headers().get("fails_with"))
         .containsExactlyInAnyOrderElementsOf(failures);
@@ -207,11 +204,10 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
-  /** If it released the message, the job could run twice at the same time. */
   @ParameterizedTest
   @EnumSource
-  void shouldLogAndNotSettleAJobThatOutlastsTheShutdownTimeout(Language language) throws Exception {
-    String queue = createQueue(language, "abandoned", LONG_LEASE);
+  void shouldLogAndReleaseAJobThatIgnoresTheShutdown(Language language) throws Exception {
+    String queue = createQueue(language, "ignoring", LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
       String id = publish(driver, queue, Map.of("blocks_ms", "600000"));
       driver.consume(queue, 1);
@@ -219,11 +215,10 @@ final class ClientFailuresIT extends SharedBroker {
 
       driver.terminate();
 
-      driver.awaitLog("abandoned", id);
-      Conditions.await(() -> stats(queue).getActiveConsumers() == 0);
-      Elapse.of(Duration.ofMillis(500));
-      assertThat(stats(queue).getInFlight()).isOne();
+      driver.awaitLog("ignores the stop signal", id);
+      var _ = driver.awaitExit();
     }
+    assertThat(client.take(queue, 1).getFirst().attempts()).isZero();
   }
 
   @ParameterizedTest
@@ -259,7 +254,7 @@ final class ClientFailuresIT extends SharedBroker {
       driver.await("started", "job");
 
       driver.signal("STOP");
-      assertThat(take(queue, 1)).map(ReceivedMessage::id).containsExactly(id);
+      assertThat(client.take(queue, 1)).map(Job::id).containsExactly(id);
       driver.signal("CONT");
 
       driver.awaitLog("lost the lease", id);
@@ -304,17 +299,5 @@ final class ClientFailuresIT extends SharedBroker {
 
   private GetStatsResponse stats(String queue) {
     return join(client.queueStats(queue));
-  }
-
-  private List<ReceivedMessage> take(String queue, int count) {
-    List<ReceivedMessage> taken = new CopyOnWriteArrayList<>();
-    try (Consumer _ =
-        client.subscribe(
-            queue,
-            SubscribeOptions.DEFAULT.withLimit(count),
-            delivery -> taken.add(delivery.message()))) {
-      Conditions.await(() -> taken.size() == count);
-    }
-    return taken;
   }
 }

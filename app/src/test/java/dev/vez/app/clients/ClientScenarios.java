@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.Struct;
 import dev.vez.app.harness.ApiKeys;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
@@ -14,12 +16,8 @@ import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Job;
 import dev.vez.client.TlsOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
 import java.io.IOException;
@@ -61,7 +59,7 @@ abstract class ClientScenarios {
   private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
   private Path folder;
   private String addresses;
-  private VezClient root;
+  private TestClient root;
 
   /** Starts the brokers. Returns their ports. */
   abstract List<Integer> startBrokers();
@@ -80,7 +78,7 @@ abstract class ClientScenarios {
         startBrokers().stream().map(port -> new BrokerAddress("localhost", port, true)).toList();
     addresses = String.join(",", brokers.stream().map(BrokerAddress::toString).toList());
     root =
-        VezClient.of(
+        TestClient.of(
             brokers,
             ClientOptions.DEFAULT
                 .withTls(new TlsOptions(folder.resolve("ca.pem"), null, null))
@@ -150,7 +148,7 @@ abstract class ClientScenarios {
     assertThat(driver.publish("single", queue, Map.of("fails", "no such file"), List.of("poison")))
         .isEmpty();
 
-    ReceivedMessage letter = take(queue + ".dlq");
+    Job letter = take(queue + ".dlq");
     assertThat(letter.headers().get("vez-failure")).contains("no such file");
     assertThat(driver.events("started").stream().filter("poison"::equals)).hasSize(2);
   }
@@ -192,9 +190,9 @@ abstract class ClientScenarios {
     driver.cancel(queue, "tomorrow");
     driver.await("cancelled", "NOT_FOUND");
 
-    ReceivedMessage message = take(queue);
-    assertThat(message.payload().toStringUtf8()).isEqualTo("soon");
-    assertThat(message.leasedAt()).isAfterOrEqualTo(before.plusMillis(500));
+    Job message = take(queue);
+    assertThat(message.text()).isEqualTo("soon");
+    assertThat(Instant.now()).isAfterOrEqualTo(before.plusMillis(500));
     assertThat(depth(queue)).isZero();
   }
 
@@ -304,18 +302,11 @@ abstract class ClientScenarios {
     return join(root.queueStats(queue)).getDepth();
   }
 
-  private ReceivedMessage take(String queue) {
-    CompletableFuture<ReceivedMessage> taken = new CompletableFuture<>();
-    try (Consumer _ =
-        root.subscribe(
-            queue,
-            SubscribeOptions.DEFAULT.withLimit(1),
-            delivery -> taken.complete(delivery.message()))) {
-      return taken.join();
-    }
+  private Job take(String queue) {
+    return root.take(queue, 1).getFirst();
   }
 
-  final VezClient root() {
+  final TestClient root() {
     return root;
   }
 }

@@ -2,17 +2,19 @@ package dev.vez.app.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.harness.BrokerProcess;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.DeliveryHandler;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Job;
+import dev.vez.client.JobHandler;
+import dev.vez.client.Message;
+import dev.vez.client.Pause;
+import dev.vez.client.Permanent;
 import dev.vez.client.Producer;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SentMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.Published;
+import dev.vez.client.RetryAfter;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
@@ -27,7 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -49,11 +51,11 @@ class JavaClientPropertiesIT {
 
   private static final String QUEUE = "random";
 
-  private final BlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
-  private final BlockingQueue<DeliveryHandler> handlers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Job> received = new LinkedBlockingQueue<>();
+  private final BlockingQueue<JobHandler> handlers = new LinkedBlockingQueue<>();
   private Path folder;
   private BrokerProcess broker;
-  private VezClient client;
+  private TestClient client;
   private Producer producer;
   private Consumer worker;
 
@@ -61,17 +63,17 @@ class JavaClientPropertiesIT {
   void start() throws IOException {
     folder = Files.createTempDirectory("vez");
     broker = BrokerProcess.startServing(folder);
-    client = VezClient.of(broker.address());
+    client = TestClient.of(broker.address());
     client.createQueue(NewQueue.named(QUEUE)).toCompletableFuture().join();
     client.setConfig("queue." + QUEUE + ".max_attempts", "1").toCompletableFuture().join();
     producer = client.producer();
     worker =
         client.subscribe(
             QUEUE,
-            SubscribeOptions.DEFAULT,
-            delivery -> {
-              received.add(delivery.message());
-              handlers.take().handle(delivery);
+            ConsumeOptions.DEFAULT,
+            job -> {
+              received.add(job);
+              handlers.take().handle(job);
             });
   }
 
@@ -91,19 +93,19 @@ class JavaClientPropertiesIT {
   void shouldDeliverUnchangedOrRejectAndKeepWorking(
       @ForAll byte[] payload,
       @ForAll("headers") Map<String, String> headers,
-      @ForAll("options") Supplier<SendOptions> options,
-      @ForAll("handlers") DeliveryHandler handler)
+      @ForAll("options") UnaryOperator<Message> options,
+      @ForAll("handlers") JobHandler handler)
       throws InterruptedException {
     Statistics.coverage(
         coverage -> {
           coverage.check("delivered").percentage(percent -> percent > 15);
           coverage.check("rejected").percentage(percent -> percent > 5);
         });
-    SentMessage sent;
+    Published sent;
     try {
       sent =
           producer
-              .send(QUEUE, headers, ByteString.copyFrom(payload), options.get())
+              .send(QUEUE, options.apply(Message.of(payload).headers(headers)))
               .toCompletableFuture()
               .join();
     } catch (IllegalArgumentException | CompletionException failure) {
@@ -121,11 +123,11 @@ class JavaClientPropertiesIT {
     }
     handlers.add(handler);
 
-    ReceivedMessage message = received.poll(60, TimeUnit.SECONDS);
+    Job message = received.poll(60, TimeUnit.SECONDS);
     assertThat(message).isNotNull();
     assertThat(message.id()).isEqualTo(sent.id());
     assertThat(message.headers()).isEqualTo(headers);
-    assertThat(message.payload().toByteArray()).isEqualTo(payload);
+    assertThat(message.payload()).isEqualTo(payload);
     Conditions.await(this::isSettled);
     assertThat(worker.ended().toCompletableFuture()).isNotDone();
   }
@@ -142,7 +144,7 @@ class JavaClientPropertiesIT {
 
   /** Delays are short, and lives are long, or else they are out of range. */
   @Provide
-  Arbitrary<Supplier<SendOptions>> options() {
+  Arbitrary<UnaryOperator<Message>> options() {
     Duration forever = ChronoUnit.FOREVER.getDuration();
     Arbitrary<Duration> delays =
         mostly(
@@ -155,23 +157,23 @@ class JavaClientPropertiesIT {
     return Combinators.combine(texts(), texts(), delays, lives)
         .as(
             (key, name, delay, ttl) ->
-                () -> new SendOptions(key, delay, null, ttl, name, Duration.ZERO));
+                message -> message.idempotencyKey(key).name(name).delay(delay).ttl(ttl));
   }
 
   @Provide
-  Arbitrary<DeliveryHandler> handlers() {
+  Arbitrary<JobHandler> handlers() {
     Arbitrary<String> errors = mostly(texts(), texts().map(text -> text.repeat(10)));
-    return Combinators.combine(Arbitraries.integers().between(0, 5), errors, Arbitraries.longs())
+    return Combinators.combine(Arbitraries.integers().between(0, 6), errors, Arbitraries.longs())
         .as(
             (kind, text, number) ->
-                delivery -> {
+                job -> {
                   switch (kind) {
                     case 0 -> throw new IllegalStateException(text);
                     case 1 -> throw new OutOfMemoryError(text);
-                    case 2 -> delivery.nack(text).toCompletableFuture().join();
-                    case 3 -> delivery.done(Map.of(text, number)).toCompletableFuture().join();
-                    case 4 ->
-                        delivery.extend(Duration.ofMillis(number)).toCompletableFuture().join();
+                    case 2 -> throw new Permanent(text);
+                    case 3 -> job.used(text, number);
+                    case 4 -> throw new RetryAfter(Duration.ofMillis(number));
+                    case 5 -> throw new Pause(Duration.ofMillis(number), "unknown " + text);
                     default -> Thread.currentThread().interrupt();
                   }
                 });

@@ -1,6 +1,5 @@
 package dev.vez.app.clients;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
@@ -8,19 +7,19 @@ import com.google.protobuf.util.JsonFormat;
 import dev.vez.app.cli.support.Json;
 import dev.vez.app.config.LogFormat;
 import dev.vez.app.logging.Logs;
-import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.Producer;
-import dev.vez.client.ProducerOptions;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SentMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.TlsOptions;
+import dev.vez.client.ConsumeOptions;
+import dev.vez.client.Job;
+import dev.vez.client.Limits;
+import dev.vez.client.Message;
+import dev.vez.client.Pause;
+import dev.vez.client.Permanent;
+import dev.vez.client.Published;
+import dev.vez.client.RetryAfter;
+import dev.vez.client.Settings;
+import dev.vez.client.Snooze;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
-import dev.vez.protos.vez.v1.CancelResult;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
@@ -31,19 +30,19 @@ import io.opentelemetry.context.Scope;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.slf4j.event.Level;
 
 /** Runs the Java client for the conformance suite, as the drivers of the other languages do. */
@@ -53,73 +52,108 @@ final class JavaDriver {
 
   private JavaDriver() {}
 
+  /** The payload of messages that are published as JSON. */
+  public record Text(String text) {}
+
   public static void main(String[] args) throws IOException {
     Logs.start(Level.WARN, LogFormat.TEXT); // The command line's classes turn logging off.
-    List<BrokerAddress> addresses = BrokerAddress.parseAll(variable("VEZ_ADDR", ""));
-    Duration timeout = millis("DRIVER_TIMEOUT_MS", ProducerOptions.DEFAULT.timeout());
-    ClientOptions defaults = ClientOptions.DEFAULT;
-    ClientOptions options =
-        new ClientOptions(defaults.connectTimeout(), timeout, defaults.maxMessageBytes())
-            .withApiKey(variable("VEZ_API_KEY", ""));
-    String authorities = variable("VEZ_TLS_CA_CERT", "");
-    if (addresses.getFirst().secure() && !authorities.isEmpty()) {
-      options = options.withTls(new TlsOptions(Path.of(authorities), null, null));
-    }
-    VezClient client = VezClient.of(addresses, options);
-    Producer producer =
-        client.producer(
-            ProducerOptions.DEFAULT
-                .withTimeout(timeout)
-                .withIdempotency(Boolean.parseBoolean(variable("DRIVER_IDEMPOTENT", "true"))));
+    VezClient client =
+        VezClient.fromEnvironment(
+            ClientOptions.DEFAULT
+                .withTimeout(millis(System.getenv(), "DRIVER_TIMEOUT_MS", 30_000))
+                .withIdempotency(!"false".equals(System.getenv("DRIVER_IDEMPOTENT"))));
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      Struct command = parse(line);
       try {
-        switch (command.getFieldsOrThrow("do").getStringValue()) {
-          case "consume" -> consume(client, command);
-          case "cancel" -> cancel(client, command);
-          default -> publish(producer, command);
-        }
+        execute(client, parse(line));
       } catch (IllegalArgumentException invalid) {
         say(Map.of("rejected", "INVALID_ARGUMENT"));
+      } catch (VezException | CompletionException failure) {
+        say(Map.of("rejected", reasonOf(failure)));
       }
     }
     Runtime.getRuntime().halt(1); // The test has ended.
   }
 
-  private static String variable(String name, String otherwise) {
-    return System.getenv().getOrDefault(name, otherwise);
+  private static void execute(VezClient client, Struct command) {
+    String queue = text(command, "queue");
+    String tenant = text(command, "tenant");
+    switch (text(command, "do")) {
+      case "declare_queue" -> {
+        client.declareQueue(queue, settings(command));
+        say(Map.of("declared", queue));
+      }
+      case "declare_tenant" -> {
+        client.declareTenant(queue, tenant, settings(command));
+        say(Map.of("declared", tenant));
+      }
+      case "declare_limit" -> {
+        client.declareLimit(text(command, "limit"), settings(command));
+        say(Map.of("declared", text(command, "limit")));
+      }
+      case "cancel" ->
+          say(Map.of("cancelled", client.cancel(queue, tenant, text(command, "name")).name()));
+      case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
+      case "stop_job" -> {
+        client.stopJob(queue, text(command, "id"), command.getFieldsOrThrow("drop").getBoolValue());
+        say(Map.of("stopping", text(command, "id")));
+      }
+      case "consume" -> consume(client, queue, command);
+      default -> publish(client, queue, command);
+    }
   }
 
-  private static Duration millis(String name, Duration otherwise) {
-    String value = variable(name, "");
-    return value.isEmpty() ? otherwise : Duration.ofMillis(Long.parseLong(value));
+  private static String text(Struct object, String name) {
+    return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
   }
 
-  private static void cancel(VezClient client, Struct command) {
-    CancelResult result =
-        client
-            .cancel(
-                command.getFieldsOrThrow("queue").getStringValue(),
-                List.of(command.getFieldsOrThrow("name").getStringValue()))
-            .toCompletableFuture()
-            .join()
-            .getFirst();
-    say(Map.of("cancelled", result.name().replace("CANCEL_RESULT_", "")));
+  private static Duration millis(Map<String, String> values, String name, long otherwise) {
+    String value = values.get(name);
+    return Duration.ofMillis(value == null ? otherwise : Long.parseLong(value));
   }
 
-  private static void consume(VezClient client, Struct command) {
-    Consumer consumer =
-        client.subscribe(
-            command.getFieldsOrThrow("queue").getStringValue(),
-            SubscribeOptions.DEFAULT
-                .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
-                .withShutdownTimeout(
-                    millis("DRIVER_SHUTDOWN_MS", SubscribeOptions.DEFAULT.shutdownTimeout())),
-            JavaDriver::handle);
+  private static Settings settings(Struct command) {
+    Settings settings = Settings.of();
+    for (var each :
+        command.getFieldsOrThrow("settings").getStructValue().getFieldsMap().entrySet()) {
+      Value value = each.getValue();
+      int number = (int) value.getNumberValue();
+      settings =
+          switch (each.getKey()) {
+            case "visibility_timeout_ms" -> settings.visibilityTimeout(Duration.ofMillis(number));
+            case "timeout_ms" -> settings.timeout(Duration.ofMillis(number));
+            case "max_attempts" -> settings.maxAttempts(number);
+            case "concurrency" -> settings.concurrency(number);
+            case "weight" -> settings.weight(number);
+            case "shared_limits" ->
+                settings.sharedLimits(
+                    value.getListValue().getValuesList().stream()
+                        .map(Value::getStringValue)
+                        .toArray(String[]::new));
+            case "per_tenant" ->
+                settings.perTenant(
+                    Limits.of()
+                        .concurrency(
+                            (int)
+                                value
+                                    .getStructValue()
+                                    .getFieldsOrThrow("concurrency")
+                                    .getNumberValue()));
+            default -> throw new IllegalStateException("Unknown setting " + each.getKey());
+          };
+    }
+    return settings;
+  }
+
+  private static void consume(VezClient client, String queue, Struct command) {
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT
+            .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
+            .withShutdownTimeout(millis(System.getenv(), "DRIVER_SHUTDOWN_MS", 20_000));
     var _ =
-        consumer
+        client
+            .consume(queue, options, JavaDriver::handle)
             .ended()
             .whenComplete(
                 (_, failure) -> {
@@ -129,28 +163,55 @@ final class JavaDriver {
                 });
   }
 
-  private static void handle(Delivery delivery) throws InterruptedException {
-    String name = delivery.message().payload().toStringUtf8();
-    Map<String, String> headers = delivery.message().headers();
+  private static void handle(Job job) throws InterruptedException {
+    Map<String, String> headers = job.headers();
+    String name = headers.containsKey("json") ? job.json(Text.class).text() : job.text();
     STARTED.incrementAndGet();
     say(
         Map.of(
-            "started",
-            name,
-            "attempts",
-            delivery.message().attempts(),
-            "tenant",
-            headers.getOrDefault("tenant", ""),
-            "trace",
-            currentTrace()));
+            "started", name,
+            "attempts", job.attempts(),
+            "last_attempt", job.isLastAttempt(),
+            "tenant", job.tenant(),
+            "trace", currentTrace()));
     while (STARTED.get() < Integer.parseInt(headers.getOrDefault("together", "0"))) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
-    TimeUnit.MILLISECONDS.sleep(Integer.parseInt(headers.getOrDefault("takes_ms", "0")));
+    TimeUnit.MILLISECONDS.sleep(millis(headers, "takes_ms", 0).toMillis());
     new CompletableFuture<Void>() // Unlike sleep, join ignores interruption.
-        .completeOnTimeout(
-            null, Long.parseLong(headers.getOrDefault("blocks_ms", "0")), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, millis(headers, "blocks_ms", 0).toMillis(), TimeUnit.MILLISECONDS)
         .join();
+    if (headers.containsKey("awaits_stop")) {
+      awaitStop(job, name);
+    }
+    fail(headers);
+    say(Map.of("finished", name));
+  }
+
+  private static void awaitStop(Job job, String name) {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException stopped) {
+      String reason = job.stopReason().orElseThrow().name().toLowerCase(Locale.ROOT);
+      say(Map.of("stopped", name, "reason", reason));
+    }
+    if (!"return".equals(job.headers().get("awaits_stop"))) {
+      job.checkStop();
+    }
+  }
+
+  private static void fail(Map<String, String> headers) {
+    Duration duration = millis(headers, "verdict_ms", 0);
+    switch (headers.getOrDefault("verdict", "")) {
+      case "retry_after" -> throw new RetryAfter(duration);
+      case "snooze" -> throw new Snooze(duration);
+      case "pause" -> throw new Pause(duration, headers.getOrDefault("limit", ""));
+      case "permanent" -> throw new Permanent("bad request");
+      default -> {}
+    }
+    if (headers.containsKey("fails")) {
+      throw new IllegalStateException(headers.get("fails"));
+    }
     switch (headers.getOrDefault("fails_with", "")) {
       case "invalid_text" -> throw new IllegalStateException("Ann " + (char) 0xD83D);
       case "huge_text" -> throw new IllegalStateException("\u20ac".repeat(3_500_000));
@@ -161,10 +222,6 @@ final class JavaDriver {
       }
       default -> {}
     }
-    if (headers.containsKey("fails")) {
-      throw new IllegalStateException(headers.get("fails"));
-    }
-    say(Map.of("finished", name));
   }
 
   private static final class Unprintable extends RuntimeException {
@@ -176,49 +233,50 @@ final class JavaDriver {
     }
   }
 
-  /** The producer always sends in batches, so all ways to publish are the same. */
-  private static void publish(Producer producer, Struct command) {
-    Map<String, String> headers =
-        command.getFieldsOrThrow("headers").getStructValue().getFieldsMap().entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey,
-                    each -> each.getValue().getStringValue(),
-                    (a, _) -> a,
-                    HashMap::new));
-    SendOptions options =
-        SendOptions.DEFAULT
-            .withDelay(Duration.ofMillis(Long.parseLong(headers.getOrDefault("delay_ms", "0"))))
-            .withName(headers.getOrDefault("name", ""))
-            .withIdempotencyKey(headers.getOrDefault("key", ""));
-    boolean reuses = command.getFieldsOrThrow("how").getStringValue().equals("reuse");
-    List<CompletionStage<SentMessage>> answers = new ArrayList<>();
-    try (Scope _ = trace(headers.getOrDefault("trace", "")).makeCurrent()) {
-      for (Value payload : command.getFieldsOrThrow("payloads").getListValue().getValuesList()) {
-        if (reuses) { // A ByteString is immutable, so only the map can be reused.
-          headers.put("index", Integer.toString(answers.size()));
-        }
-        answers.add(
-            producer.send(
-                command.getFieldsOrThrow("queue").getStringValue(),
-                headers,
-                ByteString.copyFromUtf8(payload.getStringValue()),
-                options));
+  private static void publish(VezClient client, String queue, Struct command) {
+    Map<String, String> headers = new HashMap<>();
+    command
+        .getFieldsOrThrow("headers")
+        .getStructValue()
+        .getFieldsMap()
+        .forEach((name, value) -> headers.put(name, value.getStringValue()));
+    String how = text(command, "how");
+    ByteBuffer buffer = ByteBuffer.allocate(1_024);
+    List<Message> messages = new ArrayList<>();
+    for (Value each : command.getFieldsOrThrow("payloads").getListValue().getValuesList()) {
+      Object payload = how.equals("json") ? new Text(each.getStringValue()) : each.getStringValue();
+      if (how.equals("reuse")) {
+        payload = buffer.clear().put(each.getStringValue().getBytes(StandardCharsets.UTF_8)).flip();
+        headers.put("index", Integer.toString(messages.size()));
       }
+      messages.add(message(payload, headers));
     }
-    headers.clear();
-    try {
-      List<SentMessage> sent =
-          answers.stream().map(each -> each.toCompletableFuture().join()).toList();
-      say(
-          Map.of(
-              "published",
-              sent.stream().map(SentMessage::id).toList(),
-              "duplicates",
-              sent.stream().map(SentMessage::isDuplicate).toList()));
-    } catch (CompletionException failure) {
-      say(Map.of("rejected", reasonOf(failure)));
+    List<Published> results;
+    try (Scope _ = trace(headers.getOrDefault("trace", "")).makeCurrent()) {
+      // publishAll uses send, so it also stands for a stream.
+      results =
+          how.equals("single")
+              ? messages.stream().map(each -> client.publish(queue, each)).toList()
+              : client.publishAll(queue, messages);
     }
+    say(
+        Map.of(
+            "published", results.stream().map(Published::id).toList(),
+            "duplicates", results.stream().map(Published::isDuplicate).toList()));
+  }
+
+  private static Message message(Object payload, Map<String, String> headers) {
+    Message message =
+        Message.of(payload)
+            .headers(headers)
+            .tenant(headers.getOrDefault("tenant", ""))
+            .name(headers.getOrDefault("name", ""))
+            .idempotencyKey(headers.getOrDefault("key", ""));
+    if (headers.containsKey("delay_ms")) {
+      message = message.delay(millis(headers, "delay_ms", 0));
+    }
+    String limit = headers.get("limit");
+    return limit == null ? message : message.limit(limit, 1);
   }
 
   private static String currentTrace() {
@@ -243,9 +301,11 @@ final class JavaDriver {
   }
 
   private static String reasonOf(Throwable failure) {
-    return failure.getCause() instanceof VezException known && !known.reason().isEmpty()
-        ? known.reason()
-        : failure.toString();
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof VezException known) {
+      return known.reason().isEmpty() ? known.code().name() : known.reason();
+    }
+    return failure.toString();
   }
 
   private static synchronized void say(Map<String, ?> event) {

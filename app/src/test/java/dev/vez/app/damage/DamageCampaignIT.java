@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.VezClient;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class DamageCampaignIT {
   void fill() {
     Path data = folder.resolve("data");
     try (VezServer server = VezServer.start(TestConfig.with(data));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       known = KnownMessages.fill(client);
       DataFolders.copy(data, folder.resolve("killed"));
     }
@@ -88,7 +88,7 @@ final class DamageCampaignIT {
   private Outcome outcome(Path copy) {
     Invocation check = Invocation.of("store", "check", "--data-dir", copy.toString());
     try (VezServer server = VezServer.start(TestConfig.with(copy));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       assertThat(known.missing(client)).isEmpty();
       assertThat(check.code()).as(check.err()).isZero();
       client

@@ -3,20 +3,17 @@ package dev.vez.app.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Messages that a broker has accepted, with their payloads, and how it delivers them later. */
@@ -32,19 +29,19 @@ final class KnownMessages {
   private final Map<String, ByteString> payloads = new HashMap<>();
 
   /** Creates queues, and sends messages of random sizes. Consumes and acks a few of them. */
-  static KnownMessages fill(VezClient client) {
+  static KnownMessages fill(TestClient client) {
     return fill(client, ProducerOptions.DEFAULT);
   }
 
   /**
-   * Like {@link #fill(VezClient)}, for a cluster: on a slow machine, it may change its leader
+   * Like {@link #fill(TestClient)}, for a cluster: on a slow machine, it may change its leader
    * meanwhile. Messages whose outcome is unknown are sent again.
    */
-  static KnownMessages fillCluster(VezClient client) {
+  static KnownMessages fillCluster(TestClient client) {
     return fill(client, ProducerOptions.DEFAULT.withIdempotency(true));
   }
 
-  private static KnownMessages fill(VezClient client, ProducerOptions options) {
+  private static KnownMessages fill(TestClient client, ProducerOptions options) {
     KnownMessages known = new KnownMessages();
     Random random = new Random(7);
     for (String queue : QUEUES) {
@@ -57,10 +54,13 @@ final class KnownMessages {
         ByteString body = ByteString.copyFrom(payload);
         String queue = QUEUES.get(i % QUEUES.size());
         known.payloads.put(
-            producer.sendAndWait(queue, Map.of("tenant", "t" + random.nextInt(9)), body), body);
+            producer
+                .publish(queue, Message.of(body).headers(Map.of("tenant", "t" + random.nextInt(9))))
+                .id(),
+            body);
       }
     }
-    for (ReceivedMessage acked : take(client, QUEUES.getFirst(), ACKED)) {
+    for (Job acked : take(client, QUEUES.getFirst(), ACKED)) {
       known.payloads.remove(acked.id());
     }
     return known;
@@ -72,14 +72,14 @@ final class KnownMessages {
    *
    * @return IDs of the messages that were not delivered
    */
-  List<String> missing(VezClient client) {
+  List<String> missing(TestClient client) {
     Map<String, ByteString> left = new HashMap<>(payloads);
     for (String queue : QUEUES) {
       long depth = join(client.queueStats(queue)).getDepth();
-      for (ReceivedMessage message : take(client, queue, Math.toIntExact(depth))) {
+      for (Job message : take(client, queue, Math.toIntExact(depth))) {
         assertThat(left.remove(message.id()))
             .as("payload of message %s, which must be delivered once", message.id())
-            .isEqualTo(message.payload());
+            .isEqualTo(ByteString.copyFrom(message.payload()));
       }
       assertThat(join(client.queueStats(queue)).getDepth()).isZero();
     }
@@ -87,18 +87,8 @@ final class KnownMessages {
   }
 
   /** Consumes and acks this many messages. */
-  private static List<ReceivedMessage> take(VezClient client, String queue, int count) {
-    Queue<ReceivedMessage> taken = new ConcurrentLinkedQueue<>();
-    if (count > 0) {
-      try (Consumer consumer =
-          client.subscribe(
-              queue,
-              SubscribeOptions.DEFAULT.withLimit(count),
-              delivery -> taken.add(delivery.message()))) {
-        join(consumer.ended());
-      }
-    }
-    return List.copyOf(taken);
+  private static List<Job> take(TestClient client, String queue, int count) {
+    return count == 0 ? List.of() : client.take(queue, count);
   }
 
   /** Waits longer than a lease lasts, because it outlives a change of the leader. */

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.protobuf.ByteString;
 import dev.vez.app.config.Config;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ final class MissingDataIT {
     Path data = folder.resolve("data");
     Path saved = folder.resolve("saved");
     try (VezServer server = VezServer.start(config(data, settings));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       for (int i = 0; i < MESSAGES; i++) {
         client.enqueue("orders", Map.of(), ByteString.EMPTY).toCompletableFuture().join();
@@ -105,7 +105,7 @@ final class MissingDataIT {
     Path copy = folder.resolve("intact");
     DataFolders.copy(saved, copy);
     try (VezServer server = VezServer.start(config(copy, settings));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       assertThat(client.queueStats("orders").toCompletableFuture().join().getDepth())
           .isEqualTo(MESSAGES);
     }

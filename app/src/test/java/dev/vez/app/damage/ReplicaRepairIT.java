@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.app.cli.Invocation;
 import dev.vez.app.config.Config;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.GetStatusRequest;
@@ -76,7 +76,7 @@ final class ReplicaRepairIT {
   private void shouldRebuildAfter(String library, int node, Consumer<Path> damage) {
     startAll(library);
     KnownMessages known;
-    try (VezClient client = client(2)) {
+    try (TestClient client = client(2)) {
       known = KnownMessages.fillCluster(client);
     }
     servers.get(node - 1).close();
@@ -86,7 +86,7 @@ final class ReplicaRepairIT {
 
     awaitEqualReplicas();
     assertThat(folder(node).resolve("damaged-1")).isDirectory();
-    try (VezClient client = client(node)) {
+    try (TestClient client = client(node)) {
       assertThat(known.missing(client)).isEmpty();
     }
   }
@@ -101,7 +101,7 @@ final class ReplicaRepairIT {
   void shouldLoseNothingWhateverIsDamagedOnOneNode() {
     startAll("ratis");
     KnownMessages known;
-    try (VezClient client = client(2)) {
+    try (TestClient client = client(2)) {
       known = KnownMessages.fillCluster(client);
     }
     for (int seed = 0; seed < 20; seed++) {
@@ -118,7 +118,7 @@ final class ReplicaRepairIT {
       }
       System.out.println("Repaired node " + node + " after " + damage);
     }
-    try (VezClient client = client(1)) {
+    try (TestClient client = client(1)) {
       assertThat(known.missing(client)).isEmpty();
     }
   }
@@ -157,7 +157,7 @@ final class ReplicaRepairIT {
     String last = "no status";
     while (System.nanoTime() - start < REPAIR_NANOS_MAX) {
       for (int node = 1; node <= NODES; node++) {
-        try (VezClient client = client(node)) {
+        try (TestClient client = client(node)) {
           GetStatusResponse status =
               client
                   .call(
@@ -188,8 +188,8 @@ final class ReplicaRepairIT {
         && states.size() == 1;
   }
 
-  private VezClient client(int node) {
-    return VezClient.of(new BrokerAddress("127.0.0.1", clientPorts.get(node - 1)));
+  private TestClient client(int node) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", clientPorts.get(node - 1)));
   }
 
   private final String secret = GeneratedSecret.create();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class SalvageIT {
   void fill() {
     data = folder.resolve("data");
     try (VezServer server = VezServer.start(TestConfig.with(data));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       known = KnownMessages.fill(client);
     }
   }
@@ -94,7 +94,7 @@ final class SalvageIT {
   void shouldReportEntriesThatAreLostWithTheEndOfTheLog() throws IOException {
     Path killed = folder.resolve("killed");
     try (VezServer server = VezServer.start(TestConfig.with(data));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       client.setConfig("only", "in the log").toCompletableFuture().join();
       DataFolders.copy(data, killed);
     }
@@ -148,7 +148,7 @@ final class SalvageIT {
 
   private List<String> missingIn(Path salvaged) {
     try (VezServer server = VezServer.start(TestConfig.with(salvaged));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       return known.missing(client);
     }
   }

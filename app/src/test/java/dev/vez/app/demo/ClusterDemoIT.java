@@ -3,9 +3,9 @@ package dev.vez.app.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class ClusterDemoIT {
       CompletableFuture<Invocation> running =
           CompletableFuture.supplyAsync(
               () -> Invocation.of("demo", "--nodes", "3", "--messages", "400"), aside);
-      try (VezClient thief = VezClient.of(addressOfANode(before))) {
+      try (TestClient thief = TestClient.of(addressOfANode(before))) {
         steal(thief, running::isDone);
       }
 
@@ -77,7 +77,7 @@ final class ClusterDemoIT {
     }
   }
 
-  private static void steal(VezClient thief, BooleanSupplier isTooLate) {
+  private static void steal(TestClient thief, BooleanSupplier isTooLate) {
     AtomicBoolean hasStolen = new AtomicBoolean();
     while (!hasStolen.get() && !isTooLate.getAsBoolean()) {
       try (Consumer consumer =

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.LinkProxy;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.Programs;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
@@ -14,9 +16,7 @@ import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
 import dev.vez.client.TlsOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
@@ -73,7 +73,7 @@ final class ExamplesIT {
   private VezServer server;
 
   @SuppressWarnings("NullAway.Init")
-  private VezClient client;
+  private TestClient client;
 
   @BeforeEach
   void start() throws IOException {
@@ -89,7 +89,7 @@ final class ExamplesIT {
                 "server.max_message_bytes=" + 8 * 1024 * 1024,
                 "auth.bootstrap_apikey_file=" + write("api.key", API_KEY)));
     client =
-        VezClient.of(
+        TestClient.of(
             new BrokerAddress("localhost", server.port()).secured(),
             ClientOptions.DEFAULT
                 .withTls(new TlsOptions(authorities, null, null))
@@ -237,7 +237,7 @@ final class ExamplesIT {
   /** Moves the message that the worker has left to another broker. */
   private void checkForwarding(List<String> program) throws IOException {
     try (VezServer other = VezServer.start(TestConfig.with(folder.resolve("other")));
-        VezClient target = VezClient.of(new BrokerAddress("localhost", other.port()))) {
+        TestClient target = TestClient.of(new BrokerAddress("localhost", other.port()))) {
       target.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       Process forwarding =
           start(
@@ -252,7 +252,7 @@ final class ExamplesIT {
     }
   }
 
-  private static long depth(VezClient broker) {
+  private static long depth(TestClient broker) {
     return broker.queueStats("orders").toCompletableFuture().join().getDepth();
   }
 

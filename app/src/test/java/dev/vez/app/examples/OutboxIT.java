@@ -3,13 +3,13 @@ package dev.vez.app.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,7 +102,7 @@ final class OutboxIT {
 
     List<String> received = new CopyOnWriteArrayList<>();
     try (VezServer broker = VezServer.start(TestConfig.with(folder.resolve("broker")));
-        VezClient client = VezClient.of(new BrokerAddress("localhost", broker.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("localhost", broker.port()))) {
       client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       List<Process> relays = new CopyOnWriteArrayList<>();
       for (int i = 0; i < 2; i++) {
@@ -111,9 +111,9 @@ final class OutboxIT {
       Consumer consumer =
           client.subscribe(
               "orders",
-              SubscribeOptions.DEFAULT,
-              delivery -> {
-                received.add(delivery.message().payload().toStringUtf8());
+              ConsumeOptions.DEFAULT,
+              job -> {
+                received.add(job.text());
                 // The relay has not deleted this message yet, or has just done so.
                 if (random.nextInt(MESSAGES_PER_KILL) == 0) {
                   relays.get(random.nextInt(2)).destroyForcibly();

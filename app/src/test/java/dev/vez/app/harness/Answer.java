@@ -38,8 +38,7 @@ public enum Answer {
             default -> UNEXPECTED;
           };
       case CANCELLED, DEADLINE_EXCEEDED -> UNKNOWN;
-      case OK,
-          UNKNOWN,
+      case UNKNOWN,
           INVALID_ARGUMENT,
           ALREADY_EXISTS,
           PERMISSION_DENIED,

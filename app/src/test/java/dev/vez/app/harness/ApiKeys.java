@@ -1,6 +1,5 @@
 package dev.vez.app.harness;
 
-import dev.vez.client.VezClient;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.fila.v1.CreateApiKeyRequest;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
@@ -19,7 +18,7 @@ public final class ApiKeys {
    *
    * @param permissions for example {@code consume:orders}
    */
-  public static CreateApiKeyResponse create(VezClient root, String name, String... permissions) {
+  public static CreateApiKeyResponse create(TestClient root, String name, String... permissions) {
     CreateApiKeyResponse key =
         call(
             root,
@@ -37,14 +36,14 @@ public final class ApiKeys {
   }
 
   /** Creates a key that may do everything. */
-  public static CreateApiKeyResponse createSuperadmin(VezClient root, String name) {
+  public static CreateApiKeyResponse createSuperadmin(TestClient root, String name) {
     return call(
         root,
         FilaAdminGrpc.getCreateApiKeyMethod(),
         CreateApiKeyRequest.newBuilder().setName(name).setIsSuperadmin(true).build());
   }
 
-  public static void revoke(VezClient root, String keyId) {
+  public static void revoke(TestClient root, String keyId) {
     var _ =
         call(
             root,
@@ -52,7 +51,7 @@ public final class ApiKeys {
             RevokeApiKeyRequest.newBuilder().setKeyId(keyId).build());
   }
 
-  private static <Q, R> R call(VezClient root, MethodDescriptor<Q, R> method, Q request) {
+  private static <Q, R> R call(TestClient root, MethodDescriptor<Q, R> method, Q request) {
     return root.call(method, request).toCompletableFuture().join();
   }
 }

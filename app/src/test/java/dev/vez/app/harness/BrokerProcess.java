@@ -4,7 +4,6 @@ import dev.vez.app.DemoNode;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -189,7 +188,7 @@ public final class BrokerProcess implements AutoCloseable {
   public Duration awaitServing(Duration limit) {
     awaitPort(limit);
     while (true) {
-      try (VezClient client = VezClient.of(address, probe)) {
+      try (TestClient client = TestClient.of(address, probe)) {
         var _ = client.listQueues().toCompletableFuture().join();
         servingAfter = sinceStart();
         return servingAfter;

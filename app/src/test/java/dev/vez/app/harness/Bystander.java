@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.time.Duration;
 import java.util.Map;
@@ -49,7 +47,7 @@ public final class Bystander implements AutoCloseable {
   private static final Duration GIVE_UP = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  private final VezClient client;
+  private final TestClient client;
   private final String queue;
   private final BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
   private final Consumer consumer;
@@ -62,7 +60,7 @@ public final class Bystander implements AutoCloseable {
   private volatile long waitingSince = System.nanoTime();
   private volatile @Nullable Exception failure;
 
-  private Bystander(VezClient client, String queue) {
+  private Bystander(TestClient client, String queue) {
     this.client = client;
     this.queue = queue;
     client.createQueue(NewQueue.named(queue)).toCompletableFuture().join();
@@ -85,7 +83,7 @@ public final class Bystander implements AutoCloseable {
 
   /** Likewise, with an API key or TLS. */
   public static Bystander start(BrokerAddress address, String queue, ClientOptions options) {
-    Bystander bystander = new Bystander(VezClient.of(address, options), queue);
+    Bystander bystander = new Bystander(TestClient.of(address, options), queue);
     bystander.thread.start();
     bystander.awaitRounds(1);
     bystander.slowestNanos = 0;

@@ -1,6 +1,5 @@
 package dev.vez.app.harness;
 
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +38,7 @@ public final class Drain {
 
   private static void empty(
       Workload workload, Endpoint endpoint, List<String> queues, Duration limit) {
-    try (VezClient client = VezClient.of(endpoint.address())) {
+    try (TestClient client = TestClient.of(endpoint.address())) {
       for (String queue : queues) {
         workload.consume(queue, Habits.DILIGENT);
       }
@@ -50,7 +49,7 @@ public final class Drain {
   }
 
   /** Returns false also if there is no leader to ask. */
-  private static boolean isEmpty(VezClient client, String queue) {
+  private static boolean isEmpty(TestClient client, String queue) {
     try {
       return depth(client, queue) == 0;
     } catch (CompletionException failure) {
@@ -62,7 +61,7 @@ public final class Drain {
   }
 
   /** Number of pending and in-flight messages. */
-  public static long depth(VezClient client, String queue) {
+  public static long depth(TestClient client, String queue) {
     return client.queueStats(queue).toCompletableFuture().join().getDepth();
   }
 }

@@ -2,7 +2,6 @@ package dev.vez.app.harness;
 
 import com.google.protobuf.ByteString;
 import dev.vez.client.Consumer;
-import dev.vez.client.VezClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -38,14 +37,14 @@ final class Heartbeat implements Worker {
   public void run() throws InterruptedException {
     Endpoint endpoint = directory.awaitOther(null);
     while (endpoint != null) {
-      try (VezClient client = VezClient.of(endpoint.address())) {
+      try (TestClient client = TestClient.of(endpoint.address())) {
         beat(client, endpoint.incarnation());
       }
       endpoint = directory.awaitOther(endpoint);
     }
   }
 
-  private void beat(VezClient client, int incarnation) throws InterruptedException {
+  private void beat(TestClient client, int incarnation) throws InterruptedException {
     AtomicReference<Pulse> awaited = new AtomicReference<>(new Pulse());
     try (Consumer consumer =
         client.consume(

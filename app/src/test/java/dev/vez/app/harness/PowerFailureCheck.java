@@ -3,7 +3,6 @@ package dev.vez.app.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -38,7 +37,7 @@ public final class PowerFailureCheck {
    *
    * @param dataFolder of a node that must have every accepted message
    */
-  public static void run(VezClient client, String queue, Path dataFolder) throws IOException {
+  public static void run(TestClient client, String queue, Path dataFolder) throws IOException {
     Assumptions.assumeTrue(
         reportsUnsyncedPages(dataFolder), "needs Linux and a file system on a disk");
     for (int i = 0; i < 5; i++) {

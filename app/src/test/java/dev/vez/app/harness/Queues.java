@@ -1,8 +1,6 @@
 package dev.vez.app.harness;
 
 import dev.vez.app.harness.ProducerSpec.Sizes;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.time.Duration;
 
 /** Creates the queues of the tests. */
@@ -12,7 +10,7 @@ public final class Queues {
 
   /** Creates a queue whose messages name their fairness key in a header. */
   public static void create(BrokerProcess broker, String queue, Duration visibility) {
-    try (VezClient client = VezClient.of(broker.address())) {
+    try (TestClient client = TestClient.of(broker.address())) {
       var _ =
           client.createQueue(RecordingClient.queue(queue, visibility)).toCompletableFuture().join();
     }
@@ -20,7 +18,7 @@ public final class Queues {
 
   /** Creates the queue of the {@link Heartbeat}. */
   public static void createForHeartbeat(BrokerProcess broker) {
-    try (VezClient client = VezClient.of(broker.address())) {
+    try (TestClient client = TestClient.of(broker.address())) {
       var _ = client.createQueue(NewQueue.named(Heartbeat.QUEUE)).toCompletableFuture().join();
     }
   }

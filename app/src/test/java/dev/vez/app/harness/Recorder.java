@@ -2,7 +2,6 @@ package dev.vez.app.harness;
 
 import dev.vez.app.harness.Event.Settling;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.ReceivedMessage;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;

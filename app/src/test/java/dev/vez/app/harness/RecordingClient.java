@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.harness.Event.Settling;
 import dev.vez.app.harness.ProducerSpec.Sizes;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -33,14 +31,14 @@ public final class RecordingClient implements AutoCloseable {
 
   private final Recorder recorder;
   private final Endpoint endpoint;
-  private final VezClient client;
+  private final TestClient client;
   private final int session;
   private int lastSequence;
 
   RecordingClient(Recorder recorder, Endpoint endpoint) {
     this.recorder = recorder;
     this.endpoint = endpoint;
-    this.client = VezClient.of(endpoint.address(), recorder.clientOptions());
+    this.client = TestClient.of(endpoint.address(), recorder.clientOptions());
     this.session = recorder.nextSession();
   }
 

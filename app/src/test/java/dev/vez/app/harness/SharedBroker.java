@@ -1,6 +1,5 @@
 package dev.vez.app.harness;
 
-import dev.vez.client.VezClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -12,12 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class SharedBroker {
 
   protected BrokerProcess broker;
-  protected VezClient client;
+  protected TestClient client;
 
   @BeforeAll
   protected final void startBroker(@TempDir Path folder) {
     broker = BrokerProcess.startServing(folder);
-    client = VezClient.of(broker.address());
+    client = TestClient.of(broker.address());
   }
 
   @AfterAll

@@ -1,6 +1,5 @@
 package dev.vez.app.harness;
 
-import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.ClusterNode;
 import dev.vez.protos.vez.v1.GetStatusRequest;
@@ -70,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
     if (!member.isUp()) {
       return Optional.empty();
     }
-    try (VezClient client = VezClient.of(member.process().address(), member.process().probe())) {
+    try (TestClient client = TestClient.of(member.process().address(), member.process().probe())) {
       return Optional.of(
           client
               .call(ClusterAdminGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())

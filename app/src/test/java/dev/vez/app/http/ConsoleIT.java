@@ -6,15 +6,15 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.Job;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,7 +85,7 @@ final class ConsoleIT {
   @Test
   void shouldShowToEverybodyWhoWaitsAndWhy() throws IOException, InterruptedException {
     try (VezServer server = start("data", "http.listen_addr=127.0.0.1:0", "console.actions=true");
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
         ApiClient api = new ApiClient(server.httpPort());
         Browser browser = new Browser(profile)) {
       client
@@ -103,9 +103,7 @@ final class ConsoleIT {
       for (int i = 0; i < WORKERS; i++) {
         workers.add(
             client.subscribe(
-                "jobs",
-                SubscribeOptions.DEFAULT.withPrefetch(1),
-                delivery -> work(client, delivery)));
+                "jobs", ConsumeOptions.DEFAULT.withPrefetch(1), job -> work(client, job)));
       }
 
       browser.show(1240, 1180, "light");
@@ -133,8 +131,8 @@ final class ConsoleIT {
     }
   }
 
-  private static void work(VezClient client, Delivery delivery) {
-    String tenant = delivery.message().headers().getOrDefault("tenant", "");
+  private static void work(TestClient client, Job job) {
+    String tenant = job.headers().getOrDefault("tenant", "");
     Elapse.of(tenant.equals("acme") ? JOB_OF_ACME : JOB);
     if (tenant.equals("umbrella")) {
       throw new IllegalStateException("HTTP 503");
@@ -142,7 +140,7 @@ final class ConsoleIT {
     send(client, tenant, 1);
   }
 
-  private static void send(VezClient client, String tenant, int count) {
+  private static void send(TestClient client, String tenant, int count) {
     Map<String, String> headers =
         tenant.equals("hooli")
             ? Map.of("tenant", tenant, "model", "llm")

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.Job;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class ConsoleIncidentIT {
     try (VezServer server =
             VezServer.start(
                 TestConfig.with(folder, "http.listen_addr=127.0.0.1:0", "console.actions=true"));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
         Browser browser = new Browser(profile)) {
       client
           .createQueue(new NewQueue(QUEUE, WRONG_SCRIPT, "", Duration.ofSeconds(30)))
@@ -69,7 +69,7 @@ final class ConsoleIncidentIT {
       send(client, "acme", FLOOD);
       send(client, "acme-eu", ORDERS);
       try (Consumer _ =
-          client.subscribe(QUEUE, SubscribeOptions.DEFAULT.withPrefetch(1), this::work)) {
+          client.subscribe(QUEUE, ConsumeOptions.DEFAULT.withPrefetch(1), this::work)) {
         browser.open("http://localhost:" + server.httpPort());
 
         // Which tenant, and what has it sent?
@@ -121,8 +121,8 @@ final class ConsoleIncidentIT {
     }
   }
 
-  private void work(Delivery delivery) {
-    String tenant = delivery.message().headers().getOrDefault("tenant", "");
+  private void work(Job job) {
+    String tenant = job.headers().getOrDefault("tenant", "");
     deliveries.computeIfAbsent(tenant, _ -> new AtomicInteger()).incrementAndGet();
     Elapse.of(JOB);
   }
@@ -131,7 +131,7 @@ final class ConsoleIncidentIT {
     return deliveries.getOrDefault(tenant, new AtomicInteger()).get();
   }
 
-  private static void send(VezClient client, String tenant, int count) {
+  private static void send(TestClient client, String tenant, int count) {
     IntStream.range(0, count)
         .mapToObj(_ -> client.enqueue(QUEUE, Map.of("tenant", tenant), ByteString.EMPTY))
         .toList()

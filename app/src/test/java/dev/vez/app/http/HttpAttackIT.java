@@ -7,11 +7,11 @@ import static dev.vez.app.http.ApiClient.RECEIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -84,7 +84,7 @@ final class HttpAttackIT {
   /** Starts long polls, and waits until the broker has them. */
   private void waitForMessages(int connections) throws IOException {
     String request = "{\"queue\": \"jobs\", \"waitMs\": 20000}";
-    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+    try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       client.createQueue(NewQueue.named("jobs")).toCompletableFuture().join();
       for (int i = 0; i < connections; i++) {
         send(

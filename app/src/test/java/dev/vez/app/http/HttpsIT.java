@@ -4,6 +4,8 @@ import static dev.vez.app.http.HttpAttackIT.sendAByteOnEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.app.tls.CertificateAuthority;
@@ -12,9 +14,7 @@ import dev.vez.app.tls.PemFile;
 import dev.vez.app.tls.TrustManagers;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
 import dev.vez.client.TlsOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
@@ -145,8 +145,8 @@ final class HttpsIT {
             folder.resolve("ca.pem"),
             write("app.pem", PemFile.of(app.certificate())),
             write("app.key", PemFile.of(app.key())));
-    try (VezClient other =
-            VezClient.of(
+    try (TestClient other =
+            TestClient.of(
                 new BrokerAddress("localhost", server.port()).secured(),
                 ClientOptions.DEFAULT.withTls(tls));
         HttpClient client = client(app)) {
@@ -173,7 +173,7 @@ final class HttpsIT {
     }
   }
 
-  private static int consumers(VezClient client) {
+  private static int consumers(TestClient client) {
     return client.queueStats("jobs").toCompletableFuture().join().getActiveConsumers();
   }
 }

@@ -5,9 +5,9 @@ import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class ApiKeyAttackIT {
                     .withJvmFlags("-Xmx384m", "-XX:MaxDirectMemorySize=64m")
                     .withSettings(Map.of("auth.bootstrap_apikey", '"' + ROOT + '"')),
                 START_MAX);
-        VezClient root = VezClient.of(broker.address(), ClientOptions.DEFAULT.withApiKey(ROOT))) {
+        TestClient root = TestClient.of(broker.address(), ClientOptions.DEFAULT.withApiKey(ROOT))) {
       root.createQueue(NewQueue.named("none")).toCompletableFuture().join();
       String greedy = createKey(root, "greedy");
       ClientOptions modest = ClientOptions.DEFAULT.withApiKey(createKey(root, "modest"));
@@ -78,7 +78,7 @@ class ApiKeyAttackIT {
     }
   }
 
-  private static String createKey(VezClient root, String name) {
+  private static String createKey(TestClient root, String name) {
     return ApiKeys.create(root, name, "produce:*", "consume:*", "admin:*").getKey();
   }
 }

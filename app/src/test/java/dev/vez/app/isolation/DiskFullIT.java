@@ -8,12 +8,13 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
@@ -70,7 +71,7 @@ final class DiskFullIT {
 
   private void fillAndDrain(int payloadBytes, int diskMib) {
     try (BrokerProcess broker = BrokerProcess.startServing(smallDisk(diskMib), LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       create(client, QUEUE);
       fillQuietQueue(client);
       long accepted = fillDisk(client, payloadBytes);
@@ -90,7 +91,7 @@ final class DiskFullIT {
   @Test
   void shouldAcceptMessagesAgainOnceTheQueueIsDeleted() {
     try (BrokerProcess broker = BrokerProcess.startServing(smallDisk(288), LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       create(client, QUEUE);
       create(client, QUIET_QUEUE);
       long accepted = fillDisk(client, 100_000);
@@ -120,7 +121,7 @@ final class DiskFullIT {
     try {
       Path filler = disk.resolve("of-another-program");
       try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-          VezClient client = VezClient.of(broker.address())) {
+          TestClient client = TestClient.of(broker.address())) {
         create(client, QUEUE);
         assertThat(isAccepted(client, QUEUE)).isTrue();
         fill(filler);
@@ -132,7 +133,7 @@ final class DiskFullIT {
       fill(filler);
 
       try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-          VezClient client = VezClient.of(broker.address())) {
+          TestClient client = TestClient.of(broker.address())) {
         drain(client);
         Files.delete(filler);
         Conditions.await(() -> isAccepted(client, QUEUE));
@@ -176,15 +177,15 @@ final class DiskFullIT {
                 "storage.disk_reserve_bytes", Long.toString(RESERVE_MIB * MIB)));
   }
 
-  private static void create(VezClient client, String queue) {
+  private static void create(TestClient client, String queue) {
     join(client.createQueue(NewQueue.named(queue)));
   }
 
-  private static void fillQuietQueue(VezClient client) {
+  private static void fillQuietQueue(TestClient client) {
     create(client, QUIET_QUEUE);
     try (Producer producer = client.producer()) {
       for (int i = 0; i < 5_000; i++) {
-        var _ = producer.send(QUIET_QUEUE, Map.of(), ByteString.copyFromUtf8("hello"));
+        var _ = producer.send(QUIET_QUEUE, Message.of("hello"));
       }
     }
     assertThat(join(client.queueStats(QUIET_QUEUE)).getDepth())
@@ -198,7 +199,7 @@ final class DiskFullIT {
    *
    * @return number of accepted messages
    */
-  private static long fillDisk(VezClient client, int payloadBytes) {
+  private static long fillDisk(TestClient client, int payloadBytes) {
     Random random = new Random(1); // incompressible
     AtomicLong sent = new AtomicLong();
     AtomicLong rejections = new AtomicLong();
@@ -210,7 +211,7 @@ final class DiskFullIT {
           byte[] payload = new byte[payloadBytes];
           random.nextBytes(payload);
           producer
-              .send(QUEUE, Map.of(), ByteString.copyFrom(payload))
+              .send(QUEUE, Message.of(payload))
               .whenComplete(
                   (_, failure) -> (failure == null ? sent : rejections).incrementAndGet());
         }
@@ -222,18 +223,18 @@ final class DiskFullIT {
   }
 
   /** Sends until this many messages are accepted. Some of the space is free only after a while. */
-  private static void awaitRoom(VezClient client, int payloadBytes, long messages) {
+  private static void awaitRoom(TestClient client, int payloadBytes, long messages) {
     AtomicLong accepted = new AtomicLong();
     Conditions.await(() -> accepted.addAndGet(fillDisk(client, payloadBytes)) > messages);
   }
 
-  private static void drain(VezClient client) {
-    try (Consumer _ = client.subscribe(QUEUE, SubscribeOptions.DEFAULT, _ -> {})) {
+  private static void drain(TestClient client) {
+    try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT, _ -> {})) {
       Conditions.await(() -> join(client.queueStats(QUEUE)).getDepth() == 0);
     }
   }
 
-  private static boolean isAccepted(VezClient client, String queue) {
+  private static boolean isAccepted(TestClient client, String queue) {
     try {
       join(client.enqueue(queue, Map.of(), ByteString.EMPTY));
       return true;
@@ -251,13 +252,13 @@ final class DiskFullIT {
     private static final Executor PAUSE =
         CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
-    private final VezClient client;
+    private final TestClient client;
     private final Consumer consumer;
     private final AtomicLong slowestNanos = new AtomicLong();
     private volatile long waitingSince = System.nanoTime();
 
     QuietConsumer(BrokerProcess broker) {
-      client = VezClient.of(broker.address());
+      client = TestClient.of(broker.address());
       consumer = client.consume(QUIET_QUEUE, 1, message -> ack(message.id()));
       Conditions.await(() -> slowestNanos.get() > 0);
       slowestNanos.set(0); // The first call includes connecting.

@@ -11,11 +11,11 @@ import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.Job;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -96,7 +96,7 @@ final class IncidentDrillIT {
                     "storage.disk_reserve_bytes", Long.toString(RESERVE),
                     "memory.store_bytes", Long.toString(16 * MIB)));
     try (BrokerProcess broker = BrokerProcess.startServing(spec, LIMIT);
-        VezClient client = VezClient.of(broker.address());
+        TestClient client = TestClient.of(broker.address());
         Bystander bystander = Bystander.start(broker.address())) {
       environment =
           Map.of("VEZ_ADDR", "http://" + broker.address().host() + ":" + broker.address().port());
@@ -105,7 +105,7 @@ final class IncidentDrillIT {
           .toCompletableFuture()
           .join();
       AlertRules alerts = new AlertRules(metricsPort, folder, SEEN_INTERVAL);
-      try (Consumer _ = client.subscribe(QUEUE, SubscribeOptions.DEFAULT, this::work);
+      try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT, this::work);
           Tenant zenith = new Tenant(broker, "zenith");
           Flood flood = new Flood(broker, "acme")) {
 
@@ -201,8 +201,8 @@ final class IncidentDrillIT {
         .toList();
   }
 
-  private void work(Delivery delivery) {
-    String tenant = delivery.message().headers().getOrDefault("tenant", "");
+  private void work(Job job) {
+    String tenant = job.headers().getOrDefault("tenant", "");
     deliveries.computeIfAbsent(tenant, _ -> new AtomicLong()).incrementAndGet();
     Elapse.of(tenant.equals("acme") ? JOB_OF_FLOOD : JOB);
   }
@@ -211,7 +211,7 @@ final class IncidentDrillIT {
     return deliveries.getOrDefault(tenant, new AtomicLong()).get();
   }
 
-  private static long inFlight(VezClient client, String key) {
+  private static long inFlight(TestClient client, String key) {
     return client
         .call(
             VezAdminGrpc.getExplainMethod(),
@@ -224,7 +224,7 @@ final class IncidentDrillIT {
   }
 
   private static CompletableFuture<String> send(
-      VezClient client, String tenant, ByteString payload) {
+      TestClient client, String tenant, ByteString payload) {
     return client.enqueue(QUEUE, Map.of("tenant", tenant), payload).toCompletableFuture();
   }
 
@@ -234,14 +234,14 @@ final class IncidentDrillIT {
     private static final int WARM_UP = 200;
 
     private final String name;
-    private final VezClient client;
+    private final TestClient client;
     private final CompletableFuture<Void> work;
     private final AtomicLong slowestNanos = new AtomicLong();
     private volatile boolean closed;
 
     Tenant(BrokerProcess broker, String name) {
       this.name = name;
-      this.client = VezClient.of(broker.address());
+      this.client = TestClient.of(broker.address());
       // Connects, and lets Java compile: incidents do not happen in the first second of a broker.
       for (int i = 0; i < WARM_UP; i++) {
         awaitDelivery();
@@ -290,12 +290,12 @@ final class IncidentDrillIT {
     private static final Duration PAUSE = Duration.ofMillis(40);
 
     private final Random random = new Random(1);
-    private final VezClient client;
+    private final TestClient client;
     private final CompletableFuture<Void> work;
     private volatile boolean closed;
 
     Flood(BrokerProcess broker, String tenant) {
-      client = VezClient.of(broker.address());
+      client = TestClient.of(broker.address());
       work = inBackground(() -> closed, () -> sendBatch(tenant));
     }
 

@@ -6,15 +6,16 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.Published;
 import dev.vez.client.VezException;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ class OversizedMessageIT {
 
   private BrokerProcess broker;
   private Bystander bystander;
-  private VezClient client;
+  private TestClient client;
 
   @BeforeAll
   void start(@TempDir Path folder) {
@@ -55,7 +56,7 @@ class OversizedMessageIT {
                     Map.of("server.max_message_bytes", Integer.toString(MAX_MESSAGE_BYTES))),
             Duration.ofSeconds(60));
     bystander = Bystander.start(broker.address());
-    client = VezClient.of(broker.address());
+    client = TestClient.of(broker.address());
   }
 
   @AfterAll
@@ -93,9 +94,9 @@ class OversizedMessageIT {
   void shouldAcceptMediumMessagesThatTogetherExceedTheLimit() {
     create("medium");
     try (Producer producer = client.producer()) {
-      List<CompletionStage<String>> answers =
+      List<CompletionStage<Published>> answers =
           IntStream.range(0, 30)
-              .mapToObj(_ -> producer.send("medium", Map.of(), payload(300_000)))
+              .mapToObj(_ -> producer.send("medium", Message.of(payload(300_000))))
               .toList();
       producer.flush();
       assertThat(answers).allSatisfy(answer -> assertThat(failureOf(answer)).isNull());
@@ -113,9 +114,9 @@ class OversizedMessageIT {
             .collect(Collectors.toMap(i -> "name-" + i, _ -> "v".repeat(8_000)));
     int count = 200;
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
-      List<CompletionStage<String>> answers =
+      List<CompletionStage<Published>> answers =
           IntStream.range(0, count)
-              .mapToObj(_ -> producer.send("many-large-headers", headers, ByteString.EMPTY))
+              .mapToObj(_ -> producer.send("many-large-headers", Message.of("").headers(headers)))
               .toList();
       producer.flush();
       assertThat(answers).allSatisfy(answer -> assertThat(failureOf(answer)).isNull());
@@ -123,13 +124,14 @@ class OversizedMessageIT {
 
     AtomicInteger received = new AtomicInteger();
     ClientOptions usual = new ClientOptions(Duration.ofSeconds(5), Duration.ofSeconds(30), 4 << 20);
-    try (VezClient other = VezClient.of(broker.address(), usual);
+    try (TestClient other = TestClient.of(broker.address(), usual);
         Consumer consumer =
             other.subscribe(
                 "many-large-headers",
-                SubscribeOptions.DEFAULT.withPrefetch(count).withLimit(count).withReconnects(false),
+                ConsumeOptions.DEFAULT.withPrefetch(count).withMaxJobs(count),
                 _ -> received.incrementAndGet())) {
-      consumer.ended().toCompletableFuture().join();
+      // A response that is too large would break each stream.
+      assertThat(consumer.ended()).succeedsWithin(Duration.ofMinutes(1));
     }
     assertThat(received).hasValue(count);
   }
@@ -142,7 +144,7 @@ class OversizedMessageIT {
     // The broker does not read a larger request.
     assertThat(failureOf(client.enqueue("unary", Map.of(), payload(5 << 20))))
         .extracting(VezException::code)
-        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        .isEqualTo(VezException.Code.RESOURCE_EXHAUSTED);
     assertThat(depth("unary")).isZero();
   }
 
@@ -151,12 +153,12 @@ class OversizedMessageIT {
     create(queue);
     try (Producer producer =
         client.producer(ProducerOptions.DEFAULT.withIdempotency(isIdempotent))) {
-      List<CompletionStage<String>> answers = new ArrayList<>();
+      List<CompletionStage<Published>> answers = new ArrayList<>();
       for (int i = 0; i < 201; i++) {
         answers.add(
             i == 100
-                ? producer.send(queue, headers, payload(bytes))
-                : producer.send(queue, Map.of(), ByteString.copyFromUtf8(SMALL)));
+                ? producer.send(queue, Message.of(payload(bytes)).headers(headers))
+                : producer.send(queue, Message.of(SMALL)));
       }
       producer.flush();
       assertThat(failureOf(answers.remove(100))).hasMessageContaining(limit);
@@ -170,7 +172,8 @@ class OversizedMessageIT {
     assertThat(failure)
         .hasMessageContaining("server.max_message_bytes")
         .hasMessageContaining(Integer.toString(bytes).substring(0, 4));
-    assertThat(failure == null ? null : failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    assertThat(failure == null ? null : failure.code())
+        .isEqualTo(VezException.Code.INVALID_ARGUMENT);
   }
 
   private void create(String queue) {
@@ -185,9 +188,9 @@ class OversizedMessageIT {
     return ByteString.copyFrom(new byte[bytes]);
   }
 
-  private static @Nullable VezException failureOf(CompletionStage<String> answer) {
+  private static @Nullable VezException failureOf(CompletionStage<?> answer) {
     try {
-      String _ = answer.toCompletableFuture().join();
+      var _ = answer.toCompletableFuture().join();
       return null;
     } catch (CompletionException e) {
       assertThat(e.getCause()).isInstanceOf(VezException.class);

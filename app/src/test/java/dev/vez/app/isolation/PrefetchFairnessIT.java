@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
 import dev.vez.app.harness.SharedBroker;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.time.Duration;
 import java.util.Map;
@@ -44,8 +45,8 @@ class PrefetchFairnessIT extends SharedBroker {
     try (Consumer _ =
         client.subscribe(
             queue,
-            SubscribeOptions.DEFAULT.withConcurrency(handlers),
-            delivery -> jobs.work(delivery.message()))) {
+            ConsumeOptions.DEFAULT.withConcurrency(handlers),
+            job -> jobs.work(job.tenant()))) {
       assertThat(jobs.othersBeforeQuiet(queue)).isLessThanOrEqualTo(3 * handlers + 2);
     }
   }
@@ -61,7 +62,7 @@ class PrefetchFairnessIT extends SharedBroker {
             queue,
             1,
             message -> {
-              jobs.work(message);
+              jobs.work(message.fairnessKey());
               return client.ack(queue, message.id());
             })) {
       assertThat(jobs.othersBeforeQuiet(queue)).isLessThanOrEqualTo(5);
@@ -78,7 +79,7 @@ class PrefetchFairnessIT extends SharedBroker {
         client.enqueue("late", Map.of(), ByteString.copyFromUtf8("m")).toCompletableFuture().join();
     BlockingQueue<ReceivedMessage> first = new LinkedBlockingQueue<>();
     BlockingQueue<ReceivedMessage> second = new LinkedBlockingQueue<>();
-    try (VezClient other = VezClient.of(broker.address())) {
+    try (TestClient other = TestClient.of(broker.address())) {
       Consumer slow = client.consume("late", 1, message -> taken(first, message));
       assertThat(first.poll(30, TimeUnit.SECONDS)).isNotNull();
       slow.close();
@@ -105,7 +106,7 @@ class PrefetchFairnessIT extends SharedBroker {
         .join();
     try (Producer producer = client.producer()) {
       for (int i = 0; i < JOBS; i++) {
-        var _ = producer.send(queue, Map.of("tenant", "noisy"), ByteString.EMPTY);
+        var _ = producer.send(queue, Message.of("").headers(Map.of("tenant", "noisy")));
       }
     }
   }
@@ -116,8 +117,8 @@ class PrefetchFairnessIT extends SharedBroker {
     private final AtomicInteger begun = new AtomicInteger();
     private final CompletableFuture<Integer> begunBeforeQuiet = new CompletableFuture<>();
 
-    void work(ReceivedMessage message) {
-      if (message.fairnessKey().equals("quiet")) {
+    void work(String tenant) {
+      if (tenant.equals("quiet")) {
         begunBeforeQuiet.complete(begun.get());
       }
       begun.incrementAndGet();

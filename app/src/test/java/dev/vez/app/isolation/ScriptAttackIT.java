@@ -8,10 +8,10 @@ import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
 import dev.vez.app.harness.ClusterMember;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.harness.TestCluster;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -127,7 +127,7 @@ final class ScriptAttackIT {
             .replace("VERY_LONG_NAME", "n".repeat(9_000))
             .replace("HASH_ZERO", hashZero(400_000));
 
-    try (VezClient client = VezClient.of(address)) {
+    try (TestClient client = TestClient.of(address)) {
       client.createQueue(NewQueue.named(QUEUE).withOnEnqueue(source)).toCompletableFuture().join();
       Map<Integer, List<CompletableFuture<String>>> runs =
           IntStream.rangeClosed(1, bodies.size())
@@ -144,7 +144,7 @@ final class ScriptAttackIT {
   }
 
   /** Returns the reasons why the broker rejects messages that run a script. */
-  private static List<CompletableFuture<String>> run(VezClient client, int number) {
+  private static List<CompletableFuture<String>> run(TestClient client, int number) {
     Map<String, String> headers = Map.of("number", Integer.toString(number));
     return IntStream.range(0, RUNS)
         .mapToObj(

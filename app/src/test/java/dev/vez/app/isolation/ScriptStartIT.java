@@ -9,16 +9,15 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.GetQueueRequest;
 import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.ScriptState;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +66,7 @@ final class ScriptStartIT {
   void shouldStartAlthoughTheTopLevelsOfScriptsFail() {
     BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-Xmx256m");
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       join(client.createQueue(NewQueue.named("fatal").withOnEnqueue(FATAL)));
       join(client.createQueue(NewQueue.named("endless").withOnEnqueue(ENDLESS)));
       join(client.createQueue(NewQueue.named("failing").withOnEnqueue(FAILING)));
@@ -77,7 +76,7 @@ final class ScriptStartIT {
     }
 
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient client = VezClient.of(broker.address());
+        TestClient client = TestClient.of(broker.address());
         Bystander bystander = Bystander.start(broker.address())) {
       enqueue(client, "good");
       assertThat(join(client.queueStats("good")).getPerKeyStatsList().getFirst().getKey())
@@ -107,7 +106,7 @@ final class ScriptStartIT {
   void shouldStartWithAScriptThatNoLongerCompiles() {
     BrokerSpec spec = BrokerSpec.in(folder);
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       join(
           client.createQueue(
               NewQueue.named("long").withOnEnqueue(BY_TENANT + " --" + "x".repeat(1_000))));
@@ -118,7 +117,7 @@ final class ScriptStartIT {
     try (BrokerProcess broker =
             BrokerProcess.startServing(
                 spec.withSettings(Map.of("limits.script_bytes_max", "1000")), START_LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       assertThat(scripts(client, "long").getFirst())
           .satisfies(
               script -> assertThat(script.getState()).isEqualTo(ScriptState.SCRIPT_STATE_BROKEN),
@@ -133,7 +132,7 @@ final class ScriptStartIT {
   void shouldServeEverythingElseWithScriptsSwitchedOff() {
     BrokerSpec spec = BrokerSpec.in(folder);
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       join(
           client.createQueue(
               NewQueue.named("scripted")
@@ -145,7 +144,7 @@ final class ScriptStartIT {
 
     try (BrokerProcess broker =
             BrokerProcess.startServing(spec.withOptions("--scripts", "off"), START_LIMIT);
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       assertRejected(client, "scripted", "--scripts off");
       assertThat(scripts(client, "scripted"))
           .hasSize(2)
@@ -163,7 +162,7 @@ final class ScriptStartIT {
     }
   }
 
-  private static void consumeAndAck(VezClient client, String queue) {
+  private static void consumeAndAck(TestClient client, String queue) {
     LinkedBlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
     try (Consumer _ = consume(client, queue, received)) {
       join(client.ack(queue, take(received).id()));
@@ -171,28 +170,28 @@ final class ScriptStartIT {
   }
 
   private static Consumer consume(
-      VezClient client, String queue, LinkedBlockingQueue<ReceivedMessage> received) {
+      TestClient client, String queue, LinkedBlockingQueue<ReceivedMessage> received) {
     return client.consume(
         queue, 4, message -> CompletableFuture.completedFuture(received.add(message)));
   }
 
-  private static List<QueueScript> scripts(VezClient client, String queue) {
+  private static List<QueueScript> scripts(TestClient client, String queue) {
     return join(client.call(
             VezAdminGrpc.getGetQueueMethod(), GetQueueRequest.newBuilder().setQueue(queue).build()))
         .getScriptsList();
   }
 
-  private static void enqueue(VezClient client, String queue) {
+  private static void enqueue(TestClient client, String queue) {
     join(client.enqueue(queue, Map.of("tenant", "acme"), ByteString.EMPTY));
   }
 
-  private static void assertRejected(VezClient client, String queue, String reason) {
+  private static void assertRejected(TestClient client, String queue, String reason) {
     assertThatThrownBy(() -> enqueue(client, queue))
         .cause()
         .isInstanceOfSatisfying(
             VezException.class,
             failure -> {
-              assertThat(failure.code()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+              assertThat(failure.code()).isEqualTo(VezException.Code.FAILED_PRECONDITION);
               assertThat(failure).hasMessageContaining(reason);
             });
   }

@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,8 +67,8 @@ final class TenantLimitIT {
     BrokerSpec spec =
         BrokerSpec.in(folder).withSettings(Map.of("lua.on_error", '"' + onError + '"'));
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient good = VezClient.of(broker.address());
-        VezClient attacker = VezClient.of(broker.address());
+        TestClient good = TestClient.of(broker.address());
+        TestClient attacker = TestClient.of(broker.address());
         Bystander bystander = Bystander.start(broker.address())) {
       join(good.createQueue(NewQueue.named("orders").withOnEnqueue(SCRIPT)));
       join(good.setConfig("throttle.plan:free", "0.0001," + BURST));
@@ -98,9 +98,9 @@ final class TenantLimitIT {
     // Each attack takes 20 ms: seconds in total.
     BrokerSpec spec = BrokerSpec.in(folder).withSettings(Map.of("lua.default_timeout_ms", "20"));
     try (BrokerProcess broker = BrokerProcess.startServing(spec, START_LIMIT);
-        VezClient good = VezClient.of(broker.address());
-        VezClient attacker = VezClient.of(broker.address());
-        VezClient accomplice = VezClient.of(broker.address())) {
+        TestClient good = TestClient.of(broker.address());
+        TestClient attacker = TestClient.of(broker.address());
+        TestClient accomplice = TestClient.of(broker.address())) {
       join(good.createQueue(NewQueue.named("orders").withOnEnqueue(SCRIPT)));
       List<CompletableFuture<String>> attacks = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
@@ -123,7 +123,7 @@ final class TenantLimitIT {
   }
 
   /** Consumes all messages that are not throttled. */
-  private static void assertDeliveries(VezClient client) {
+  private static void assertDeliveries(TestClient client) {
     LinkedBlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
     List<ReceivedMessage> messages = new ArrayList<>();
     try (Consumer _ =
@@ -156,7 +156,7 @@ final class TenantLimitIT {
             });
   }
 
-  private static CompletableFuture<String> attack(VezClient client, String kind) {
+  private static CompletableFuture<String> attack(TestClient client, String kind) {
     String tenant = kind.equals("long") ? "mallory" + "x".repeat(1_100) : "mallory";
     return client
         .enqueue("orders", headers(tenant, "free", kind), ByteString.EMPTY)

@@ -6,11 +6,11 @@ import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
 import dev.vez.app.harness.ClusterMember;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.harness.TestCluster;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class WireAttackClusterIT {
       cluster.awaitWhole(START_MAX);
       BrokerAddress first = cluster.member(1).process().address();
       WireAttacks.fillConfig(first);
-      try (VezClient client = VezClient.of(first)) {
+      try (TestClient client = TestClient.of(first)) {
         client.createQueue(NewQueue.named("attacked")).toCompletableFuture().join();
       }
       long term = term(cluster);

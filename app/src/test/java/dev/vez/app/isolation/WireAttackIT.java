@@ -7,8 +7,8 @@ import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Bystander;
 import dev.vez.app.harness.Elapse;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.EnqueueRequest;
@@ -177,7 +177,7 @@ class WireAttackIT {
   /** Together the messages are larger than the heap. */
   @Test
   void shouldBearLargeDeliveriesThatAreNeverRead() {
-    try (VezClient client = VezClient.of(broker.address())) {
+    try (TestClient client = TestClient.of(broker.address())) {
       client.createQueue(NewQueue.named("large")).toCompletableFuture().join();
       for (int i = 0; i < 110; i++) {
         client
@@ -203,7 +203,7 @@ class WireAttackIT {
 
   @Test
   void shouldLeaveConsumersToOthers() {
-    try (VezClient client = VezClient.of(broker.address())) {
+    try (TestClient client = TestClient.of(broker.address())) {
       client.createQueue(NewQueue.named("none")).toCompletableFuture().join();
     }
     for (int i = 0; i < 4; i++) {

@@ -1,8 +1,8 @@
 package dev.vez.app.isolation;
 
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.VezClient;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ListConfigRequest;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ final class WireAttacks {
   }
 
   static void fillConfig(BrokerAddress address, ClientOptions options) {
-    try (VezClient client = VezClient.of(address, options)) {
+    try (TestClient client = TestClient.of(address, options)) {
       CompletableFuture<?>[] calls = new CompletableFuture<?>[ENTRIES_AT_ONCE];
       for (int i = 0; i < ENTRIES; i++) {
         calls[i % ENTRIES_AT_ONCE] =

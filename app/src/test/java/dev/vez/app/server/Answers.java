@@ -1,6 +1,6 @@
 package dev.vez.app.server;
 
-import dev.vez.client.ReceivedMessage;
+import dev.vez.app.harness.ReceivedMessage;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;

@@ -8,9 +8,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.vez.app.harness.ApiKeys;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.CreateApiKeyRequest;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
@@ -42,7 +42,7 @@ final class AuditEventsIT {
   @Test
   void shouldRecordTheUseOfAnExpiredKey() {
     try (VezServer server = start("auth.bootstrap_apikey=" + ROOT);
-        VezClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
+        TestClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
       long expiry = System.currentTimeMillis() + 500;
       CreateApiKeyResponse key =
           root.call(
@@ -52,7 +52,7 @@ final class AuditEventsIT {
               .join();
       Conditions.await(() -> System.currentTimeMillis() > expiry);
 
-      try (VezClient late = connect(server, ClientOptions.DEFAULT.withApiKey(key.getKey()))) {
+      try (TestClient late = connect(server, ClientOptions.DEFAULT.withApiKey(key.getKey()))) {
         assertThatThrownBy(() -> late.listQueues().toCompletableFuture().join())
             .isInstanceOf(CompletionException.class);
       }
@@ -65,7 +65,7 @@ final class AuditEventsIT {
   @Test
   void shouldNameTheIdOfANewKey() {
     try (VezServer server = start("auth.bootstrap_apikey=" + ROOT);
-        VezClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
+        TestClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
       CreateApiKeyResponse key = ApiKeys.createSuperadmin(root, "second");
 
       awaitLine(
@@ -78,9 +78,9 @@ final class AuditEventsIT {
   @Test
   void shouldRecordEachMethodThatACallerTries() {
     try (VezServer server = start("auth.bootstrap_apikey=" + ROOT);
-        VezClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
+        TestClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
       CreateApiKeyResponse tenant = ApiKeys.create(root, "tenant");
-      try (VezClient client = connect(server, ClientOptions.DEFAULT.withApiKey(tenant.getKey()))) {
+      try (TestClient client = connect(server, ClientOptions.DEFAULT.withApiKey(tenant.getKey()))) {
         for (int i = 0; i < 3; i++) {
           assertThatThrownBy(() -> client.listQueues().toCompletableFuture().join())
               .hasMessageContaining("admin");
@@ -96,7 +96,7 @@ final class AuditEventsIT {
   @Test
   void shouldShowTheOldAndTheNewValueOfASetting() {
     try (VezServer server = start("auth.bootstrap_apikey=" + ROOT);
-        VezClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
+        TestClient root = connect(server, ClientOptions.DEFAULT.withApiKey(ROOT))) {
       for (String value : List.of("10,20", "5,5", "")) {
         root.setConfig("throttle.api", value).toCompletableFuture().join();
       }
@@ -117,7 +117,7 @@ final class AuditEventsIT {
     try (VezServer server = start("auth.bootstrap_apikey=" + ROOT)) {
       lines.list.clear();
       for (int client = 0; client < 20; client++) {
-        try (VezClient stranger =
+        try (TestClient stranger =
             connect(server, ClientOptions.DEFAULT.withApiKey("wrong-" + client))) {
           List<CompletableFuture<?>> calls = new ArrayList<>();
           for (int call = 0; call < 200; call++) {
@@ -159,8 +159,8 @@ final class AuditEventsIT {
     return VezServer.start(TestConfig.with(folder.resolve("data"), all));
   }
 
-  private static VezClient connect(VezServer server, ClientOptions options) {
-    return VezClient.of(new BrokerAddress("localhost", server.port()), options);
+  private static TestClient connect(VezServer server, ClientOptions options) {
+    return TestClient.of(new BrokerAddress("localhost", server.port()), options);
   }
 
   private Path file(String name) {

@@ -3,20 +3,19 @@ package dev.vez.app.server;
 import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.cli.Invocation;
 import dev.vez.app.config.Config;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.CancelResult;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.GetStatusResponse;
 import java.io.File;
 import java.io.IOException;
@@ -69,7 +68,7 @@ final class BackupIT extends ClusterProcesses {
     CountDownLatch mayEnd = new CountDownLatch(1);
     List<String> leased = new CopyOnWriteArrayList<>();
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       join(client.createQueue(NewQueue.named("jobs")));
       join(client.createQueue(NewQueue.named("reminders")));
       join(client.setConfig("concurrency.jobs/*", "7"));
@@ -80,9 +79,9 @@ final class BackupIT extends ClusterProcesses {
       try (Consumer _ =
           client.subscribe(
               "jobs",
-              SubscribeOptions.DEFAULT.withConcurrency(1).withPrefetch(1),
+              ConsumeOptions.DEFAULT.withConcurrency(1).withPrefetch(1),
               job -> {
-                leased.add(job.message().payload().toStringUtf8());
+                leased.add(job.text());
                 mayEnd.await();
               })) {
         Conditions.await(() -> leased.size() == 1);
@@ -96,7 +95,7 @@ final class BackupIT extends ClusterProcesses {
     Config config =
         mode.equals("standalone") ? TestConfig.in(restored) : ofFirstNode(restored, mode);
     try (VezServer server = VezServer.start(config);
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
       assertThat(Invocation.of("--addr", address(server), "config", "get", "concurrency.jobs/*"))
           .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
@@ -111,29 +110,21 @@ final class BackupIT extends ClusterProcesses {
     }
   }
 
-  private static void schedule(VezClient client, String name, Duration delay) {
+  private static void schedule(TestClient client, String name, Duration delay) {
     try (Producer producer = client.producer()) {
-      join(
-          producer.send(
-              "reminders",
-              Map.of(),
-              ByteString.copyFromUtf8(name),
-              SendOptions.DEFAULT.withName(name).withDelay(delay)));
+      join(producer.send("reminders", Message.of(name).name(name).delay(delay)));
     }
   }
 
-  private static void checkSchedule(VezClient client) {
+  private static void checkSchedule(TestClient client) {
     List<String> delivered = new CopyOnWriteArrayList<>();
     try (Consumer _ =
         client.subscribe(
-            "reminders",
-            SubscribeOptions.DEFAULT,
-            reminder -> delivered.add(reminder.message().payload().toStringUtf8()))) {
+            "reminders", ConsumeOptions.DEFAULT, reminder -> delivered.add(reminder.text()))) {
       Conditions.await(() -> !delivered.isEmpty());
     }
     assertThat(delivered).containsExactly("soon");
-    assertThat(join(client.cancel("reminders", List.of("tomorrow"))))
-        .containsExactly(CancelResult.CANCEL_RESULT_CANCELLED);
+    assertThat(client.vez().cancel("reminders", "tomorrow")).isEqualTo(CancelResult.CANCELLED);
   }
 
   @Test
@@ -145,7 +136,7 @@ final class BackupIT extends ClusterProcesses {
     startAll("jraft");
     int leader = leader(awaitStatus(1, ClusterProcesses::hasAllNodes));
     int other = leader % 3 + 1;
-    try (VezClient client = client(1)) {
+    try (TestClient client = client(1)) {
       join(client.createQueue(NewQueue.named("jobs")));
     }
     JobLoad load = new JobLoad(client(1, 2, 3), BACKLOG);
@@ -179,7 +170,7 @@ final class BackupIT extends ClusterProcesses {
             "backup", "restore", backups.toString(), "--data-dir", folderOf(4).toString());
     assertThat(restored.err()).isEmpty();
     startAlone(4);
-    try (VezClient client = client(4)) {
+    try (TestClient client = client(4)) {
       List<Integer> restoredJobs = JobLoad.drain(client);
       assertThat(restoredJobs).doesNotHaveDuplicates();
       Set<Integer> jobs = new HashSet<>(restoredJobs);
@@ -199,7 +190,7 @@ final class BackupIT extends ClusterProcesses {
   void shouldCopyOnlyWhatHasChanged() throws IOException {
     Path backups = folder.resolve("backups");
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, 1_000);
       backUp(server, backups);
@@ -221,7 +212,7 @@ final class BackupIT extends ClusterProcesses {
   void shouldContinueAnInterruptedBackup() throws IOException {
     Path backups = folder.resolve("backups");
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, 10);
       backUp(server, backups);
@@ -363,8 +354,8 @@ final class BackupIT extends ClusterProcesses {
     return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
   }
 
-  private static VezClient connect(VezServer server) {
-    return VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  private static TestClient connect(VezServer server) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   private static String address(VezServer server) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +23,15 @@ final class BackupSteps {
   /** Starts a broker with messages in the queue {@code jobs}, numbered from 0. */
   static VezServer brokerWithJobs(Path data, int count) {
     VezServer server = VezServer.start(TestConfig.in(data));
-    try (VezClient client = connect(server)) {
+    try (TestClient client = connect(server)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, count);
     }
     return server;
   }
 
-  static VezClient connect(VezServer server) {
-    return VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  static TestClient connect(VezServer server) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   static String address(VezServer server) {
@@ -72,7 +72,7 @@ final class BackupSteps {
   /** Starts a broker with a data folder, and expects exactly this many numbered messages. */
   static void assertHasJobs(Path data, int count) {
     try (VezServer server = VezServer.start(TestConfig.in(data));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       assertThat(join(client.queueStats("jobs")).getDepth()).isEqualTo(count);
       assertThat(Jobs.consume(client, count)).isEqualTo(Jobs.numbers(0, count));
     }

@@ -3,11 +3,10 @@ package dev.vez.app.server;
 import static dev.vez.app.server.Answers.join;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -34,21 +33,21 @@ final class ClusterAuthenticationIT {
       cluster.start(1, "auth.bootstrap_apikey=" + ROOT);
 
       for (int node = 1; node <= TappedCluster.NODES; node++) {
-        try (VezClient anonymous = cluster.client(node)) {
+        try (TestClient anonymous = cluster.client(node)) {
           Conditions.await(
-              "node " + node + " to require API keys",
-              () -> enqueue(anonymous) == Status.Code.UNAUTHENTICATED);
+              "node " + node + " to require API keys", () -> isUnauthenticated(anonymous));
         }
       }
     }
   }
 
-  private static Status.Code enqueue(VezClient client) {
+  private static boolean isUnauthenticated(TestClient client) {
     try {
       join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
-      return Status.Code.OK;
+      return false;
     } catch (CompletionException failure) {
-      return failure.getCause() instanceof VezException known ? known.code() : Status.Code.UNKNOWN;
+      return failure.getCause() instanceof VezException known
+          && known.code() == VezException.Code.UNAUTHENTICATED;
     }
   }
 }

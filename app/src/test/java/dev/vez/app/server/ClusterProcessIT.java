@@ -4,13 +4,14 @@ import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.PowerFailureCheck;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.ClusterNode;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -52,11 +54,11 @@ final class ClusterProcessIT extends ClusterProcesses {
                 hasAllNodes(status)
                     && status.getNodesList().stream().allMatch(ClusterNode::getReachable));
 
-    try (VezClient first = client(1);
-        VezClient second = client(2);
-        VezClient third = client(3)) {
+    try (TestClient first = client(1);
+        TestClient second = client(2);
+        TestClient third = client(3)) {
       join(second.createQueue(NewQueue.named("orders")));
-      for (VezClient each : List.of(first, second, third)) {
+      for (TestClient each : List.of(first, second, third)) {
         enqueue(each, "m");
       }
       assertThat(join(third.queueStats("orders")).getDepth()).isEqualTo(3);
@@ -64,7 +66,7 @@ final class ClusterProcessIT extends ClusterProcesses {
       int leader = Math.toIntExact(join(first.queueStats("orders")).getLeaderNodeId());
       killWhileClientsWork(leader);
       int other = leader % 3 + 1;
-      try (VezClient survivor = client(other)) {
+      try (TestClient survivor = client(other)) {
         enqueueUntilAccepted(survivor);
         awaitAllAccepted(survivor);
       }
@@ -80,7 +82,7 @@ final class ClusterProcessIT extends ClusterProcesses {
     node(killed).awaitPort();
     GetStatusResponse again = awaitStatus(killed, ClusterProcesses::hasAllNodes);
     assertThat(again.getClusterId()).isEqualTo(whole.getClusterId());
-    try (VezClient client = client(killed)) {
+    try (TestClient client = client(killed)) {
       enqueue(client, "after");
     }
     int ended = endTheLeaderAsPlannedWhileAnotherNodeIsCalled();
@@ -95,7 +97,7 @@ final class ClusterProcessIT extends ClusterProcesses {
     node(last).awaitExit();
     startAll(consensus);
     awaitStatus(1, ClusterProcesses::hasAllNodes);
-    try (VezClient client = client(1)) {
+    try (TestClient client = client(1)) {
       awaitAllAccepted(client);
     }
   }
@@ -103,20 +105,17 @@ final class ClusterProcessIT extends ClusterProcesses {
   /** Kills a node. A producer and a worker that know all nodes continue within seconds. */
   private void killWhileClientsWork(int node) throws InterruptedException {
     Set<String> done = ConcurrentHashMap.newKeySet();
-    try (VezClient client = client(1, 2, 3)) {
+    try (TestClient client = client(1, 2, 3)) {
       join(client.createQueue(NewQueue.named("jobs")));
       try (Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true));
           Consumer _ =
-              client.subscribe(
-                  "jobs",
-                  SubscribeOptions.DEFAULT,
-                  job -> done.add(job.message().payload().toStringUtf8()))) {
-        producer.sendAndWait("jobs", Map.of(), ByteString.copyFromUtf8("before"));
+              client.subscribe("jobs", ConsumeOptions.DEFAULT, job -> done.add(job.text()))) {
+        producer.publish("jobs", Message.of("before"));
         // A delivery that is lost with its leader is repeated only after the visibility timeout.
         Conditions.await("the first job to be done", () -> done.size() == 1);
         node(node).kill();
         node(node).awaitExit();
-        producer.sendAndWait("jobs", Map.of(), ByteString.copyFromUtf8("after"));
+        producer.publish("jobs", Message.of("after"));
         Conditions.await("both jobs to be done", Duration.ofSeconds(20), () -> done.size() == 2);
       }
     }
@@ -134,7 +133,7 @@ final class ClusterProcessIT extends ClusterProcesses {
     GetStatusResponse status =
         awaitStatus(2, seen -> seen.getGroup().getLearnersList().equals(List.of(2L)));
     assertThat(status.getGroup().getVotersList()).containsExactly(1L);
-    try (VezClient client = client(2)) {
+    try (TestClient client = client(2)) {
       join(client.createQueue(NewQueue.named("orders")));
       enqueue(client, "m");
       awaitAllAccepted(client);
@@ -150,9 +149,9 @@ final class ClusterProcessIT extends ClusterProcesses {
    * @return the leader
    */
   private int endTheLeaderAsPlannedWhileAnotherNodeIsCalled() throws InterruptedException {
-    try (VezClient asking = client(1)) {
+    try (TestClient asking = client(1)) {
       int leader = Math.toIntExact(join(asking.queueStats("orders")).getLeaderNodeId());
-      try (VezClient other = client(leader % 3 + 1)) {
+      try (TestClient other = client(leader % 3 + 1)) {
         AtomicBoolean goesOn = new AtomicBoolean(true);
         CompletableFuture<Void> calls =
             CompletableFuture.runAsync(
@@ -173,12 +172,12 @@ final class ClusterProcessIT extends ClusterProcesses {
     }
   }
 
-  private void enqueue(VezClient client, String payload) {
+  private void enqueue(TestClient client, String payload) {
     accepted.put(
         join(client.enqueue("orders", Map.of(), ByteString.copyFromUtf8(payload))), payload);
   }
 
-  private void enqueueOrNotKnow(VezClient client) {
+  private void enqueueOrNotKnow(TestClient client) {
     try {
       enqueue(client, "meanwhile");
     } catch (CompletionException failure) {
@@ -190,7 +189,7 @@ final class ClusterProcessIT extends ClusterProcesses {
   }
 
   /** Retries calls that had no effect, and calls with an unknown outcome. Both are safe here. */
-  private void enqueueUntilAccepted(VezClient client) throws InterruptedException {
+  private void enqueueUntilAccepted(TestClient client) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (true) {
       try {
@@ -209,15 +208,20 @@ final class ClusterProcessIT extends ClusterProcesses {
    * Waits until all accepted messages were delivered, without settling them. Resumes consuming if
    * the leader changes once more.
    */
-  private void awaitAllAccepted(VezClient client) {
+  private void awaitAllAccepted(TestClient client) {
     Map<String, String> received = new ConcurrentHashMap<>();
+    CountDownLatch never = new CountDownLatch(1);
     try (Consumer _ =
         client.subscribe(
             "orders",
-            SubscribeOptions.DEFAULT.withSettling(SubscribeOptions.Settling.NOBODY),
-            delivery ->
-                received.put(
-                    delivery.message().id(), delivery.message().payload().toStringUtf8()))) {
+            // Closing the consumer releases the messages.
+            ConsumeOptions.DEFAULT
+                .withConcurrency(2 * accepted.size() + 1_000)
+                .withShutdownTimeout(Duration.ZERO),
+            job -> {
+              received.put(job.id(), job.text());
+              never.await();
+            })) {
       Conditions.await(
           "all accepted messages to be delivered",
           Duration.ofNanos(PATIENCE_NANOS),

@@ -3,10 +3,10 @@ package dev.vez.app.server;
 import static dev.vez.app.server.Answers.join;
 
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
@@ -112,8 +112,8 @@ abstract class ClusterProcesses {
   }
 
   /** Returns a client that knows several nodes, which need not have been started. */
-  VezClient client(int... some) {
-    return VezClient.of(
+  TestClient client(int... some) {
+    return TestClient.of(
         Arrays.stream(some)
             .mapToObj(node -> new BrokerAddress("127.0.0.1", port(clientPorts, node)))
             .toList(),
@@ -139,7 +139,7 @@ abstract class ClusterProcesses {
   GetStatusResponse awaitStatus(int node, Predicate<GetStatusResponse> wanted)
       throws InterruptedException {
     long end = System.nanoTime() + PATIENCE_NANOS;
-    try (VezClient client = client(node)) {
+    try (TestClient client = client(node)) {
       while (true) {
         GetStatusResponse status =
             join(

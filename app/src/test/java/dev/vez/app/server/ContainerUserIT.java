@@ -13,9 +13,9 @@ import dev.vez.adapters.rocksdb.folder.StoreFolders;
 import dev.vez.app.DemoNode;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.Programs;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.runtime.FilePermissions;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.File;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class ContainerUserIT {
                 "--set=http.listen_addr=")
             .redirectError(log.toFile())
             .start();
-    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port))) {
+    try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", port))) {
       Conditions.await(() -> !broker.isAlive() || textOf(log).contains("listens on"));
       assertThat(broker.isAlive()).as(textOf(log)).isTrue();
       Jobs.enqueue(client, JOBS, 1);

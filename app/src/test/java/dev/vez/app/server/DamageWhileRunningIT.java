@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ final class DamageWhileRunningIT {
     Random random = new Random(5);
     byte[] payload = new byte[4_000];
     try (ServerProcess server = ServerProcess.startOn(folder, port);
-        VezClient client = client(server)) {
+        TestClient client = client(server)) {
       join(client.createQueue(NewQueue.named("orders")));
       List<CompletableFuture<?>> sent = new ArrayList<>();
       for (int i = 0; i < MESSAGES; i++) {
@@ -64,7 +64,7 @@ final class DamageWhileRunningIT {
   @Test
   void shouldStopAndTellHowToRecover() throws IOException, InterruptedException {
     try (ServerProcess server = ServerProcess.startOn(folder, port);
-        VezClient client = client(server)) {
+        TestClient client = client(server)) {
       damage();
       try (Consumer _ = consume(client)) {
         server.awaitLine(ADVICE);
@@ -79,9 +79,8 @@ final class DamageWhileRunningIT {
     }
   }
 
-  private Consumer consume(VezClient client) {
-    return client.subscribe(
-        "orders", SubscribeOptions.DEFAULT, delivery -> delivered.add(delivery.message().id()));
+  private Consumer consume(TestClient client) {
+    return client.subscribe("orders", ConsumeOptions.DEFAULT, job -> delivered.add(job.id()));
   }
 
   /** Flips a bit in the middle of the largest file, which contains payloads. */
@@ -103,7 +102,7 @@ final class DamageWhileRunningIT {
     }
   }
 
-  private static VezClient client(ServerProcess server) throws InterruptedException {
-    return VezClient.of(new BrokerAddress("127.0.0.1", server.awaitPort()));
+  private static TestClient client(ServerProcess server) throws InterruptedException {
+    return TestClient.of(new BrokerAddress("127.0.0.1", server.awaitPort()));
   }
 }

@@ -4,23 +4,25 @@ import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.CancelResult;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SettleResult;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.SubscribeOptions.Settling;
-import dev.vez.client.VezClient;
+import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.PerFairnessKeyStats;
 import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.vez.v1.CancelResult;
+import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.GetStatusResponse;
 import dev.vez.protos.vez.v1.GroupReplica;
+import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.RedriveRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -87,21 +89,29 @@ final class FailOverStateIT extends ClusterProcesses {
       throws IOException, InterruptedException {
     int leader = form(consensus);
     int other = leader % 3 + 1;
-    LinkedBlockingQueue<Delivery> held = new LinkedBlockingQueue<>();
-    try (VezClient doomed = client(leader);
-        VezClient survivor = client(other)) {
+    CompletableFuture<Void> mayFinish = new CompletableFuture<>();
+    try (TestClient doomed = client(leader);
+        TestClient survivor = client(other)) {
       createQueues(survivor);
       List<PerFairnessKeyStats> turns = breakOffTurns(survivor);
       loseMessagesAndRedriveOne(survivor);
       send(survivor, "held", "subscribed", Map.of());
-      try (Consumer _ = survivor.subscribe("held", settling(1), held::add)) {
-        Delivery subscribed = held.take();
+      LinkedBlockingQueue<Job> held = new LinkedBlockingQueue<>();
+      try (Consumer subscribed =
+          survivor.subscribe(
+              "held",
+              ConsumeOptions.DEFAULT.withMaxJobs(1),
+              job -> {
+                held.add(job);
+                mayFinish.get();
+              })) {
+        Job _ = held.take();
         ReceivedMessage consumed = hold(doomed, "held", "consumed");
         Instant delayedAt = delay(survivor, "later", "delayed");
         Instant scheduledAt = schedule(doomed, survivor);
         ReceivedMessage abandoned = hold(doomed, "later", "abandoned");
         CompletableFuture<List<ReceivedMessage>> later =
-            CompletableFuture.supplyAsync(() -> take(survivor, "later", 2, Delivery::ack));
+            CompletableFuture.supplyAsync(() -> take(survivor, "later", 2));
 
         node(leader).kill();
         node(leader).awaitExit();
@@ -110,7 +120,7 @@ final class FailOverStateIT extends ClusterProcesses {
         goOnWithTurns(survivor, turns);
         findLostMessages(survivor);
         receiveOnTime(survivor, scheduledAt);
-        settleWhatIsHeld(survivor, subscribed, consumed);
+        settleWhatIsHeld(survivor, subscribed, mayFinish, consumed);
         start(leader, consensus);
         assertThat(join(later))
             .satisfiesExactlyInAnyOrder(
@@ -120,7 +130,7 @@ final class FailOverStateIT extends ClusterProcesses {
     }
     node(leader).awaitPort();
     awaitStatus(leader, status -> hasAllNodes(status) && isEqualEverywhere(status));
-    try (VezClient back = client(leader)) {
+    try (TestClient back = client(leader)) {
       assertThat(join(back.listQueues()).getQueuesList())
           .extracting(QueueInfo::getDepth)
           .containsOnly(0L);
@@ -133,7 +143,7 @@ final class FailOverStateIT extends ClusterProcesses {
     return leaderOf(awaitStatus(1, ClusterProcesses::hasAllNodes));
   }
 
-  private static void createQueues(VezClient client) {
+  private static void createQueues(TestClient client) {
     for (String name : List.of("turns", "letters", "held", "later", "scheduled")) {
       join(
           client.createQueue(
@@ -147,7 +157,7 @@ final class FailOverStateIT extends ClusterProcesses {
   // Scheduling: weights, deficits and tokens
 
   /** Stops in the middle of a key's turn. Returns the state of the keys. */
-  private static List<PerFairnessKeyStats> breakOffTurns(VezClient client) {
+  private static List<PerFairnessKeyStats> breakOffTurns(TestClient client) {
     join(client.setConfig("throttle.slow", "0.001,1"));
     for (int i = 1; i <= 9; i++) {
       send(client, "turns", "a" + i, Map.of("tenant", "a", "weight", "3"));
@@ -158,20 +168,20 @@ final class FailOverStateIT extends ClusterProcesses {
     for (int i = 1; i <= 2; i++) {
       send(client, "turns", "c" + i, Map.of("tenant", "c", "provider", "slow"));
     }
-    assertThat(take(client, "turns", 6, Delivery::ack))
+    assertThat(take(client, "turns", 6))
         .extracting(FailOverStateIT::name)
         .containsExactly("a1", "a2", "a3", "b1", "c1", "a4");
     return join(client.queueStats("turns")).getPerKeyStatsList();
   }
 
   /** The only token was taken before, so {@code c2} has to wait. */
-  private static void goOnWithTurns(VezClient client, List<PerFairnessKeyStats> before) {
+  private static void goOnWithTurns(TestClient client, List<PerFairnessKeyStats> before) {
     assertThat(join(client.queueStats("turns")).getPerKeyStatsList()).isEqualTo(before);
-    assertThat(take(client, "turns", 7, Delivery::ack))
+    assertThat(take(client, "turns", 7))
         .extracting(FailOverStateIT::name)
         .containsExactly("a5", "a6", "b2", "a7", "a8", "a9", "b3");
     join(client.setConfig("throttle.slow", ""));
-    assertThat(take(client, "turns", 1, Delivery::ack))
+    assertThat(take(client, "turns", 1))
         .satisfiesExactly(
             message -> {
               assertThat(name(message)).isEqualTo("c2");
@@ -182,33 +192,29 @@ final class FailOverStateIT extends ClusterProcesses {
 
   // Dead letters
 
-  private static void loseMessagesAndRedriveOne(VezClient client) {
+  private static void loseMessagesAndRedriveOne(TestClient client) {
     join(client.setConfig("queue.letters.max_attempts", "2"));
     for (String name : List.of("poison", "redriven", "worn")) {
       send(client, "letters", name, Map.of("tenant", name));
     }
-    take(
-        client,
-        "letters",
-        4,
-        delivery -> delivery.nack(name(delivery.message()).equals("worn") ? "broken" : "poison"));
+    take(client, "letters", 4, message -> name(message).equals("worn") ? "broken" : "poison");
     RedriveRequest redrive =
         RedriveRequest.newBuilder().setDeadLetterQueue("letters.dlq").setTenant("redriven").build();
     assertThat(join(client.call(VezAdminGrpc.getRedriveMethod(), redrive)).getRedriven())
         .isEqualTo(1);
   }
 
-  private static void findLostMessages(VezClient client) {
+  private static void findLostMessages(TestClient client) {
     assertThat(join(client.queueStats("letters")).getDepth()).isEqualTo(1);
-    assertThat(take(client, "letters", 1, Delivery::ack))
+    assertThat(take(client, "letters", 1))
         .satisfiesExactly(
             message -> {
               assertThat(name(message)).isEqualTo("redriven");
               assertThat(message.attempts()).isZero();
             });
     send(client, "letters", "new", Map.of("tenant", "new"));
-    take(client, "letters", 1, delivery -> delivery.nack("poison"));
-    assertThat(take(client, "letters.dlq", 3, Delivery::ack))
+    take(client, "letters", 1, _ -> "poison");
+    assertThat(take(client, "letters.dlq", 3))
         .satisfiesExactlyInAnyOrder(
             message -> assertDead(message, "poison", "poison", 1),
             message -> assertDead(message, "worn", "broken", 2),
@@ -228,39 +234,32 @@ final class FailOverStateIT extends ClusterProcesses {
   // Delayed and named messages
 
   /** Producers replace and cancel messages. Returns a time before the last delay began. */
-  private static Instant schedule(VezClient one, VezClient other) {
-    SendOptions delayed = SendOptions.DEFAULT.withDelay(AWAY);
+  private static Instant schedule(TestClient one, TestClient other) {
     try (Producer first = one.producer();
         Producer second = other.producer()) {
       for (String name : List.of("report", "reminder", "invitation")) {
-        send(first, "first " + name, delayed.withName(name));
+        first.publish("scheduled", Message.of("first " + name).delay(AWAY).name(name));
       }
-      send(first, "expires soon", SendOptions.DEFAULT.withTtl(Duration.ofMillis(1)));
+      first.publish("scheduled", Message.of("expires soon").ttl(Duration.ofMillis(1)));
       Instant before = Instant.now();
-      send(second, "second report", delayed.withName("report"));
-      assertThat(join(other.cancel("scheduled", List.of("reminder"))))
-          .containsExactly(CancelResult.CANCEL_RESULT_CANCELLED);
+      second.publish("scheduled", Message.of("second report").delay(AWAY).name("report"));
+      assertThat(other.vez().cancel("scheduled", "reminder")).isEqualTo(CancelResult.CANCELLED);
       return before;
     }
   }
 
-  private static void receiveOnTime(VezClient client, Instant scheduledAt) {
-    assertThat(join(client.cancel("scheduled", List.of("reminder", "invitation"))))
-        .containsExactly(
-            CancelResult.CANCEL_RESULT_NOT_FOUND, CancelResult.CANCEL_RESULT_CANCELLED);
-    assertThat(take(client, "scheduled", 1, Delivery::ack))
+  private static void receiveOnTime(TestClient client, Instant scheduledAt) {
+    assertThat(client.vez().cancel("scheduled", "reminder")).isEqualTo(CancelResult.NOT_FOUND);
+    assertThat(client.vez().cancel("scheduled", "invitation")).isEqualTo(CancelResult.CANCELLED);
+    assertThat(take(client, "scheduled", 1))
         .satisfiesExactly(message -> assertBack(message, "second report", scheduledAt));
     assertThat(join(client.queueStats("scheduled")).getDepth()).isZero();
-  }
-
-  private static void send(Producer producer, String text, SendOptions options) {
-    join(producer.send("scheduled", Map.of(), ByteString.copyFromUtf8(text), options));
   }
 
   // Leases and delays
 
   /** Sends and consumes a message without settling it. */
-  private static ReceivedMessage hold(VezClient client, String queue, String name) {
+  private static ReceivedMessage hold(TestClient client, String queue, String name) {
     LinkedBlockingQueue<ReceivedMessage> received = new LinkedBlockingQueue<>();
     Consumer _ =
         client.consume(
@@ -275,10 +274,10 @@ final class FailOverStateIT extends ClusterProcesses {
   }
 
   /** Sends a message whose retry is delayed. Returns a time before the delay began. */
-  private static Instant delay(VezClient client, String queue, String name) {
+  private static Instant delay(TestClient client, String queue, String name) {
     Instant before = Instant.now();
     send(client, queue, name, Map.of());
-    take(client, queue, 1, delivery -> delivery.nack("busy"));
+    take(client, queue, 1, _ -> "busy");
     return before;
   }
 
@@ -286,12 +285,14 @@ final class FailOverStateIT extends ClusterProcesses {
    * The leases of the old messages are still alive: a newer message is delivered instead of them.
    */
   private static void settleWhatIsHeld(
-      VezClient client, Delivery subscribed, ReceivedMessage consumed) {
+      TestClient client,
+      Consumer subscribed,
+      CompletableFuture<Void> mayFinish,
+      ReceivedMessage consumed) {
     send(client, "held", "next", Map.of());
-    assertThat(take(client, "held", 1, Delivery::ack))
-        .extracting(FailOverStateIT::name)
-        .containsExactly("next");
-    assertThat(join(subscribed.ack())).isEqualTo(SettleResult.SETTLED);
+    assertThat(take(client, "held", 1)).extracting(FailOverStateIT::name).containsExactly("next");
+    mayFinish.complete(null);
+    join(subscribed.ended());
     join(client.ack("held", consumed.id()));
     assertThat(join(client.queueStats("held")).getDepth()).isZero();
   }
@@ -305,7 +306,7 @@ final class FailOverStateIT extends ClusterProcesses {
 
   /** Sends a message whose payload is its name. */
   private static void send(
-      VezClient client, String queue, String name, Map<String, String> headers) {
+      TestClient client, String queue, String name, Map<String, String> headers) {
     join(client.enqueue(queue, headers, ByteString.copyFromUtf8(name)));
   }
 
@@ -313,28 +314,44 @@ final class FailOverStateIT extends ClusterProcesses {
     return message.payload().toStringUtf8();
   }
 
-  /** Consumes this many messages, one after the other, and settles each. */
+  private static List<ReceivedMessage> take(TestClient client, String queue, int count) {
+    return take(client, queue, count, _ -> "");
+  }
+
+  /**
+   * Receives this many messages, one after the other, and settles each.
+   *
+   * @param error returns the error of a nack, or an empty text to ack
+   */
   private static List<ReceivedMessage> take(
-      VezClient client,
-      String queue,
-      int count,
-      Function<Delivery, CompletionStage<SettleResult>> settling) {
+      TestClient client, String queue, int count, Function<ReceivedMessage, String> error) {
     List<ReceivedMessage> taken = new ArrayList<>();
-    try (Consumer consumer =
-        client.subscribe(
-            queue,
-            settling(count),
-            delivery -> {
-              taken.add(delivery.message());
-              join(settling.apply(delivery));
-            })) {
-      join(consumer.ended());
+    while (taken.size() < count) {
+      for (Delivery delivery : receive(client, queue)) {
+        ReceivedMessage message = ReceivedMessage.of(delivery.getMessage());
+        taken.add(message);
+        String text = error.apply(message);
+        join(
+            text.isEmpty()
+                ? client.ack(queue, message.id())
+                : client.nack(queue, message.id(), text));
+      }
     }
     return taken;
   }
 
-  private static SubscribeOptions settling(int count) {
-    return SubscribeOptions.DEFAULT.withSettling(Settling.BY_HANDLER).withLimit(count);
+  /** Returns nothing if no message arrives soon, or if the leader changes. */
+  private static List<Delivery> receive(TestClient client, String queue) {
+    ReceiveRequest request = ReceiveRequest.newBuilder().setQueue(queue).setWaitMs(1_000).build();
+    try {
+      return join(client.call(VezServiceGrpc.getReceiveMethod(), request)).getDeliveriesList();
+    } catch (CompletionException failure) {
+      if (failure.getCause() instanceof VezException known
+          && known.code() == VezException.Code.UNAVAILABLE) {
+        return List.of();
+      }
+      throw failure;
+    }
   }
 
   // The cluster

@@ -3,8 +3,8 @@ package dev.vez.app.server;
 import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +34,7 @@ final class GrowthIT extends ClusterProcesses {
   private void shouldKeepAllMessagesWhenAStandaloneBrokerBecomesACluster(String consensus)
       throws IOException, InterruptedException {
     startAlone(1);
-    try (VezClient client = client(1)) {
+    try (TestClient client = client(1)) {
       join(client.createQueue(NewQueue.named("jobs")));
     }
     JobLoad load = new JobLoad(client(1, 2, 3), MESSAGES);
@@ -49,7 +49,7 @@ final class GrowthIT extends ClusterProcesses {
       node(1).awaitExit();
       awaitWork(load);
     }
-    try (VezClient client = client(2)) {
+    try (TestClient client = client(2)) {
       // The outcome of the last calls is unknown.
       assertThat(join(client.queueStats("jobs")).getDepth())
           .isBetween(

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ final class HooksIT {
   @Test
   void shouldNotLetTheSlowScriptOfOneQueueHoldUpOthers() {
     try (VezServer server = VezServer.start(TestConfig.in(folder));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(client.createQueue(NewQueue.named("slow").withOnEnqueue(SLOW)));
       join(client.createQueue(NewQueue.named("quick").withOnEnqueue(BY_TENANT)));
       List<CompletableFuture<String>> slow = new ArrayList<>();
@@ -68,7 +67,7 @@ final class HooksIT {
   @Test
   void shouldRejectMessagesThatWaitForAScriptWhenTheServerStops() {
     VezServer server = VezServer.start(TestConfig.with(folder, "server.drain_timeout_ms=1"));
-    try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+    try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       List<CompletableFuture<String>> calls = new ArrayList<>();
       try (server) {
         join(client.createQueue(NewQueue.named("slow").withOnEnqueue(SLOW)));
@@ -88,7 +87,7 @@ final class HooksIT {
   @Test
   void shouldLetOnFailureSeeWhatTheConsumerSaid() throws InterruptedException {
     try (VezServer server = VezServer.start(TestConfig.in(folder));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(
           client.createQueue(
               NewQueue.named("orders")
@@ -120,7 +119,7 @@ final class HooksIT {
   @Test
   void shouldRejectAMessageIfItsScriptFails() {
     try (VezServer server = VezServer.start(TestConfig.in(folder));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(
           client.createQueue(
               NewQueue.named("orders")
@@ -131,7 +130,7 @@ final class HooksIT {
           .isInstanceOfSatisfying(
               VezException.class,
               failure -> {
-                assertThat(failure.code()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+                assertThat(failure.code()).isEqualTo(VezException.Code.FAILED_PRECONDITION);
                 assertThat(failure).hasMessageContaining("line 1: attempt to index field 'a'");
               });
       assertThat(join(client.queueStats("orders")).getDepth()).isZero();
@@ -141,7 +140,7 @@ final class HooksIT {
   @Test
   void shouldAcceptAMessageWithTheDefaultKeyWhereConfigured() {
     try (VezServer server = VezServer.start(TestConfig.with(folder, "lua.on_error=default"));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(
           client.createQueue(
               NewQueue.named("orders")
@@ -160,7 +159,7 @@ final class HooksIT {
             VezServer.start(
                 TestConfig.with(
                     folder, "lua.default_timeout_ms=2", "lua.default_memory_limit_bytes=20000"));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(
           client.createQueue(
               NewQueue.named("orders")
@@ -182,7 +181,7 @@ final class HooksIT {
   @Test
   void shouldRefuseAScriptThatDoesNotDefineItsFunction() {
     try (VezServer server = VezServer.start(TestConfig.in(folder));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       for (NewQueue queue :
           List.of(
               NewQueue.named("orders").withOnEnqueue("function on_failure(msg) return {} end"),
@@ -192,7 +191,7 @@ final class HooksIT {
             .isInstanceOfSatisfying(
                 VezException.class,
                 failure -> {
-                  assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+                  assertThat(failure.code()).isEqualTo(VezException.Code.INVALID_ARGUMENT);
                   assertThat(failure).hasMessageContaining("the script does not define");
                 });
       }
@@ -209,7 +208,7 @@ final class HooksIT {
   }
 
   /** Returns the reason why a message with this header is rejected. */
-  private static String refusal(VezClient client, String header) {
+  private static String refusal(TestClient client, String header) {
     return client
         .enqueue("orders", Map.of(header, "yes"), ByteString.EMPTY)
         .handle((_, failure) -> String.valueOf(failure))

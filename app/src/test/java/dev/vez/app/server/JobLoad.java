@@ -2,14 +2,14 @@ package dev.vez.app.server;
 
 import static dev.vez.app.server.Answers.join;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Delivery;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class JobLoad implements AutoCloseable {
   /** When the broker had confirmed an ack of a message. */
   final Map<Integer, Long> acked = new ConcurrentHashMap<>();
 
-  private final VezClient client;
+  private final TestClient client;
   private final Semaphore room;
   private final Producer producer;
   private final Consumer workers;
@@ -56,17 +56,11 @@ final class JobLoad implements AutoCloseable {
    * @param client closed with the load
    * @param backlog how many messages the producer keeps in the queue
    */
-  JobLoad(VezClient client, int backlog) {
+  JobLoad(TestClient client, int backlog) {
     this.client = client;
     room = new Semaphore(backlog);
     producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true));
-    workers =
-        client.subscribe(
-            "jobs",
-            SubscribeOptions.DEFAULT
-                .withConcurrency(WORKERS)
-                .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            this::work);
+    workers = client.subscribe("jobs", ConsumeOptions.DEFAULT.withConcurrency(WORKERS), this::work);
     sender = Thread.ofVirtual().start(this::send);
   }
 
@@ -78,7 +72,7 @@ final class JobLoad implements AutoCloseable {
         sent.put(number, System.nanoTime());
         var _ =
             producer
-                .send("jobs", Map.of(), ByteString.copyFromUtf8(number + PADDING))
+                .send("jobs", Message.of(number + PADDING))
                 .thenRun(() -> accepted.put(number, System.nanoTime()));
       }
     } catch (InterruptedException closed) {
@@ -86,11 +80,11 @@ final class JobLoad implements AutoCloseable {
     }
   }
 
-  private void work(Delivery job) {
+  private void work(Job job) {
     Elapse.of(JOB);
     int number = numberOf(job);
     ackSent.putIfAbsent(number, System.nanoTime());
-    join(client.ack("jobs", job.message().id()));
+    join(client.ack("jobs", job.id())); // The client would not tell when its own ack is durable.
     acked.putIfAbsent(number, System.nanoTime());
     room.release();
   }
@@ -103,17 +97,17 @@ final class JobLoad implements AutoCloseable {
     client.close();
   }
 
-  private static int numberOf(Delivery job) {
-    return Integer.parseInt(job.message().payload().toStringUtf8().strip());
+  private static int numberOf(Job job) {
+    return Integer.parseInt(job.text().strip());
   }
 
   /** Acks messages until the queue is empty. Returns their numbers. */
-  static List<Integer> drain(VezClient client) {
+  static List<Integer> drain(TestClient client) {
     List<Integer> drained = Collections.synchronizedList(new ArrayList<>());
     try (Consumer _ =
         client.subscribe(
             "jobs",
-            SubscribeOptions.DEFAULT.withConcurrency(64),
+            ConsumeOptions.DEFAULT.withConcurrency(64),
             job -> drained.add(numberOf(job)))) {
       Conditions.await(
           "the queue to be empty",

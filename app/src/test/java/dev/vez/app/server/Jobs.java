@@ -3,9 +3,9 @@ package dev.vez.app.server;
 import static dev.vez.app.server.Answers.join;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.util.List;
 import java.util.Map;
@@ -21,19 +21,19 @@ final class Jobs {
     return IntStream.range(first, first + count).mapToObj(String::valueOf).toList();
   }
 
-  static void enqueue(VezClient client, int first, int count) {
+  static void enqueue(TestClient client, int first, int count) {
     numbers(first, count)
         .forEach(each -> join(client.enqueue("jobs", Map.of(), ByteString.copyFromUtf8(each))));
   }
 
   /** Acks messages one after the other. Returns their numbers. */
-  static List<String> consume(VezClient client, int count) {
+  static List<String> consume(TestClient client, int count) {
     List<String> done = new CopyOnWriteArrayList<>();
     try (Consumer _ =
         client.subscribe(
             "jobs",
-            SubscribeOptions.DEFAULT.withConcurrency(1).withLimit(count),
-            job -> done.add(job.message().payload().toStringUtf8()))) {
+            ConsumeOptions.DEFAULT.withConcurrency(1).withMaxJobs(count),
+            job -> done.add(job.text()))) {
       Conditions.await(() -> done.size() == count);
     }
     return done;

@@ -4,12 +4,12 @@ import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.SubscribeOptions;
 import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
@@ -50,9 +50,9 @@ class KeyLimitIT extends SharedBroker {
     try (Consumer _ =
         client.subscribe(
             "jobs",
-            SubscribeOptions.DEFAULT.withConcurrency(10),
-            delivery -> {
-              if ("small".equals(delivery.message().headers().get("tenant"))) {
+            ConsumeOptions.DEFAULT.withConcurrency(10),
+            job -> {
+              if ("small".equals(job.headers().get("tenant"))) {
                 smallServed.countDown();
               } else {
                 bigStarted.release();
@@ -94,8 +94,7 @@ class KeyLimitIT extends SharedBroker {
     send("paused", "a", 1);
     send("paused", "b", 1);
     Semaphore served = new Semaphore(0);
-    try (Consumer _ =
-        client.subscribe("paused", SubscribeOptions.DEFAULT, delivery -> served.release())) {
+    try (Consumer _ = client.subscribe("paused", ConsumeOptions.DEFAULT, job -> served.release())) {
       assertThat(served.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
       assertThat(explain("paused", "a").getTenantsList())
           .extracting(TenantStatus::getReason)
@@ -110,10 +109,10 @@ class KeyLimitIT extends SharedBroker {
     createQueue("full");
     set("backlog.full/*", "2");
     try (Producer producer = client.producer()) {
-      var first = producer.send("full", Map.of("tenant", "a"), ByteString.EMPTY);
-      var second = producer.send("full", Map.of("tenant", "a"), ByteString.EMPTY);
-      var third = producer.send("full", Map.of("tenant", "a"), ByteString.EMPTY);
-      var other = producer.send("full", Map.of("tenant", "b"), ByteString.EMPTY);
+      var first = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
+      var second = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
+      var third = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
+      var other = producer.send("full", Message.of("").headers(Map.of("tenant", "b")));
       join(first);
       join(second);
       join(other);
@@ -143,12 +142,12 @@ class KeyLimitIT extends SharedBroker {
     try (Consumer _ =
         client.subscribe(
             "prompts",
-            SubscribeOptions.DEFAULT.withConcurrency(10),
-            delivery -> {
+            ConsumeOptions.DEFAULT.withConcurrency(10),
+            job -> {
               most.accumulateAndGet(calls.incrementAndGet(), Math::max);
               LockSupport.parkNanos(JOB_NANOS);
               calls.decrementAndGet();
-              join(delivery.done(Map.of("llm:tokens", 5L)));
+              job.used("llm:tokens", 5);
               served.release();
             })) {
       assertThat(served.tryAcquire(20, 60, TimeUnit.SECONDS)).isTrue();
@@ -167,7 +166,7 @@ class KeyLimitIT extends SharedBroker {
   private void send(String queue, String tenant, int count) {
     try (Producer producer = client.producer()) {
       for (int i = 0; i < count; i++) {
-        var _ = producer.send(queue, Map.of("tenant", tenant), ByteString.EMPTY);
+        var _ = producer.send(queue, Message.of("").headers(Map.of("tenant", tenant)));
       }
     }
   }

@@ -10,11 +10,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.VezClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ final class LogLinesIT {
   private VezServer server;
 
   @SuppressWarnings("NullAway.Init")
-  private VezClient client;
+  private TestClient client;
 
   @BeforeEach
   void start() {
@@ -51,7 +51,7 @@ final class LogLinesIT {
     ENGINE.addAppender(log);
     ENGINE.setLevel(Level.WARN);
     server = VezServer.start(TestConfig.with(folder, "queue.max_in_flight=2"));
-    client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   @AfterEach

@@ -7,8 +7,8 @@ import static dev.vez.app.server.BackupSteps.outputOf;
 import static dev.vez.app.server.BackupSteps.vez;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,7 +28,7 @@ final class LostClusterIT extends ClusterProcesses {
     int last =
         Math.toIntExact(awaitStatus(1, ClusterProcesses::hasAllNodes).getGroup().getLeaderNodeId());
     Instant before = Instant.now();
-    try (VezClient client = client(last)) {
+    try (TestClient client = client(last)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, JOBS);
     }

@@ -8,11 +8,11 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.ApiKeys;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.fila.v1.ConsumeRequest;
@@ -153,7 +153,7 @@ final class MethodPermissionsIT {
   private VezServer server;
 
   @SuppressWarnings("NullAway.Init")
-  private VezClient root;
+  private TestClient root;
 
   @SuppressWarnings("NullAway.Init")
   private ManagedChannel channel;
@@ -172,7 +172,7 @@ final class MethodPermissionsIT {
                 "cluster.advertise_client_addr=127.0.0.1:1",
                 "cluster.secret=" + GeneratedSecret.create()));
     root =
-        VezClient.of(
+        TestClient.of(
             new BrokerAddress("127.0.0.1", server.port()), ClientOptions.DEFAULT.withApiKey(ROOT));
     channel =
         Grpc.newChannelBuilderForAddress(

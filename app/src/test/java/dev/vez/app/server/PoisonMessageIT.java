@@ -2,13 +2,11 @@ package dev.vez.app.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
@@ -23,10 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -132,11 +128,7 @@ class PoisonMessageIT extends SharedBroker {
         .join();
     try (Producer producer = client.producer()) {
       for (int i = 0; i < MESSAGES; i++) {
-        var _ =
-            producer.send(
-                queue,
-                Map.of(),
-                ByteString.copyFromUtf8(i == POISON ? PoisonedWorker.POISON : "m" + i));
+        var _ = producer.send(queue, Message.of(i == POISON ? PoisonedWorker.POISON : "m" + i));
       }
     }
   }
@@ -147,15 +139,8 @@ class PoisonMessageIT extends SharedBroker {
 
   private void assertOnlyPoisonIsDead(String queue) throws Exception {
     assertThat(depth(queue + ".dlq")).isOne();
-    CompletableFuture<ReceivedMessage> dead = new CompletableFuture<>();
-    try (Consumer _ =
-        client.subscribe(
-            queue + ".dlq",
-            SubscribeOptions.DEFAULT,
-            delivery -> dead.complete(delivery.message()))) {
-      ReceivedMessage message = dead.get(60, TimeUnit.SECONDS);
-      assertThat(message.payload().toStringUtf8()).isEqualTo(PoisonedWorker.POISON);
-      assertThat(message.attempts()).isEqualTo(ATTEMPTS_MAX);
-    }
+    Job dead = client.take(queue + ".dlq", 1).getFirst();
+    assertThat(dead.text()).isEqualTo(PoisonedWorker.POISON);
+    assertThat(dead.attempts()).isEqualTo(ATTEMPTS_MAX);
   }
 }

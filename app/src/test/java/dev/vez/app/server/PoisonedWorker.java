@@ -1,9 +1,9 @@
 package dev.vez.app.server;
 
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,13 +44,13 @@ final class PoisonedWorker {
   /** Expects the broker's address, a queue, and a file to which it appends what it processes. */
   public static void main(String[] arguments) throws Exception {
     Path log = Path.of(arguments[2]);
-    try (VezClient client = VezClient.of(BrokerAddress.parse(arguments[0]));
+    try (TestClient client = TestClient.of(BrokerAddress.parse(arguments[0]));
         Consumer _ =
             client.subscribe(
                 arguments[1],
-                SubscribeOptions.DEFAULT,
-                delivery -> {
-                  String body = delivery.message().payload().toStringUtf8();
+                ConsumeOptions.DEFAULT,
+                job -> {
+                  String body = job.text();
                   if (body.equals(POISON)) {
                     Runtime.getRuntime().halt(CRASHED);
                   }

@@ -19,9 +19,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.app.cli.Invocation;
 import dev.vez.app.config.Config;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +145,7 @@ final class RestoreIT {
   @Test
   void shouldSalvageANodeOfAClusterOnlyOnRequest() throws IOException {
     try (VezServer node = VezServer.start(firstNode(old));
-        VezClient client = connect(node)) {
+        TestClient client = connect(node)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, 7);
     }

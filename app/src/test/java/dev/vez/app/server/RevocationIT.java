@@ -8,10 +8,10 @@ import dev.vez.app.harness.ApiKeys;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.ClusterMember;
 import dev.vez.app.harness.FaultyNetwork.Cut;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.harness.TestCluster;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.CreateApiKeyResponse;
@@ -72,8 +72,8 @@ final class RevocationIT {
       cluster.awaitWhole(START_MAX);
       int leader = cluster.leader();
       int cutOff = leader % TestCluster.NODES + 1;
-      try (VezClient root =
-          VezClient.of(
+      try (TestClient root =
+          TestClient.of(
               cluster.member(leader).process().address(), ClientOptions.DEFAULT.withApiKey(ROOT))) {
         revoke(cluster, root, cutOff);
       }
@@ -82,7 +82,7 @@ final class RevocationIT {
     }
   }
 
-  private void revoke(TestCluster cluster, VezClient root, int cutOff) {
+  private void revoke(TestCluster cluster, TestClient root, int cutOff) {
     CreateApiKeyResponse key = ApiKeys.create(root, "app", "consume:*", "produce:results");
     join(root.createQueue(NewQueue.named("results")));
     List<Channel> nodes =

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -72,7 +72,7 @@ final class S3BackupIT {
   @Test
   void shouldRestoreFromABucket() throws IOException {
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       join(client.createQueue(NewQueue.named("jobs")));
       Jobs.enqueue(client, 0, 100);
       for (int i = 0; i < 2; i++) {
@@ -90,7 +90,7 @@ final class S3BackupIT {
     run("restore", "--data-dir", restored.toString());
 
     try (VezServer server = VezServer.start(TestConfig.in(restored));
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       assertThat(Jobs.consume(client, 100)).isEqualTo(Jobs.numbers(0, 100));
     }
   }
@@ -137,8 +137,8 @@ final class S3BackupIT {
     return done.out();
   }
 
-  private static VezClient connect(VezServer server) {
-    return VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  private static TestClient connect(VezServer server) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   private static String address(VezServer server) {

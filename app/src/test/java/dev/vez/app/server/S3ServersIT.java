@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.vez.app.cli.Invocation;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.Programs;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
+import dev.vez.app.harness.TestClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,7 +105,7 @@ final class S3ServersIT {
   private void backUpAndRestore() throws IOException, InterruptedException {
     String first;
     try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS);
-        VezClient client = connect(server)) {
+        TestClient client = connect(server)) {
       // Makes a file that is uploaded in many chunks.
       byte[] noise = new byte[900_000];
       join(client.createQueue(NewQueue.named("large")));

@@ -4,13 +4,10 @@ import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.PowerFailureCheck;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.io.File;
 import java.io.IOException;
@@ -41,7 +38,7 @@ final class ServerProcessIT {
   void shouldStopInGoodOrderOnSigterm() throws IOException, InterruptedException {
     try (ServerProcess server = ServerProcess.start(folder)) {
       int port = server.awaitPort();
-      try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port))) {
+      try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", port))) {
         join(client.createQueue(NewQueue.named("orders")));
       }
 
@@ -57,7 +54,7 @@ final class ServerProcessIT {
       assertThat(server.lines().getLast()).endsWith(" - Stopped");
     }
     try (ServerProcess again = ServerProcess.start(folder);
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", again.awaitPort()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", again.awaitPort()))) {
       assertThat(join(client.queueStats("orders")).getDepth()).isZero();
     }
   }
@@ -106,7 +103,7 @@ final class ServerProcessIT {
     Map<String, String> sent = new LinkedHashMap<>();
     try (ServerProcess server = ServerProcess.start(folder)) {
       int port = server.awaitPort();
-      try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port))) {
+      try (TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", port))) {
         join(client.createQueue(NewQueue.named("orders")));
         for (int i = 0; i < 300; i++) {
           Map<String, String> headers = Map.of("n", "" + i);
@@ -120,20 +117,12 @@ final class ServerProcessIT {
     }
 
     try (ServerProcess again = ServerProcess.start(folder);
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", again.awaitPort()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", again.awaitPort()))) {
       assertThat(join(client.queueStats("orders")).getDepth()).isEqualTo(sent.size());
       Map<String, String> received = new LinkedHashMap<>();
-      try (Consumer consumer =
-          client.subscribe(
-              "orders",
-              SubscribeOptions.DEFAULT.withLimit(sent.size()),
-              delivery -> {
-                ReceivedMessage message = delivery.message();
-                received.put(
-                    message.id(), message.headers() + " " + message.payload().toStringUtf8());
-              })) {
-        join(consumer.ended());
-      }
+      client
+          .take("orders", sent.size())
+          .forEach(job -> received.put(job.id(), job.headers() + " " + job.text()));
       assertThat(received).containsExactlyEntriesOf(sent);
     }
   }
@@ -141,7 +130,7 @@ final class ServerProcessIT {
   @Test
   void shouldAcceptAMessageOnlyOnceItIsOnDisk() throws IOException, InterruptedException {
     try (ServerProcess server = ServerProcess.start(folder);
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.awaitPort()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.awaitPort()))) {
       join(client.createQueue(NewQueue.named("orders")));
 
       PowerFailureCheck.run(client, "orders", folder);

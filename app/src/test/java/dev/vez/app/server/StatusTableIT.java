@@ -4,10 +4,10 @@ import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
@@ -18,7 +18,6 @@ import dev.vez.protos.fila.v1.ListConfigRequest;
 import dev.vez.protos.fila.v1.ListConfigResponse;
 import dev.vez.protos.fila.v1.RedriveRequest;
 import dev.vez.protos.fila.v1.RedriveResponse;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +53,7 @@ final class StatusTableIT {
   private VezServer server;
 
   @SuppressWarnings("NullAway.Init")
-  private VezClient client;
+  private TestClient client;
 
   @BeforeEach
   void start() {
@@ -73,12 +72,12 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmptyOrNotValid() {
-      assertCode(Status.Code.INVALID_ARGUMENT, enqueue(""), enqueue("-x"), enqueue("a b"));
+      assertCode(VezException.Code.INVALID_ARGUMENT, enqueue(""), enqueue("-x"), enqueue("a b"));
     }
 
     @Test
     void shouldBeNotFoundWhereTheQueueDoesNotExist() {
-      assertCode(Status.Code.NOT_FOUND, enqueue("unknown"));
+      assertCode(VezException.Code.NOT_FOUND, enqueue("unknown"));
     }
 
     @Test
@@ -96,7 +95,7 @@ final class StatusTableIT {
                 .orElse(null);
       }
 
-      assertThat(refused.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+      assertThat(refused.code()).isEqualTo(VezException.Code.RESOURCE_EXHAUSTED);
       assertThat(refused).hasMessageContaining("limits.connections_max");
       assertThat(refused.retryAfter()).isPresent();
     }
@@ -107,7 +106,7 @@ final class StatusTableIT {
 
       VezException refused = failure(enqueue("orders"));
 
-      assertThat(refused.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+      assertThat(refused.code()).isEqualTo(VezException.Code.RESOURCE_EXHAUSTED);
       assertThat(refused).hasMessageContaining("storage.disk_reserve_bytes");
       assertThat(refused.retryAfter()).isPresent();
     }
@@ -118,12 +117,13 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmpty() {
-      assertCode(Status.Code.INVALID_ARGUMENT, consume("").ended());
+      assertCode(VezException.Code.INVALID_ARGUMENT, consume("").ended());
     }
 
     @Test
     void shouldBeNotFoundAtOnceWhereTheQueueDoesNotExist() {
-      assertCode(Status.Code.NOT_FOUND, consume("unknown").ended(), consume("not a name").ended());
+      assertCode(
+          VezException.Code.NOT_FOUND, consume("unknown").ended(), consume("not a name").ended());
     }
 
     @Test
@@ -133,7 +133,7 @@ final class StatusTableIT {
 
       join(client.deleteQueue("orders"));
 
-      assertCode(Status.Code.NOT_FOUND, consumer.ended());
+      assertCode(VezException.Code.NOT_FOUND, consumer.ended());
     }
   }
 
@@ -142,13 +142,14 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmpty() {
-      assertCode(Status.Code.INVALID_ARGUMENT, client.ack("", NO_ID), client.nack("", NO_ID, ""));
+      assertCode(
+          VezException.Code.INVALID_ARGUMENT, client.ack("", NO_ID), client.nack("", NO_ID, ""));
     }
 
     @Test
     void shouldBeInvalidArgumentWhereTheMessageIdIsEmptyOrNoUuid() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           client.ack("orders", ""),
           client.ack("orders", "m"),
           client.nack("orders", "", ""),
@@ -158,14 +159,17 @@ final class StatusTableIT {
     @Test
     void shouldBeNotFoundWhereTheMessageIsUnknown() {
       assertCode(
-          Status.Code.NOT_FOUND, client.ack("orders", NO_ID), client.nack("orders", NO_ID, ""));
+          VezException.Code.NOT_FOUND,
+          client.ack("orders", NO_ID),
+          client.nack("orders", NO_ID, ""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheMessageWasNeverDelivered() {
       String id = join(enqueue("orders"));
 
-      assertCode(Status.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
+      assertCode(
+          VezException.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
     }
 
     @Test
@@ -174,7 +178,8 @@ final class StatusTableIT {
       consumeOne("orders");
       join(client.ack("orders", id));
 
-      assertCode(Status.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
+      assertCode(
+          VezException.Code.NOT_FOUND, client.ack("orders", id), client.nack("orders", id, ""));
     }
 
     @Test
@@ -185,7 +190,7 @@ final class StatusTableIT {
       consumeOne("hasty");
       awaitFigures("hasty", stats -> stats.getInFlight() == 0);
 
-      assertCode(Status.Code.NOT_FOUND, client.nack("hasty", id, ""));
+      assertCode(VezException.Code.NOT_FOUND, client.nack("hasty", id, ""));
       join(client.ack("hasty", id)); // The work is done, and nobody else has the message.
     }
   }
@@ -196,7 +201,7 @@ final class StatusTableIT {
     @Test
     void shouldBeInvalidArgumentWhereTheNameIsEmptyOrNotValid() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           create(NewQueue.named("")),
           create(NewQueue.named(".x")),
           create(NewQueue.named("q".repeat(256))));
@@ -205,7 +210,7 @@ final class StatusTableIT {
     @Test
     void shouldBeInvalidArgumentWhereTheVisibilityTimeoutIsTooShort() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           create(NewQueue.named("q").withVisibilityTimeout(Duration.ofMillis(1))),
           create(NewQueue.named("q").withVisibilityTimeout(Duration.ofMillis(999))));
       join(create(NewQueue.named("q").withVisibilityTimeout(Duration.ZERO)));
@@ -214,7 +219,7 @@ final class StatusTableIT {
     @Test
     void shouldBeInvalidArgumentWhereAScriptDoesNotCompileOrLacksItsFunction() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           create(NewQueue.named("q").withOnEnqueue("function on_enqueue(")),
           create(NewQueue.named("q").withOnEnqueue("local x = 1")),
           create(NewQueue.named("q").withOnFailure("function on_failure(")),
@@ -224,7 +229,7 @@ final class StatusTableIT {
     @Test
     void shouldBeAlreadyExistsWhereTheQueueExists() {
       assertCode(
-          Status.Code.ALREADY_EXISTS,
+          VezException.Code.ALREADY_EXISTS,
           create(NewQueue.named("orders")),
           create(NewQueue.named("orders.dlq")));
     }
@@ -235,13 +240,13 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmpty() {
-      assertCode(Status.Code.INVALID_ARGUMENT, client.deleteQueue(""));
+      assertCode(VezException.Code.INVALID_ARGUMENT, client.deleteQueue(""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheQueueIsMissing() {
       assertCode(
-          Status.Code.NOT_FOUND,
+          VezException.Code.NOT_FOUND,
           client.deleteQueue("unknown"),
           client.deleteQueue("q".repeat(3_000)));
     }
@@ -253,7 +258,7 @@ final class StatusTableIT {
     @Test
     void shouldBeInvalidArgumentWhereTheKeyIsEmptyOrTooLong() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           client.setConfig("", "v"),
           client.setConfig("k".repeat(257), "v"));
       join(client.setConfig("k".repeat(256), "v"));
@@ -261,14 +266,14 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheValueIsTooLong() {
-      assertCode(Status.Code.INVALID_ARGUMENT, client.setConfig("k", "v".repeat(1_025)));
+      assertCode(VezException.Code.INVALID_ARGUMENT, client.setConfig("k", "v".repeat(1_025)));
       join(client.setConfig("k", "v".repeat(1_024)));
     }
 
     @Test
     void shouldBeInvalidArgumentWhereARateIsMalformed() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           client.setConfig("throttle.k", "1"),
           client.setConfig("throttle.k", "1,-1"),
           client.setConfig("throttle.k", "NaN,1"));
@@ -279,7 +284,7 @@ final class StatusTableIT {
     @Test
     void shouldBeInvalidArgumentWhereTheKeyIsExactlyThrottle() {
       assertCode(
-          Status.Code.INVALID_ARGUMENT,
+          VezException.Code.INVALID_ARGUMENT,
           client.setConfig("throttle.", "1,1"),
           client.setConfig("throttle.", ""));
     }
@@ -290,7 +295,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheKeyIsEmptyOrTooLong() {
-      assertCode(Status.Code.INVALID_ARGUMENT, getConfig(""), getConfig("k".repeat(257)));
+      assertCode(VezException.Code.INVALID_ARGUMENT, getConfig(""), getConfig("k".repeat(257)));
     }
 
     @Test
@@ -304,7 +309,7 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereThePrefixIsTooLong() {
-      assertCode(Status.Code.INVALID_ARGUMENT, listConfig("k".repeat(257)));
+      assertCode(VezException.Code.INVALID_ARGUMENT, listConfig("k".repeat(257)));
     }
 
     @Test
@@ -321,12 +326,13 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmpty() {
-      assertCode(Status.Code.INVALID_ARGUMENT, client.queueStats(""));
+      assertCode(VezException.Code.INVALID_ARGUMENT, client.queueStats(""));
     }
 
     @Test
     void shouldBeNotFoundWhereTheQueueIsUnknown() {
-      assertCode(Status.Code.NOT_FOUND, client.queueStats("unknown"), client.queueStats("-x"));
+      assertCode(
+          VezException.Code.NOT_FOUND, client.queueStats("unknown"), client.queueStats("-x"));
     }
   }
 
@@ -335,20 +341,23 @@ final class StatusTableIT {
 
     @Test
     void shouldBeInvalidArgumentWhereTheQueueIsEmptyOrNoDeadLetterQueue() {
-      assertCode(Status.Code.INVALID_ARGUMENT, redrive(""), redrive("orders"));
+      assertCode(VezException.Code.INVALID_ARGUMENT, redrive(""), redrive("orders"));
     }
 
     @Test
     void shouldBeNotFoundWhereTheQueueDoesNotExistWhateverItsName() {
       assertCode(
-          Status.Code.NOT_FOUND, redrive("unknown"), redrive("unknown.dlq"), redrive("a b.dlq"));
+          VezException.Code.NOT_FOUND,
+          redrive("unknown"),
+          redrive("unknown.dlq"),
+          redrive("a b.dlq"));
     }
 
     @Test
     void shouldBeFailedPreconditionWhereTheParentQueueIsMissing() {
       join(client.createQueue(NewQueue.named("lone.dlq")));
 
-      assertCode(Status.Code.FAILED_PRECONDITION, redrive("lone.dlq"));
+      assertCode(VezException.Code.FAILED_PRECONDITION, redrive("lone.dlq"));
     }
 
     @Test
@@ -365,7 +374,7 @@ final class StatusTableIT {
 
   private void startWith(String... settings) {
     server = VezServer.start(TestConfig.with(folder, settings));
-    client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   private void restartWith(String... settings) {
@@ -415,7 +424,7 @@ final class StatusTableIT {
     Conditions.await(() -> condition.test(join(client.queueStats(queue))));
   }
 
-  private static void assertCode(Status.Code code, CompletionStage<?>... calls) {
+  private static void assertCode(VezException.Code code, CompletionStage<?>... calls) {
     assertThat(Stream.of(calls).map(StatusTableIT::failure))
         .extracting(VezException::code)
         .containsOnly(code);

@@ -4,16 +4,15 @@ import static dev.vez.app.server.Answers.join;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.harness.WireTap;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.ClusterGroup;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GroupReplica;
-import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,14 +87,14 @@ final class TappedCluster implements AutoCloseable {
   }
 
   /** Connects to a node directly. */
-  VezClient client(int node) {
-    return VezClient.of(new BrokerAddress("127.0.0.1", clientPorts.get(node - 1)));
+  TestClient client(int node) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", clientPorts.get(node - 1)));
   }
 
   /** Sends a message to the queue {@code orders} through each node, and creates the queue first. */
   void enqueueAtEachNode(String payload) {
     for (int node = 1; node <= NODES; node++) {
-      try (VezClient client = client(node)) {
+      try (TestClient client = client(node)) {
         if (!hasQueue) {
           repeat(() -> client.createQueue(NewQueue.named("orders")));
           hasQueue = true;
@@ -114,7 +113,7 @@ final class TappedCluster implements AutoCloseable {
         return;
       } catch (CompletionException failure) {
         if (failure.getCause() instanceof VezException known
-            && known.code() == Status.Code.ALREADY_EXISTS) {
+            && known.code() == VezException.Code.ALREADY_EXISTS) {
           return;
         }
         if (System.nanoTime() - start > WHOLE_NANOS_MAX) {
@@ -151,7 +150,7 @@ final class TappedCluster implements AutoCloseable {
    * @param wanted the index that all replicas must have applied, set by the first answer
    */
   private String problemAt(int node, AtomicLong wanted) {
-    try (VezClient client = client(node)) {
+    try (TestClient client = client(node)) {
       ClusterGroup group =
           join(client.call(
                   ClusterAdminGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance()))

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.TlsOptions;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
@@ -71,7 +71,7 @@ final class TlsIT {
   @Test
   void shouldServeOnlyClientsWithTls() {
     try (VezServer server = start()) {
-      try (VezClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
+      try (TestClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
         assertThat(client.listQueues().toCompletableFuture().join().getQueuesList()).isEmpty();
       }
 
@@ -87,12 +87,12 @@ final class TlsIT {
   @Test
   void shouldServeOnlyClientsWithACertificateOfItsCa() {
     try (VezServer server = start("tls.ca_file=" + file("ca.pem"))) {
-      try (VezClient client = client(server, tls("app"))) {
+      try (TestClient client = client(server, tls("app"))) {
         assertThat(client.listQueues().toCompletableFuture().join().getQueuesList()).isEmpty();
       }
       for (TlsOptions rejected :
           List.of(tls("stranger"), new TlsOptions(file("ca.pem"), null, null))) {
-        try (VezClient client = client(server, rejected)) {
+        try (TestClient client = client(server, rejected)) {
           assertThatThrownBy(() -> client.listQueues().toCompletableFuture().join())
               .isInstanceOf(CompletionException.class)
               .hasCauseInstanceOf(VezException.class);
@@ -191,7 +191,7 @@ final class TlsIT {
   void shouldUseARenewedCertificateWithoutInterruptingAConsumer() throws Exception {
     BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
     try (VezServer server = start();
-        VezClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
+        TestClient client = client(server, new TlsOptions(file("ca.pem"), null, null))) {
       client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       try (Consumer _ =
           client.consume(
@@ -215,7 +215,7 @@ final class TlsIT {
 
   /** Whether a new client that trusts this CA can connect. */
   private boolean isAccepted(VezServer server, String authorityFile) {
-    try (VezClient client =
+    try (TestClient client =
         client(server, new TlsOptions(file(authorityFile + ".pem"), null, null))) {
       return client.listQueues().toCompletableFuture().join().getQueuesList().size() == 2;
     } catch (CompletionException rejected) {
@@ -250,8 +250,8 @@ final class TlsIT {
     return Invocation.of(all).err();
   }
 
-  private static VezClient client(VezServer server, @Nullable TlsOptions tls) {
-    return VezClient.of(
+  private static TestClient client(VezServer server, @Nullable TlsOptions tls) {
+    return TestClient.of(
         new BrokerAddress("localhost", server.port()),
         tls == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTls(tls));
   }

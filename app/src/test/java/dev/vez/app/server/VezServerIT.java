@@ -7,17 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.ReceivedMessage;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.ListConfigRequest;
-import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,12 +47,12 @@ final class VezServerIT {
   private VezServer server;
 
   @SuppressWarnings("NullAway.Init")
-  private VezClient client;
+  private TestClient client;
 
   @BeforeEach
   void start() {
     server = VezServer.start(TestConfig.in(folder));
-    client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
   }
 
   @AfterEach
@@ -276,7 +274,7 @@ final class VezServerIT {
         .cause()
         .isInstanceOfSatisfying(
             VezException.class,
-            failure -> assertThat(failure.code()).isEqualTo(Status.Code.NOT_FOUND));
+            failure -> assertThat(failure.code()).isEqualTo(VezException.Code.NOT_FOUND));
   }
 
   @Test
@@ -295,7 +293,7 @@ final class VezServerIT {
   void shouldGoByTheAttemptsThatAreConfigured(@TempDir Path other) {
     stop();
     server = VezServer.start(TestConfig.with(other, "queue.max_attempts=1"));
-    client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
     join(client.createQueue(NewQueue.named("orders")));
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
 
@@ -404,18 +402,9 @@ final class VezServerIT {
 
   /** Consumes and acks this many messages. Returns the header {@code n} and the ID of each. */
   private List<String> process(String queue, int count) {
-    List<String> processed = new ArrayList<>();
-    try (Consumer consumer =
-        client.subscribe(
-            queue,
-            SubscribeOptions.DEFAULT.withLimit(count),
-            delivery -> {
-              ReceivedMessage message = delivery.message();
-              processed.add(message.headers().get("n") + " " + message.id());
-            })) {
-      join(consumer.ended());
-    }
-    return processed;
+    return client.take(queue, count).stream()
+        .map(job -> job.headers().get("n") + " " + job.id())
+        .toList();
   }
 
   /** Consumes this many messages and leaves them leased. */

@@ -7,23 +7,28 @@ import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.Elapse;
 import dev.vez.app.harness.LinkProxy;
+import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
+import dev.vez.app.harness.TestClient;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.DeliveryHandler;
-import dev.vez.client.NewQueue;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
+import dev.vez.client.JobHandler;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import dev.vez.protos.vez.v1.Delivery;
+import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.SettleRequest;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -52,9 +57,6 @@ class WorkerLeaseIT extends SharedBroker {
 
   private static final Duration FILA_JOB = Duration.ofMillis(20);
 
-  private static final SubscribeOptions WITHOUT_EXTENSIONS =
-      SubscribeOptions.DEFAULT.withExtendFor(Duration.ZERO);
-
   /** A proxy resets connections, and is then gone for longer than a lease. */
   @Test
   void shouldRunAJobOnceAlthoughConnectionsBreak() {
@@ -62,13 +64,13 @@ class WorkerLeaseIT extends SharedBroker {
     send("reset", 1);
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch finished = new CountDownLatch(1);
-    DeliveryHandler job = jobUntil(finished, runs);
+    JobHandler job = jobUntil(finished, runs);
     int port = LoopbackPorts.free();
     LinkProxy proxy = LinkProxy.open(port, broker.address().port());
-    try (VezClient one = VezClient.of(new BrokerAddress("127.0.0.1", port));
-        VezClient other = VezClient.of(new BrokerAddress("127.0.0.1", port));
-        Consumer _ = one.subscribe("reset", SubscribeOptions.DEFAULT, job);
-        Consumer _ = other.subscribe("reset", SubscribeOptions.DEFAULT, job)) {
+    try (TestClient one = TestClient.of(new BrokerAddress("127.0.0.1", port));
+        TestClient other = TestClient.of(new BrokerAddress("127.0.0.1", port));
+        Consumer _ = one.subscribe("reset", ConsumeOptions.DEFAULT, job);
+        Consumer _ = other.subscribe("reset", ConsumeOptions.DEFAULT, job)) {
       Conditions.await(() -> runs.get() == 1);
       for (int i = 0; i < 4; i++) {
         proxy.breakConnections();
@@ -94,8 +96,8 @@ class WorkerLeaseIT extends SharedBroker {
     send("paused", 2);
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch finished = new CountDownLatch(1);
-    DeliveryHandler job = jobUntil(finished, runs);
-    SubscribeOptions options = SubscribeOptions.DEFAULT.withConcurrency(2);
+    JobHandler job = jobUntil(finished, runs);
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withConcurrency(2);
     try (Consumer _ = client.subscribe("paused", options, job);
         Consumer _ = client.subscribe("paused", options, job)) {
       Conditions.await(() -> runs.get() == 2);
@@ -109,27 +111,21 @@ class WorkerLeaseIT extends SharedBroker {
     assertThat(runs).hasValue(2);
   }
 
-  /** The second message of each queue waits in the client until its lease has expired. */
+  /** The second message waits in the client until its lease has expired. */
   @Test
   void shouldFinishJobsOnceThatTakeLongerThanTheirLeases() {
     createQueue("extended", 20);
-    createQueue("unextended", 20);
     send("extended", 2);
-    send("unextended", 2);
     Queue<String> runs = new ConcurrentLinkedQueue<>();
-    DeliveryHandler job =
+    JobHandler job =
         delivery -> {
-          runs.add(delivery.message().id() + " after attempts: " + delivery.message().attempts());
+          runs.add(delivery.id() + " after attempts: " + delivery.attempts());
           Elapse.of(LONG_JOB);
         };
-    try (Consumer _ =
-            client.subscribe(
-                "extended", SubscribeOptions.DEFAULT.withExtendFor(Duration.ofMillis(600)), job);
-        Consumer _ = client.subscribe("unextended", WITHOUT_EXTENSIONS, job)) {
+    try (Consumer _ = client.subscribe("extended", ConsumeOptions.DEFAULT, job)) {
       awaitDone("extended");
-      awaitDone("unextended");
     }
-    assertThat(runs).hasSize(4);
+    assertThat(runs).hasSize(2);
   }
 
   /** Like a worker whose database restarts. */
@@ -142,12 +138,12 @@ class WorkerLeaseIT extends SharedBroker {
     try (Consumer _ =
         client.subscribe(
             "outage",
-            SubscribeOptions.DEFAULT,
+            ConsumeOptions.DEFAULT,
             delivery -> {
               if (System.nanoTime() - endNanos < 0) {
                 throw new IllegalStateException("the database is down");
               }
-              done.add(delivery.message().id());
+              done.add(delivery.id());
             })) {
       awaitDone("outage");
     }
@@ -183,32 +179,38 @@ class WorkerLeaseIT extends SharedBroker {
   }
 
   @Test
-  void shouldDeadLetterJobsThatNeverEndOrAreNeverSettled() {
-    createQueue("endless", 2);
+  void shouldAcceptALateAckOfAMessageThatNobodyElseHas() {
+    createQueue("late", 20);
+    send("late", 1);
+    ByteString lease = receive("late").getFirst().getLeaseId();
+    Conditions.await(() -> join(client.queueStats("late")).getInFlight() == 0);
+
+    SettleRequest ack = SettleRequest.newBuilder().setQueue("late").addAcks(lease).build();
+    var _ = join(client.call(VezServiceGrpc.getSettleMessagesMethod(), ack));
+
+    awaitDone("late");
+  }
+
+  @Test
+  void shouldDeadLetterAMessageThatIsNeverSettled() {
     createQueue("unsettled", 2);
-    send("endless", 1);
     send("unsettled", 1);
     AtomicInteger runs = new AtomicInteger();
-    CountDownLatch never = new CountDownLatch(1);
-    try (Consumer _ =
-            client.subscribe(
-                "endless",
-                WITHOUT_EXTENSIONS.withShutdownTimeout(Duration.ZERO),
-                _ -> never.await());
-        Consumer _ =
-            client.subscribe(
-                "unsettled",
-                WITHOUT_EXTENSIONS.withSettling(SubscribeOptions.Settling.BY_HANDLER),
-                _ -> runs.incrementAndGet())) {
-      Conditions.await(() -> depth("endless.dlq") == 1 && depth("unsettled.dlq") == 1);
-    } finally {
-      never.countDown();
-    }
+    Conditions.await(
+        () -> {
+          runs.addAndGet(receive("unsettled").size());
+          return depth("unsettled.dlq") == 1;
+        });
     assertThat(runs).hasValue(2);
   }
 
+  private List<Delivery> receive(String queue) {
+    ReceiveRequest request = ReceiveRequest.newBuilder().setQueue(queue).setWaitMs(2_000).build();
+    return join(client.call(VezServiceGrpc.getReceiveMethod(), request)).getDeliveriesList();
+  }
+
   /** Returns a job that counts how often it starts, and ends when {@code finished} is open. */
-  private static DeliveryHandler jobUntil(CountDownLatch finished, AtomicInteger runs) {
+  private static JobHandler jobUntil(CountDownLatch finished, AtomicInteger runs) {
     return _ -> {
       runs.incrementAndGet();
       finished.await();

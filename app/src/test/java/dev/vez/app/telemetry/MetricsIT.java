@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.vez.app.config.Config;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.StartFailure;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.ports.telemetry.Telemetry;
 import io.opentelemetry.api.common.Attributes;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ final class MetricsIT {
   void shouldShowPrometheusWhatHappensToMessages() throws Exception {
     int port = LoopbackPorts.free();
     try (VezServer server = VezServer.start(config("127.0.0.1:" + port));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
       for (int i = 0; i < 3; i++) {
         client
@@ -81,7 +81,7 @@ final class MetricsIT {
   void shouldShowPrometheusWhatIsHeldBack() throws Exception {
     int port = LoopbackPorts.free();
     try (VezServer server = VezServer.start(config("127.0.0.1:" + port));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       client.setConfig("throttle.api", "0,2").toCompletableFuture().join();
       client
           .createQueue(

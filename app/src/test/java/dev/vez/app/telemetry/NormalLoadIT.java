@@ -3,17 +3,17 @@ package dev.vez.app.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.AlertRules;
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
 import dev.vez.app.harness.Elapse;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.SubscribeOptions;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class NormalLoadIT {
         BrokerSpec.in(folder).withSettings(Map.of("http.listen_addr", "\"127.0.0.1:" + port + '"'));
     AtomicLong processed = new AtomicLong();
     try (BrokerProcess broker = BrokerProcess.startServing(spec, Duration.ofMinutes(5));
-        VezClient client = VezClient.of(broker.address())) {
+        TestClient client = TestClient.of(broker.address())) {
       client
           .createQueue(new NewQueue("orders", SCRIPT, SCRIPT, Duration.ofSeconds(30)))
           .toCompletableFuture()
@@ -67,10 +67,9 @@ final class NormalLoadIT {
       try (Consumer _ =
               client.subscribe(
                   "orders",
-                  SubscribeOptions.DEFAULT.withConcurrency(4),
-                  delivery -> {
-                    if (delivery.message().headers().containsKey("fails")
-                        && delivery.message().attempts() == 0) {
+                  ConsumeOptions.DEFAULT.withConcurrency(4),
+                  job -> {
+                    if (job.headers().containsKey("fails") && job.attempts() == 0) {
                       throw new IllegalStateException("fails at the first attempt");
                     }
                     processed.incrementAndGet();
@@ -87,10 +86,11 @@ final class NormalLoadIT {
             var _ =
                 producer.send(
                     "orders",
-                    sent % MESSAGES_PER_FAILURE == 0
-                        ? Map.of("tenant", tenant, "fails", "once")
-                        : Map.of("tenant", tenant),
-                    ByteString.copyFrom(new byte[1_000]));
+                    Message.of(new byte[1_000])
+                        .headers(
+                            sent % MESSAGES_PER_FAILURE == 0
+                                ? Map.of("tenant", tenant, "fails", "once")
+                                : Map.of("tenant", tenant)));
           }
           if (System.nanoTime() - start >= scrapes * SCRAPE_INTERVAL.toNanos()) {
             rules.scrape();

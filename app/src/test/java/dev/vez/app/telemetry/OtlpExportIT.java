@@ -3,11 +3,11 @@ package dev.vez.app.telemetry;
 import static dev.vez.app.server.Answers.join;
 
 import com.google.protobuf.ByteString;
+import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.client.BrokerAddress;
-import dev.vez.client.NewQueue;
-import dev.vez.client.VezClient;
 import dev.vez.ports.runtime.Conditions;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
@@ -70,7 +70,7 @@ final class OtlpExportIT {
                     folder,
                     "telemetry.otlp_endpoint=http://127.0.0.1:" + collector.getPort(),
                     "telemetry.service_name=broker-of-a-test"));
-        VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
       join(client.createQueue(NewQueue.named("orders")));
       join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
     }

@@ -1,13 +1,14 @@
 package dev.vez.benchmarks.compared;
 
 import com.google.protobuf.ByteString;
-import dev.vez.client.NewQueue;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.vez.client.ConsumeOptions;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,23 +32,23 @@ public final class VezQueue implements ComparedQueue {
     this.closing = closing;
     this.connecting = connecting;
     this.client = connecting.get();
-    client.createQueue(NewQueue.named(NAME)).toCompletableFuture().join();
-    this.producer = client.producer();
+    client.declareQueue(NAME);
+    this.producer = client.producer(ProducerOptions.DEFAULT);
   }
 
   @Override
   public CompletionStage<?> send(ByteString payload) {
-    return producer.send(NAME, Map.of(), payload);
+    return producer.send(NAME, Message.of(payload));
   }
 
   @Override
   public void consume(int prefetch, Consumer<ByteString> onMessage) {
     VezClient own = connecting.get();
     dev.vez.client.Consumer subscribed =
-        own.subscribe(
+        own.consume(
             NAME,
-            SubscribeOptions.DEFAULT.withPrefetch(prefetch),
-            delivery -> onMessage.accept(delivery.message().payload()));
+            ConsumeOptions.DEFAULT.withPrefetch(prefetch),
+            job -> onMessage.accept(UnsafeByteOperations.unsafeWrap(job.payload())));
     consumers.add(subscribed::close); // Waits for the acks.
     consumers.add(own::close);
   }

@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +39,14 @@ final class Backlog implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named(DEEP));
+      client.declareQueue(DEEP);
       Bench.fill(client, DEEP, bench.depth(), _ -> Map.of());
       double[] deep = new double[ROUNDS];
       double[] empty = new double[ROUNDS];
       for (int i = 0; i < ROUNDS; i++) {
         long warmUpMillis = i == 0 ? WARM_UP_MILLIS : SETTLE_MILLIS;
         deep[i] = new Lives(DEEP).rate(broker, PREFETCH, warmUpMillis, WINDOW_MILLIS);
-        Bench.createQueue(client, NewQueue.named(EMPTY + i));
+        client.declareQueue(EMPTY + i);
         empty[i] = new Lives(EMPTY + i).rate(broker, PREFETCH, SETTLE_MILLIS, WINDOW_MILLIS);
       }
       figures.perSecond(EMPTY, Bench.median(empty));

@@ -2,9 +2,10 @@ package dev.vez.benchmarks.suite;
 
 import com.google.protobuf.ByteString;
 import dev.vez.benchmarks.BrokerUnderTest;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.benchmarks.RawCalls;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
+import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,10 +133,6 @@ final class Bench {
     return bytes;
   }
 
-  static void createQueue(VezClient client, NewQueue queue) {
-    client.createQueue(queue).toCompletableFuture().join();
-  }
-
   /** Measures calls per second if each call waits for the previous one. */
   static double sequential(LongSupplier callNanos) {
     timesOf(callNanos, WARM_UP_MILLIS);
@@ -157,7 +154,7 @@ final class Bench {
   /** Enqueues one message. Returns the nanoseconds until the response. */
   static long enqueueNanos(VezClient client, String queue, Map<String, String> headers) {
     long start = System.nanoTime();
-    client.enqueue(queue, headers, payload()).toCompletableFuture().join();
+    RawCalls.enqueue(client, queue, headers, payload()).join();
     return System.nanoTime() - start;
   }
 
@@ -209,11 +206,11 @@ final class Bench {
   /** Enqueues {@code count} messages over a stream. */
   static void fill(VezClient client, String queue, int count, IntFunction<Map<String, String>> of) {
     CompletableFuture<Void> failed = new CompletableFuture<>();
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < count && !failed.isDone(); i++) {
         CompletionStage<?> _ =
             producer
-                .send(queue, of.apply(i), payload())
+                .send(queue, Message.of(payload()).headers(of.apply(i)))
                 .whenComplete(
                     (_, failure) -> {
                       if (failure != null) {
@@ -259,7 +256,7 @@ final class Bench {
     AtomicInteger left = new AtomicInteger(messages);
     CompletableFuture<Long> end = new CompletableFuture<>();
     List<VezClient> clients = new ArrayList<>();
-    List<Consumer> open = new ArrayList<>();
+    List<RawCalls.Stream> open = new ArrayList<>();
     try {
       for (int i = 0; i < consumers; i++) {
         VezClient client = broker.connect();
@@ -268,13 +265,13 @@ final class Bench {
       }
       for (VezClient client : clients) {
         open.add(
-            client.consume(
+            RawCalls.consume(
+                client,
                 queue,
                 CONSUMER_WINDOW,
                 message -> {
                   firstNanos.compareAndSet(0, System.nanoTime());
-                  return client
-                      .ack(queue, message.id())
+                  return RawCalls.ack(client, queue, message.getId())
                       .thenRun(
                           () -> {
                             if (left.decrementAndGet() == 0) {
@@ -286,7 +283,7 @@ final class Bench {
       long ended = end.get(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS);
       return messages * 1e9 / (ended - firstNanos.get());
     } finally {
-      open.forEach(Consumer::close);
+      open.forEach(RawCalls.Stream::close);
       clients.forEach(VezClient::close);
     }
   }

@@ -3,7 +3,6 @@ package dev.vez.benchmarks.suite;
 import dev.vez.benchmarks.ClusterUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import java.util.List;
@@ -40,8 +39,8 @@ final class Cluster implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     for (String library : bench.libraries(this)) {
       try (ClusterUnderTest cluster = ClusterUnderTest.start(bench.newFolder(), library)) {
-        Bench.createQueue(cluster.client(1), NewQueue.named("enqueue"));
-        Bench.createQueue(cluster.client(1), NewQueue.named("lifecycle"));
+        cluster.client(1).declareQueue("enqueue");
+        cluster.client(1).declareQueue("lifecycle");
         long term = cluster.term();
         int leader = cluster.leaderOf("enqueue", 1);
         figures.perSecond(

@@ -2,9 +2,8 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.Percentiles;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,8 @@ final class Compaction implements Workload {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect();
         VezClient others = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("judged"));
-      Bench.createQueue(client, NewQueue.named("others"));
+      client.declareQueue("judged");
+      client.declareQueue("others");
       p99(client);
       double idle = p99(client);
       figures.add("compaction_idle_p99", idle, "us");
@@ -48,14 +47,15 @@ final class Compaction implements Workload {
                   while (going.get()) {
                     Bench.load(
                         OTHERS_IN_FLIGHT * 64,
-                        _ -> others.enqueue("others", Map.of(), Bench.payload()));
+                        _ -> RawCalls.enqueue(others, "others", Map.of(), Bench.payload()));
                   }
                 } catch (Exception e) {
                   throw new IllegalStateException(e);
                 }
               });
       double active;
-      try (Consumer _ = others.consume("others", 64, m -> others.ack("others", m.id()))) {
+      try (var _ =
+          RawCalls.consume(others, "others", 64, m -> RawCalls.ack(others, "others", m.getId()))) {
         active = p99(client);
       } finally {
         going.set(false);

@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,7 @@ final class ConsumerConcurrency implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("consumers"));
+      client.declareQueue("consumers");
       fillAndDrain(broker, client, 1);
       for (int consumers : CONSUMERS) {
         figures.perSecond(name(consumers), fillAndDrain(broker, client, consumers));

@@ -1,9 +1,9 @@
 package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.time.Duration;
 import java.util.List;
@@ -40,8 +40,7 @@ final class Depth implements Workload {
     try (BrokerUnderTest broker = bench.startBroker("-Xmx256m")) {
       long heapShallow;
       try (VezClient client = broker.connect()) {
-        Bench.createQueue(
-            client, NewQueue.named("deep").withVisibilityTimeout(Duration.ofMinutes(5)));
+        client.declareQueue("deep", Settings.of().visibilityTimeout(Duration.ofMinutes(5)));
         Bench.fill(client, "deep", SHALLOW, _ -> Map.of());
         heapShallow = broker.heapBytes();
         long start = System.nanoTime();
@@ -64,13 +63,14 @@ final class Depth implements Workload {
     try (VezClient client = broker.connect()) {
       CompletableFuture<Long> delivered = new CompletableFuture<>();
       long start = System.nanoTime();
-      try (Consumer _ =
-          client.consume(
+      try (var _ =
+          RawCalls.consume(
+              client,
               "deep",
               1,
               message -> {
                 delivered.complete(System.nanoTime());
-                return client.ack("deep", message.id());
+                return RawCalls.ack(client, "deep", message.getId());
               })) {
         return (delivered.get(60, TimeUnit.SECONDS) - start) / 1e6;
       }

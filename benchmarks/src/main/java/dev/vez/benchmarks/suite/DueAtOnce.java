@@ -3,12 +3,12 @@ package dev.vez.benchmarks.suite;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.Percentiles;
 import dev.vez.benchmarks.suite.report.Figures;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,16 +52,16 @@ final class DueAtOnce implements Workload {
     List<Long> nanos = new ArrayList<>();
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("mail").withOnEnqueue(Bench.BY_HEADERS));
+      client.declareQueue("mail", Settings.of().onEnqueue(Bench.BY_HEADERS));
       try (Consumer _ =
-              client.subscribe(
+              client.consume(
                   "mail",
-                  SubscribeOptions.DEFAULT.withConcurrency(WORKERS),
-                  delivery -> {
+                  ConsumeOptions.DEFAULT.withConcurrency(WORKERS),
+                  job -> {
                     long now = System.nanoTime();
-                    if (!delivery.message().fairnessKey().equals(NEWSLETTER)) {
+                    if (!job.tenant().equals(NEWSLETTER)) {
                       synchronized (nanos) {
-                        nanos.add(now - Feed.dueNanos(delivery.message().payload()));
+                        nanos.add(now - Feed.dueNanos(job.payload()));
                       }
                     }
                     TimeUnit.MILLISECONDS.sleep(WORK_MILLIS);
@@ -94,10 +94,12 @@ final class DueAtOnce implements Workload {
   }
 
   private static void sendNewsletters(VezClient client, int messages, Instant due) {
-    SendOptions options = SendOptions.DEFAULT.withDeliverAt(due);
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < messages; i++) {
-        var _ = producer.send("mail", Map.of("tenant", NEWSLETTER), Bench.payload(), options);
+        var _ =
+            producer.send(
+                "mail",
+                Message.of(Bench.payload()).headers(Map.of("tenant", NEWSLETTER)).deliverAt(due));
       }
     }
     if (Instant.now().isAfter(due)) {

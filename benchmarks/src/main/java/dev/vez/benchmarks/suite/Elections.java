@@ -3,7 +3,6 @@ package dev.vez.benchmarks.suite;
 import dev.vez.benchmarks.ClusterUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +35,7 @@ final class Elections implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     for (String library : bench.libraries(this)) {
       try (ClusterUnderTest cluster = ClusterUnderTest.start(bench.newFolder(), library)) {
-        Bench.createQueue(cluster.client(1), NewQueue.named(QUEUE));
+        cluster.client(1).declareQueue(QUEUE);
         long term = cluster.term();
         VezClient client = cluster.client(cluster.leaderOf(QUEUE, 1));
         Lives lives = new Lives(QUEUE);

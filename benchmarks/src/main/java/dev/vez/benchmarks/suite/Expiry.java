@@ -1,13 +1,21 @@
 package dev.vez.benchmarks.suite;
 
+import com.google.protobuf.Timestamp;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.Percentiles;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
-import dev.vez.client.ReceivedMessage;
-import dev.vez.client.SubscribeOptions;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
+import dev.vez.protos.vez.v1.Delivery;
+import dev.vez.protos.vez.v1.SubscribeOpen;
+import dev.vez.protos.vez.v1.SubscribeRequest;
+import dev.vez.protos.vez.v1.SubscribeResponse;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,8 +59,8 @@ final class Expiry implements Workload {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect();
         VezClient others = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("leased").withVisibilityTimeout(TIMEOUT));
-      Bench.createQueue(client, NewQueue.named("others"));
+      client.declareQueue("leased", Settings.of().visibilityTimeout(TIMEOUT).maxAttempts(0));
+      client.declareQueue("others");
       Bench.fill(client, "leased", LEASES, _ -> Map.of());
       AtomicBoolean going = new AtomicBoolean(true);
       AtomicLong enqueued = new AtomicLong();
@@ -61,7 +69,7 @@ final class Expiry implements Workload {
       List<Long> lateMicros = new ArrayList<>();
       long from;
       long to;
-      try (Consumer _ = observe(client, lateMicros)) {
+      try (var _ = observe(client, lateMicros)) {
         Thread.sleep(WARM_UP_MILLIS); // until all messages are leased and the load is steady
         synchronized (lateMicros) {
           lateMicros.clear();
@@ -86,27 +94,38 @@ final class Expiry implements Workload {
     }
   }
 
-  private static Consumer observe(VezClient client, List<Long> lateMicros) {
+  /** Receives messages, and neither settles them nor extends their leases. */
+  private static RawCalls.Stream observe(VezClient client, List<Long> lateMicros) {
     Map<String, Instant> leased = new HashMap<>();
-    return client.subscribe(
-        "leased",
-        // Always enough credit for all messages, so that an expired message is leased again in the
-        // same entry.
-        SubscribeOptions.DEFAULT
-            .withPrefetch(8 * LEASES)
-            .withSettling(SubscribeOptions.Settling.NOBODY)
-            .withExtendFor(Duration.ZERO),
-        delivery -> {
-          ReceivedMessage message = delivery.message();
-          Instant before = leased.put(message.id(), message.leasedAt());
-          if (before != null) {
-            long micros =
-                Duration.between(before, message.leasedAt()).minus(TIMEOUT).toNanos() / 1_000;
-            synchronized (lateMicros) {
-              lateMicros.add(micros);
+    ClientCall<SubscribeRequest, SubscribeResponse> call =
+        client
+            .unwrap(Channel.class)
+            .newCall(VezServiceGrpc.getSubscribeMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(SubscribeResponse response) {
+            for (Delivery delivery : response.getDeliveriesList()) {
+              Timestamp time = delivery.getMessage().getTimestamps().getLeasedAt();
+              Instant now = Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+              Instant before = leased.put(delivery.getMessage().getId(), now);
+              if (before != null) {
+                synchronized (lateMicros) {
+                  lateMicros.add(Duration.between(before, now).minus(TIMEOUT).toNanos() / 1_000);
+                }
+              }
             }
           }
-        });
+        },
+        new Metadata());
+    call.request(Integer.MAX_VALUE);
+    // Credit for the whole run, so that an expired message is leased again in the same entry.
+    call.sendMessage(
+        SubscribeRequest.newBuilder()
+            .setOpen(SubscribeOpen.newBuilder().setQueue("leased"))
+            .setCredit(100L * LEASES)
+            .build());
+    return () -> call.cancel("the measurement has ended", null);
   }
 
   private static void saturate(VezClient client, AtomicBoolean going, AtomicLong enqueued) {
@@ -115,8 +134,7 @@ final class Expiry implements Workload {
         Bench.load(
             1_000,
             _ ->
-                client
-                    .enqueue("others", Map.of(), Bench.payload())
+                RawCalls.enqueue(client, "others", Map.of(), Bench.payload())
                     .thenRun(enqueued::incrementAndGet));
       }
     } catch (Exception e) {

@@ -2,8 +2,8 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.ClusterUnderTest;
 import dev.vez.benchmarks.Percentiles;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
@@ -51,7 +51,7 @@ final class FailOver implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     for (String library : bench.libraries(this)) {
       try (ClusterUnderTest cluster = ClusterUnderTest.start(bench.newFolder(), library)) {
-        Bench.createQueue(cluster.client(1), NewQueue.named(QUEUE));
+        cluster.client(1).declareQueue(QUEUE);
         transfers(cluster, library, bench.rounds(), figures);
         kills(cluster, library, bench.rounds(), figures);
       }
@@ -69,12 +69,10 @@ final class FailOver implements Workload {
         int target = ClusterUnderTest.other(cluster.leaderOf(QUEUE, 1));
         load.forgetPauses();
         try {
-          cluster
-              .client(1)
-              .call(
+          RawCalls.call(
+                  cluster.client(1),
                   ClusterAdminGrpc.getTransferLeadershipMethod(),
                   TransferLeadershipRequest.newBuilder().setNodeId(target).build())
-              .toCompletableFuture()
               .join();
         } catch (CompletionException notKnown) {
           failed++;

@@ -1,9 +1,9 @@
 package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,8 @@ final class Fairness implements Workload {
    */
   private static void measureOverhead(BrokerUnderTest broker, VezClient client, Figures figures)
       throws Exception {
-    Bench.createQueue(client, NewQueue.named("fifo").withOnEnqueue(Bench.BY_HEADERS));
-    Bench.createQueue(client, NewQueue.named("fair").withOnEnqueue(Bench.BY_HEADERS));
+    client.declareQueue("fifo", Settings.of().onEnqueue(Bench.BY_HEADERS));
+    client.declareQueue("fair", Settings.of().onEnqueue(Bench.BY_HEADERS));
     double fifo = 0;
     double fair = 0;
     for (int round = 0; round <= ROUNDS; round++) {
@@ -77,7 +77,7 @@ final class Fairness implements Workload {
   }
 
   private static void measureAccuracy(VezClient client, Figures figures) throws Exception {
-    Bench.createQueue(client, NewQueue.named("weights").withOnEnqueue(Bench.BY_HEADERS));
+    client.declareQueue("weights", Settings.of().onEnqueue(Bench.BY_HEADERS));
     Bench.fill(
         client,
         "weights",
@@ -89,19 +89,20 @@ final class Fairness implements Workload {
     Map<String, Integer> counts = new TreeMap<>();
     CompletableFuture<Void> enough = new CompletableFuture<>();
     int[] seen = {0};
-    try (Consumer _ =
-        client.consume(
+    try (var _ =
+        RawCalls.consume(
+            client,
             "weights",
             64,
             message -> {
               if (seen[0] < JUDGED) {
                 seen[0]++;
-                counts.merge(message.fairnessKey(), 1, Integer::sum);
+                counts.merge(message.getMetadata().getFairnessKey(), 1, Integer::sum);
                 if (seen[0] == JUDGED) {
                   enough.complete(null);
                 }
               }
-              return client.ack("weights", message.id());
+              return RawCalls.ack(client, "weights", message.getId());
             })) {
       enough.get(60, TimeUnit.SECONDS);
     }

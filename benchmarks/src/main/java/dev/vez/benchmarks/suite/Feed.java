@@ -2,6 +2,7 @@ package dev.vez.benchmarks.suite;
 
 import com.google.protobuf.ByteString;
 import dev.vez.benchmarks.compared.ComparedQueue;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
@@ -110,6 +111,10 @@ final class Feed implements AutoCloseable {
     return payload.asReadOnlyByteBuffer().getLong();
   }
 
+  static long dueNanos(byte[] payload) {
+    return ByteBuffer.wrap(payload).getLong();
+  }
+
   private static ByteString stamped(long nanos) {
     byte[] bytes = Bench.payload().toByteArray();
     ByteBuffer.wrap(bytes).putLong(nanos);
@@ -118,7 +123,11 @@ final class Feed implements AutoCloseable {
 
   private static Feed started(VezClient client, ProducerOptions options, Consumer<Feed> loop) {
     Producer producer = client.producer(options);
-    return started(new Feed(producer::send, producer::close, loop));
+    return started(
+        new Feed(
+            (queue, headers, payload) -> producer.send(queue, Message.of(payload).headers(headers)),
+            producer::close,
+            loop));
   }
 
   private static Feed started(ComparedQueue queue, Consumer<Feed> loop) {

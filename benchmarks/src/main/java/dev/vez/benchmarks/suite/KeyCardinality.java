@@ -2,7 +2,7 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ final class KeyCardinality implements Workload {
 
   private static double measure(BrokerUnderTest broker, VezClient client, String queue, int keys)
       throws Exception {
-    Bench.createQueue(client, NewQueue.named(queue).withOnEnqueue(Bench.BY_HEADERS));
+    client.declareQueue(queue, Settings.of().onEnqueue(Bench.BY_HEADERS));
     int messages = Math.max(MESSAGES_MIN, keys);
     Bench.fill(client, queue, messages, i -> Map.of("tenant", "tenant-" + i % keys));
     return Bench.drain(broker, queue, messages, 1);

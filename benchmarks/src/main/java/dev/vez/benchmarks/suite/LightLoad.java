@@ -4,10 +4,9 @@ import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.ClusterUnderTest;
 import dev.vez.benchmarks.Percentiles;
 import dev.vez.benchmarks.suite.report.Figures;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,13 +51,13 @@ final class LightLoad implements Workload {
     if (namesOf("light").stream().anyMatch(bench::isWanted)) {
       try (BrokerUnderTest broker = bench.startBroker();
           VezClient client = broker.connect()) {
-        Bench.createQueue(client, NewQueue.named("light"));
+        client.declareQueue("light");
         measure("light", client, broker::processorNanos, figures);
       }
     }
     for (String library : bench.libraries(this)) {
       try (ClusterUnderTest cluster = ClusterUnderTest.start(bench.newFolder(), library)) {
-        Bench.createQueue(cluster.client(1), NewQueue.named("light"));
+        cluster.client(1).declareQueue("light");
         measure(
             ofCluster(library),
             cluster.client(cluster.leaderOf("light", 1)),
@@ -73,11 +72,11 @@ final class LightLoad implements Workload {
       throws InterruptedException {
     List<Long> nanos = new ArrayList<>();
     try (Consumer _ =
-            client.subscribe(
+            client.consume(
                 "light",
-                SubscribeOptions.DEFAULT,
-                delivery -> {
-                  long taken = System.nanoTime() - Feed.dueNanos(delivery.message().payload());
+                ConsumeOptions.DEFAULT,
+                job -> {
+                  long taken = System.nanoTime() - Feed.dueNanos(job.payload());
                   synchronized (nanos) {
                     nanos.add(taken);
                   }

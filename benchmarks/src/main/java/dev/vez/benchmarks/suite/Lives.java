@@ -1,18 +1,15 @@
 package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.SettleResult;
-import dev.vez.client.SubscribeOptions;
 import dev.vez.client.VezClient;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Sends messages through their whole life cycle in one queue: enqueue, delivery and ack. The number
- * of messages at a time is limited: the next one is sent when the ack of another one has been
- * confirmed.
+ * of messages at a time is limited: the next one is sent when another one is acked.
  */
 final class Lives {
 
@@ -27,7 +24,7 @@ final class Lives {
     this.queue = queue;
   }
 
-  /** Number of messages whose ack has been confirmed. */
+  /** Number of messages that are acked. */
   AtomicLong ended() {
     return ended;
   }
@@ -39,13 +36,15 @@ final class Lives {
 
   /** Starts a consumer for these messages. */
   Consumer consumer(VezClient client, int prefetch) {
-    return client.subscribe(
+    return client.consume(
         queue,
-        SubscribeOptions.DEFAULT
-            .withPrefetch(prefetch)
-            .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-        delivery -> {
-          CompletionStage<?> _ = delivery.ack().thenAccept(this::end);
+        ConsumeOptions.DEFAULT.withPrefetch(prefetch),
+        job -> {
+          // A message whose lease was lost is delivered again, but counts once.
+          if (job.attempts() == 0) {
+            ended.incrementAndGet();
+            permits.release();
+          }
         });
   }
 
@@ -57,14 +56,6 @@ final class Lives {
         Consumer _ = consumer(consuming, prefetch);
         Feed _ = feed(producing)) {
       return Bench.rate(ended, warmUpMillis, windowMillis);
-    }
-  }
-
-  private void end(SettleResult result) {
-    // If the lease was lost, the message is delivered again and counted then.
-    if (result == SettleResult.SETTLED) {
-      ended.incrementAndGet();
-      permits.release();
     }
   }
 }

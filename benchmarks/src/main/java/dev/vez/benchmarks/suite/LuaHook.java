@@ -2,7 +2,7 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
+import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ final class LuaHook implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("plain"));
-      Bench.createQueue(client, NewQueue.named("hooked").withOnEnqueue(Bench.BY_HEADERS));
+      client.declareQueue("plain");
+      client.declareQueue("hooked", Settings.of().onEnqueue(Bench.BY_HEADERS));
       // Alternates between both, so that warm-up and disturbances affect them equally.
       double plain = 0;
       double hooked = 0;

@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ final class Memory implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("memory"));
+      client.declareQueue("memory");
       double idle = broker.residentMib();
       figures.add("memory_rss_idle", idle, "MiB");
       Bench.fill(client, "memory", LOADED, _ -> Map.of());

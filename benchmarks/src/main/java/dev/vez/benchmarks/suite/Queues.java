@@ -1,8 +1,8 @@
 package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +47,6 @@ final class Queues implements Workload {
   }
 
   private static void create(VezClient client, int from, int to) throws Exception {
-    Bench.load(to - from, i -> client.createQueue(NewQueue.named("queue-" + (from + i))));
+    Bench.load(to - from, i -> RawCalls.createQueue(client, "queue-" + (from + i)));
   }
 }

@@ -2,8 +2,8 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.ClusterUnderTest;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.GetStatusResponse;
@@ -68,14 +68,14 @@ final class Rejoin implements Workload {
   private static void createQueues(ClusterUnderTest cluster, String prefix, Figures figures)
       throws Exception {
     // The first call initializes things that must not count as the cost of a queue.
-    Bench.createQueue(cluster.client(1), NewQueue.named(QUEUE));
-    cluster.client(1).setConfig("idempotency.max_keys", KEYS_MAX).toCompletableFuture().join();
+    cluster.client(1).declareQueue(QUEUE);
+    RawCalls.setConfig(cluster.client(1), "idempotency.max_keys", KEYS_MAX).join();
     cluster.awaitWhole();
     BrokerUnderTest node = cluster.node(2);
     long heap = node.heapBytes();
     long threads = node.threads();
     long start = System.nanoTime();
-    Bench.load(QUEUES, i -> cluster.client(1).createQueue(NewQueue.named("queue-" + i)));
+    Bench.load(QUEUES, i -> RawCalls.createQueue(cluster.client(1), "queue-" + i));
     figures.perSecond(prefix + "queues_created", QUEUES * 1e9 / (System.nanoTime() - start));
     cluster.awaitWhole();
     figures.add(prefix + "threads", (double) threads, "");

@@ -6,7 +6,6 @@ import dev.vez.app.tls.PemFile;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
 import dev.vez.client.ClientOptions;
-import dev.vez.client.NewQueue;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.TlsOptions;
 import dev.vez.client.VezClient;
@@ -48,7 +47,7 @@ final class Security implements Workload {
         VezClient without = plain.connect();
         VezClient with = secured.connect()) {
       for (VezClient client : List.of(without, with)) {
-        Bench.createQueue(client, NewQueue.named(QUEUE));
+        client.declareQueue(QUEUE);
         rate(client, WARM_UP_MILLIS);
       }
       double[] ratios = new double[ROUNDS];

@@ -3,7 +3,6 @@ package dev.vez.benchmarks.suite;
 import com.google.protobuf.util.JsonFormat;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
@@ -44,7 +43,7 @@ final class SmallBatches implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("batches"));
+      client.declareQueue("batches");
       try (HttpClient http = HttpClient.newHttpClient()) {
         URI method =
             URI.create(

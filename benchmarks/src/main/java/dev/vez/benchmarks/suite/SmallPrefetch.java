@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 
@@ -31,7 +30,7 @@ final class SmallPrefetch implements Workload {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
       for (int prefetch : PREFETCH.reversed()) {
-        Bench.createQueue(client, NewQueue.named(ofLives(prefetch)));
+        client.declareQueue(ofLives(prefetch));
         figures.perSecond(
             ofLives(prefetch),
             new Lives(ofLives(prefetch)).rate(broker, prefetch, WARM_UP_MILLIS, WINDOW_MILLIS));

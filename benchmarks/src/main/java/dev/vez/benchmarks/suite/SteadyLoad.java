@@ -1,10 +1,10 @@
 package dev.vez.benchmarks.suite;
 
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -83,7 +83,7 @@ final class SteadyLoad implements AutoCloseable {
       long given = System.nanoTime();
       CompletionStage<?> _ =
           producer
-              .send(queue, Map.of(), Bench.payload())
+              .send(queue, Message.of(Bench.payload()))
               .thenAccept(
                   id -> {
                     long now = System.nanoTime();

@@ -2,11 +2,11 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.Percentiles;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
+import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.ProducerOptions;
-import dev.vez.client.SubscribeOptions;
 import dev.vez.client.VezClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,10 +66,10 @@ final class Streams implements Workload {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
       enqueue(broker, client, figures);
-      Bench.createQueue(client, NewQueue.named("keyed"));
-      client.setConfig("idempotency.max_keys", KEYS_MAX).toCompletableFuture().join();
+      client.declareQueue("keyed");
+      RawCalls.setConfig(client, "idempotency.max_keys", KEYS_MAX).join();
       figures.perSecond("enqueue_stream_1kb_keyed", keyedRate(client));
-      client.deleteQueue("keyed").toCompletableFuture().join();
+      RawCalls.deleteQueue(client, "keyed").join();
     }
     // A new broker without a backlog, as if consumers always keep up.
     try (BrokerUnderTest broker = bench.startBroker();
@@ -82,7 +82,7 @@ final class Streams implements Workload {
           rateOfOne = rate;
         }
       }
-      Bench.createQueue(client, NewQueue.named("latency"));
+      client.declareQueue("latency");
       for (int load : LOADS) {
         Percentiles nanos = latencies(client, rateOfOne * load / 100);
         figures.micros(ofLatency(50, load), nanos, 0.5);
@@ -93,7 +93,7 @@ final class Streams implements Workload {
 
   private static void enqueue(BrokerUnderTest broker, VezClient client, Figures figures)
       throws InterruptedException {
-    Bench.createQueue(client, NewQueue.named("enqueue"));
+    client.declareQueue("enqueue");
     AtomicLong accepted = new AtomicLong();
     try (Feed _ =
         Feed.unbounded(client, ProducerOptions.DEFAULT, "enqueue", accepted::incrementAndGet)) {
@@ -132,7 +132,7 @@ final class Streams implements Workload {
     // A new queue per run. Otherwise the remaining messages of the previous run would be delivered
     // first.
     Lives lives = new Lives("lives-" + consumers);
-    Bench.createQueue(client, NewQueue.named("lives-" + consumers));
+    client.declareQueue("lives-" + consumers);
     List<AutoCloseable> open = new ArrayList<>();
     try {
       for (int i = 0; i < consumers; i++) {
@@ -162,11 +162,11 @@ final class Streams implements Workload {
       throws InterruptedException {
     List<Long> nanos = new ArrayList<>();
     try (Consumer _ =
-            client.subscribe(
+            client.consume(
                 "latency",
-                SubscribeOptions.DEFAULT.withPrefetch(PREFETCH),
-                delivery -> {
-                  long taken = System.nanoTime() - Feed.dueNanos(delivery.message().payload());
+                ConsumeOptions.DEFAULT.withPrefetch(PREFETCH),
+                job -> {
+                  long taken = System.nanoTime() - Feed.dueNanos(job.payload());
                   synchronized (nanos) {
                     nanos.add(taken);
                   }

@@ -2,9 +2,8 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.Percentiles;
+import dev.vez.benchmarks.RawCalls;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.Consumer;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +46,12 @@ final class UnaryCalls implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named("calls"));
+      client.declareQueue("calls");
       double rate = Bench.sequential(() -> Bench.enqueueNanos(client, "calls", Map.of()));
       figures.perSecond("enqueue_throughput_1kb", rate);
       figures.add(
           "enqueue_throughput_1kb_mbps", rate * Bench.PAYLOAD_BYTES / BYTES_PER_MEGABYTE, "MB/s");
-      Bench.createQueue(client, NewQueue.named("light"));
+      client.declareQueue("light");
       Percentiles light = roundTrips(client, LIGHT_ROUND_TRIPS);
       figures.micros("e2e_latency_p50_light", light, 0.5);
       figures.micros("e2e_latency_p95_light", light, 0.95);
@@ -62,7 +61,7 @@ final class UnaryCalls implements Workload {
           Bench.pipelined(
               64,
               PIPELINE_WARM_UP_MILLIS,
-              _ -> client.enqueue("calls", Map.of(), Bench.payload())));
+              _ -> RawCalls.enqueue(client, "calls", Map.of(), Bench.payload())));
       long warm = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROUND_TRIPS_WARM_UP_MILLIS);
       while (System.nanoTime() < warm) {
         roundTrips(client, LIGHT_ROUND_TRIPS);
@@ -85,17 +84,18 @@ final class UnaryCalls implements Workload {
     LinkedBlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
     Semaphore acked = new Semaphore(0);
     long[] nanos = new long[count];
-    try (Consumer _ =
-        client.consume(
+    try (var _ =
+        RawCalls.consume(
+            client,
             "light",
             64,
             message -> {
               arrivals.add(System.nanoTime());
-              return client.ack("light", message.id()).thenRun(acked::release);
+              return RawCalls.ack(client, "light", message.getId()).thenRun(acked::release);
             })) {
       for (int i = 0; i < count; i++) {
         long start = System.nanoTime();
-        var enqueued = client.enqueue("light", Map.of(), Bench.payload()).toCompletableFuture();
+        var enqueued = RawCalls.enqueue(client, "light", Map.of(), Bench.payload());
         Long arrived = arrivals.poll(10, TimeUnit.SECONDS);
         enqueued.join();
         if (arrived == null) {

@@ -2,7 +2,6 @@ package dev.vez.benchmarks.suite;
 
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
-import dev.vez.client.NewQueue;
 import dev.vez.client.VezClient;
 import java.util.List;
 
@@ -48,7 +47,7 @@ final class WarmUp implements Workload {
   private static double rate(BrokerUnderTest broker, String queue, long warmUpMillis)
       throws InterruptedException {
     try (VezClient client = broker.connect()) {
-      Bench.createQueue(client, NewQueue.named(queue));
+      client.declareQueue(queue);
     }
     return new Lives(queue).rate(broker, PREFETCH, warmUpMillis, WINDOW_MILLIS);
   }

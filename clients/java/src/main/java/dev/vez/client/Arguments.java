@@ -10,7 +10,36 @@ final class Arguments {
   /** Longer than any program runs, and short enough to add to {@link System#nanoTime}. */
   private static final Duration CENTURY = Duration.ofDays(36_500);
 
+  /** The greatest amount of a shared limit. */
+  static final long AMOUNT_MAX = 1_000_000_000;
+
+  private static final int LIMIT_NAME_MAX = 256;
+
   private Arguments() {}
+
+  /** Checks that a number is from {@code min} to {@code max}. */
+  static void range(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      String expected = max >= Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
+      throw new IllegalArgumentException(name + ": expected " + expected + ", but got " + value);
+    }
+  }
+
+  /** Returns the number if it is not negative, which the broker would read as a huge one. */
+  static int count(String name, int value) {
+    range(name, value, 0, Integer.MAX_VALUE);
+    return value;
+  }
+
+  /** Returns the name of a shared limit if it is short enough for any request. */
+  static String limitName(String name, String limit) {
+    if (text(name, limit).length() > LIMIT_NAME_MAX) {
+      throw new IllegalArgumentException(
+          "%s: expected at most %d characters, but got %d"
+              .formatted(name, LIMIT_NAME_MAX, limit.length()));
+    }
+    return limit;
+  }
 
   /**
    * Returns the text if it is valid Unicode. Protobuf would silently send a question mark for an

@@ -5,58 +5,83 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a {@link VezClient}.
+ * Options of a {@link VezClient}. A value that is out of range causes an {@link
+ * IllegalArgumentException}.
  *
- * @param connectTimeout maximum time to establish a connection
- * @param callTimeout maximum time of a call; does not apply to streams
+ * @param connectTimeout maximum time for {@link VezClient#connect}
+ * @param timeout how long publishing a message or another call may take, including retries
  * @param maxMessageBytes largest message that the client accepts from the broker
- * @param tls TLS settings; null for connections without TLS
+ * @param tls TLS settings; null if the addresses decide
  * @param apiKey token sent with every call, printable ASCII; empty for none
+ * @param isIdempotent whether the client gives every message an idempotency key. It can then send a
+ *     message again if the outcome is unknown, and the broker accepts it only once
+ * @param json converts payloads that are objects
  */
 public record ClientOptions(
     Duration connectTimeout,
-    Duration callTimeout,
+    Duration timeout,
     int maxMessageBytes,
     @Nullable TlsOptions tls,
-    String apiKey) {
+    String apiKey,
+    boolean isIdempotent,
+    JsonCodec json) {
 
-  /** 5 seconds to connect, 30 seconds for a call, messages of up to 64 MiB, no TLS, no token. */
+  /**
+   * 5 seconds to connect, 30 seconds for a call, messages of up to 64 MiB, no TLS settings, no API
+   * key, no generated idempotency keys, and {@link JsonCodec#DEFAULT}.
+   */
   public static final ClientOptions DEFAULT =
       new ClientOptions(Duration.ofSeconds(5), Duration.ofSeconds(30), 64 * 1024 * 1024);
 
   public ClientOptions {
     Arguments.positive("connectTimeout", connectTimeout);
-    Arguments.positive("callTimeout", callTimeout);
-    if (maxMessageBytes < 1) {
-      throw new IllegalArgumentException(
-          "maxMessageBytes: expected 1 or more, but got " + maxMessageBytes);
-    }
+    Arguments.positive("timeout", timeout);
+    Objects.requireNonNull(json, "json");
+    Arguments.range("maxMessageBytes", maxMessageBytes, 1, Integer.MAX_VALUE);
     if (!Objects.requireNonNull(apiKey, "apiKey").chars().allMatch(c -> c > ' ' && c <= '~')) {
       throw new IllegalArgumentException(
           "Expected an API key of printable ASCII characters, but got another character");
     }
   }
 
-  /** Options without TLS and without a token. */
-  public ClientOptions(Duration connectTimeout, Duration callTimeout, int maxMessageBytes) {
-    this(connectTimeout, callTimeout, maxMessageBytes, null, "");
+  /** Options with the given limits, and otherwise like {@link #DEFAULT}. */
+  public ClientOptions(Duration connectTimeout, Duration timeout, int maxMessageBytes) {
+    this(connectTimeout, timeout, maxMessageBytes, null, "", false, JsonCodec.DEFAULT);
+  }
+
+  /** Returns a copy with the given timeout. */
+  public ClientOptions withTimeout(Duration duration) {
+    return new ClientOptions(
+        connectTimeout, duration, maxMessageBytes, tls, apiKey, isIdempotent, json);
   }
 
   /** Returns a copy with the given TLS settings. */
   public ClientOptions withTls(TlsOptions options) {
-    return new ClientOptions(connectTimeout, callTimeout, maxMessageBytes, options, apiKey);
+    return new ClientOptions(
+        connectTimeout, timeout, maxMessageBytes, options, apiKey, isIdempotent, json);
   }
 
-  /** Returns a copy with the given token. */
+  /** Returns a copy with the given API key. */
   public ClientOptions withApiKey(String token) {
-    return new ClientOptions(connectTimeout, callTimeout, maxMessageBytes, tls, token);
+    return new ClientOptions(
+        connectTimeout, timeout, maxMessageBytes, tls, token, isIdempotent, json);
   }
 
-  /** Does not contain the token. */
+  /** Returns a copy that gives every message an idempotency key, or none. */
+  public ClientOptions withIdempotency(boolean isOn) {
+    return new ClientOptions(connectTimeout, timeout, maxMessageBytes, tls, apiKey, isOn, json);
+  }
+
+  /** Returns a copy with the given codec. */
+  public ClientOptions withJson(JsonCodec codec) {
+    return new ClientOptions(
+        connectTimeout, timeout, maxMessageBytes, tls, apiKey, isIdempotent, codec);
+  }
+
+  /** Does not contain the API key. */
   @Override
   public String toString() {
-    return "ClientOptions[connectTimeout=%s, callTimeout=%s, maxMessageBytes=%d, tls=%s, apiKey=%s]"
-        .formatted(
-            connectTimeout, callTimeout, maxMessageBytes, tls, apiKey.isEmpty() ? "" : "...");
+    return "ClientOptions[connectTimeout=%s, timeout=%s, maxMessageBytes=%d, tls=%s, isIdempotent=%s]"
+        .formatted(connectTimeout, timeout, maxMessageBytes, tls, isIdempotent);
   }
 }

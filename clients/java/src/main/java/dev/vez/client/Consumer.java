@@ -2,22 +2,20 @@ package dev.vez.client;
 
 import java.util.concurrent.CompletionStage;
 
-/** A running consumer of one queue. */
+/** The running worker of one queue; see {@link VezClient#consume}. */
 public interface Consumer extends AutoCloseable {
 
   /**
-   * Completes when the consumer has ended: normally after {@link #close}, otherwise exceptionally
-   * with the broker's {@link VezException} or with the exception of the handler.
+   * Completes when the consumer has ended. Fails with a {@link VezException} if the broker has
+   * rejected it, for example because the API key was revoked.
    */
   CompletionStage<Void> ended();
 
   /**
-   * Ends the consumer. Idempotent.
-   *
-   * <p>A consumer of {@link VezClient#consume} does not wait for running handlers. Messages already
-   * received stay leased until they are settled or their leases expire.
-   *
-   * <p>A consumer of {@link VezClient#subscribe} ends as its {@link SubscribeOptions} define.
+   * Starts no more jobs, and waits for the running ones. After {@link
+   * ConsumeOptions#shutdownTimeout}, they get the stop signal and 5 more seconds. Unfinished
+   * messages return to the queue without a failed attempt. Idempotent. In a handler of this
+   * consumer, it returns without waiting.
    */
   @Override
   void close();

@@ -37,7 +37,10 @@ final class Failures {
 
   /** Whether another node may accept a call that ended with these trailers. */
   static boolean isAboutNode(Metadata trailers) {
-    String reason = of(Status.UNKNOWN, trailers).reason();
+    return isAboutNode(of(Status.UNKNOWN, trailers).reason());
+  }
+
+  static boolean isAboutNode(String reason) {
     return reason.equals(NOT_LEADER) || reason.equals("DRAINING");
   }
 
@@ -114,10 +117,6 @@ final class Failures {
             + (last == null ? "" : ": " + last.getMessage()),
         "",
         last);
-  }
-
-  static VezException closed() {
-    return of(Status.Code.UNAVAILABLE, "the client is closed", "", null);
   }
 
   /** Returns the failure of a message that the broker cannot accept. */

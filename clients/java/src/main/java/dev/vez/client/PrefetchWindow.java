@@ -34,7 +34,7 @@ final class PrefetchWindow {
   /** Estimate of the round-trip time to the broker, close to the recent minimum. */
   private long roundTripNanos;
 
-  PrefetchWindow(SubscribeOptions options) {
+  PrefetchWindow(ConsumeOptions options) {
     this.handlers = options.concurrency();
     this.fixed = options.prefetch();
   }
@@ -67,7 +67,7 @@ final class PrefetchWindow {
    *
    * @param ahead messages that wait for a handler, or that the broker may still send
    * @param unsettled messages that handlers have started and not settled
-   * @param running handlers that are running; some may have settled their messages
+   * @param running handlers that are running, including those that ignore the stop signal
    */
   long room(long ahead, int unsettled, int running) {
     return fixed > 0

@@ -1,11 +1,11 @@
 package dev.vez.client;
 
-import com.google.protobuf.ByteString;
 import dev.vez.client.UnsentMessages.Batch;
 import dev.vez.client.UnsentMessages.Outgoing;
 import dev.vez.protos.vez.v1.NewMessage;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,28 +23,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to any number of queues, in batches over one stream. Thread-safe.
+ * Publishes messages to any number of queues, in batches over one stream. Thread-safe. A {@link
+ * VezClient} has one built in; create another with {@link VezClient#producer} for other options.
  *
- * <pre>{@code
- * try (Producer producer = client.producer()) {
- *   for (String order : List.of("first", "second")) {
- *     producer
- *         .send("orders", Map.of("tenant", "acme"), ByteString.copyFromUtf8(order))
- *         .whenComplete(
- *             (id, failure) -> {
- *               if (failure != null) {
- *                 System.err.println(order + " was not accepted: " + failure.getMessage());
- *               }
- *             });
- *   }
- *   producer.flush();
- * }
- * }</pre>
- *
- * <p>Each message succeeds or fails on its own. Its stage completes with the message's ID once the
- * message is durable, or fails with a {@link VezException}. Failures are also logged, at most one
- * every 10 seconds. If the program ends without closing the producer, a shutdown hook waits for the
- * messages sent so far.
+ * <p>Each message succeeds or fails on its own. Its stage completes once the message is durable, or
+ * fails with a {@link VezException}. Failures are also logged, at most one every 10 seconds. If the
+ * program ends without closing the producer, a shutdown hook waits for the messages sent so far.
  *
  * <p>The producer sends a message again if it was certainly not accepted and a retry can help: if
  * the queue's group has a new leader, a node is shutting down, a limit is reached, or no broker can
@@ -66,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * keys and one batch in flight at a time ({@link ProducerOptions#withBatchesInFlight}), only
  * messages that have failed can be overtaken.
  */
-public final class Producer implements AutoCloseable {
+public final class Producer implements Publisher, AutoCloseable {
 
   /** Maximum time for which the sender thread sleeps. */
   private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -90,6 +73,7 @@ public final class Producer implements AutoCloseable {
 
   private final ManagedChannel channel;
   private final ProducerOptions options;
+  private final JsonCodec codec;
   private final long timeoutNanos;
   private final Warnings warnings;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -131,7 +115,8 @@ public final class Producer implements AutoCloseable {
 
   private @Nullable VezException lastFailure;
 
-  Producer(ManagedChannel channel, ProducerOptions options, Warnings warnings) {
+  Producer(ManagedChannel channel, ProducerOptions options, JsonCodec codec, Warnings warnings) {
+    this.codec = codec;
     this.channel = channel;
     this.options = options;
     this.timeoutNanos = Arguments.nanos(options.timeout());
@@ -140,54 +125,34 @@ public final class Producer implements AutoCloseable {
     VezClient.daemon(this::sendAll, "vez-producer").start();
   }
 
-  /**
-   * Sends a message. Blocks while the limits on unanswered messages are reached, so that a fast
-   * program does not fill the heap. Do not call this method on a gRPC thread.
-   *
-   * @return completes with the message's ID once the message is durable. Completes on a gRPC
-   *     thread: run slow continuations on another thread.
-   * @throws IllegalArgumentException if the queue name or a header is not valid Unicode
-   */
-  public CompletionStage<String> send(
-      String queue, Map<String, String> headers, ByteString payload) {
-    return send(queue, headers, payload, SendOptions.DEFAULT).thenApply(SentMessage::id);
-  }
-
-  /**
-   * Sends a message with options, for example a delay; otherwise like {@link #send(String, Map,
-   * ByteString)}.
-   *
-   * <p>If it has an idempotency key, and a message with the same key was accepted for the same
-   * queue within the broker's idempotency window or is still there, from any producer, the broker
-   * returns the ID of that message and does not enqueue the new one.
-   */
-  public CompletionStage<SentMessage> send(
-      String queue, Map<String, String> headers, ByteString payload, SendOptions sendOptions) {
+  @Override
+  public CompletionStage<Published> send(String queue, Message message) {
     Arguments.text("queue", queue);
-    Arguments.headers(headers);
-    Objects.requireNonNull(payload, "payload");
-    Objects.requireNonNull(sendOptions, "sendOptions");
-    if (queue.length() > TEXT_MAX || headers.size() > TEXT_MAX) {
+    NewMessage encoded = Objects.requireNonNull(message, "message").encode(codec);
+    if (queue.length() > TEXT_MAX
+        || encoded.getHeadersCount() > TEXT_MAX
+        || encoded.getLimitsCount() > TEXT_MAX) {
       // The broker could not read a request that contains the message, and would end the stream.
       return rejected(
           queue.substring(0, Math.min(queue.length(), TEXT_MAX)),
           Failures.invalid(
-              "expected a queue name of at most 255 characters and at most 128 headers, but got"
-                  + " %d and %d".formatted(queue.length(), headers.size())));
+              ("expected a queue name of at most 255 characters, at most 128 headers and at most 16"
+                      + " limits, but got %d, %d and %d")
+                  .formatted(queue.length(), encoded.getHeadersCount(), encoded.getLimitsCount())));
     }
-    NewMessage message =
-        NewMessage.newBuilder()
-            .putAllHeaders(Tracing.add(headers))
-            .setPayload(payload)
-            .setIdempotencyKey(
-                sendOptions.idempotencyKey().isEmpty() && options.isIdempotent()
-                    ? keyPrefix + Long.toString(lastKey.incrementAndGet(), Character.MAX_RADIX)
-                    : sendOptions.idempotencyKey())
-            .setDelayMs(sendOptions.delayMillis())
-            .setTtlMs(Arguments.millis(sendOptions.ttl()))
-            .setName(sendOptions.name())
-            .setMaxDelayMs(Arguments.millis(sendOptions.maxDelay()))
-            .build();
+    Map<String, String> trace = Tracing.headers();
+    if (!trace.isEmpty()) {
+      encoded = encoded.toBuilder().putAllHeaders(trace).build();
+    }
+    if (options.isIdempotent() && encoded.getIdempotencyKey().isEmpty()) {
+      String key = keyPrefix + Long.toString(lastKey.incrementAndGet(), Character.MAX_RADIX);
+      encoded = encoded.toBuilder().setIdempotencyKey(key).build();
+    }
+    return add(queue, encoded, message.deliveryTime());
+  }
+
+  private CompletionStage<Published> add(
+      String queue, NewMessage message, @Nullable Instant deliverAt) {
     long bytes = message.getSerializedSize();
     long deadlineNanos = System.nanoTime() + timeoutNanos;
     lock.lock();
@@ -202,8 +167,8 @@ public final class Producer implements AutoCloseable {
       }
       unanswered++;
       unansweredBytes += bytes;
-      CompletionStage<SentMessage> answer =
-          unsent.add(queue, message, sendOptions, deadlineNanos).minimalCompletionStage();
+      CompletionStage<Published> answer =
+          unsent.add(queue, message, deliverAt, deadlineNanos).minimalCompletionStage();
       // A single message is sent by this thread, because waking the other one takes longer.
       if (unanswered > 1 || isSending || stream == null || sendNext(System.nanoTime()) > 0) {
         work.signal();
@@ -218,7 +183,7 @@ public final class Producer implements AutoCloseable {
     }
   }
 
-  private CompletionStage<SentMessage> rejected(String queue, RuntimeException failure) {
+  private CompletionStage<Published> rejected(String queue, RuntimeException failure) {
     warnings.publishFailed(queue, failure);
     return CompletableFuture.failedFuture(failure);
   }
@@ -227,19 +192,6 @@ public final class Producer implements AutoCloseable {
     return unanswered == 0
         || (unanswered < options.unansweredMessages()
             && unansweredBytes + bytes <= UNANSWERED_BYTES_MAX);
-  }
-
-  /**
-   * Sends a message and waits for its ID.
-   *
-   * @throws VezException if the message was not accepted, or if its outcome is unknown
-   */
-  public String sendAndWait(String queue, Map<String, String> headers, ByteString payload) {
-    try {
-      return send(queue, headers, payload).toCompletableFuture().join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof VezException known ? known : e;
-    }
   }
 
   /**
@@ -418,7 +370,7 @@ public final class Producer implements AutoCloseable {
   }
 
   /** Ends a message that is accepted. */
-  void succeed(Outgoing message, SentMessage sent) {
+  void succeed(Outgoing message, Published sent) {
     answer(message, () -> message.answer().complete(sent));
   }
 

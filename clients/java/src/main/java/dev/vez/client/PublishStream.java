@@ -154,7 +154,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
               ? PublishResult.newBuilder().setFailure(response.getFailure()).build()
               : response.getResults(i);
       if (!result.hasFailure()) {
-        producer.succeed(message, new SentMessage(result.getMessageId(), result.getDuplicate()));
+        producer.succeed(message, new Published(result.getMessageId(), result.getDuplicate()));
         continue;
       }
       VezException failure = Failures.of(result.getFailure());

@@ -1,10 +1,6 @@
 package dev.vez.client;
 
-import dev.vez.client.Delivery.Settling;
-import dev.vez.protos.vez.v1.Done;
-import dev.vez.protos.vez.v1.Extend;
 import dev.vez.protos.vez.v1.Failure;
-import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.SettleFailure;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
@@ -80,7 +76,7 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
       ordered.sort(Comparator.comparing(Settling::kind));
       unanswered.add(new Sent(ordered, System.nanoTime()));
       SettleRequest.Builder settle = SettleRequest.newBuilder();
-      ordered.forEach(each -> add(each, settle));
+      ordered.forEach(each -> each.addTo(settle));
       request.setSettle(settle);
     }
     if (started != null) {
@@ -97,34 +93,6 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
       call.sendMessage(request.build());
     } catch (IllegalStateException cancelled) {
       // The call is cancelled. onClose handles the rest.
-    }
-  }
-
-  private static void add(Settling settling, SettleRequest.Builder request) {
-    var lease = settling.delivery().lease();
-    switch (settling.kind()) {
-      case ACK -> request.addAcks(lease);
-      case NACK -> {
-        Nack.Builder nack =
-            Nack.newBuilder()
-                .setLeaseId(lease)
-                .setError(settling.error())
-                .putAllUsed(settling.used());
-        if (settling.millis() > 0) {
-          nack.setWorkedMs(settling.millis());
-        }
-        request.addNacks(nack);
-      }
-      case EXTEND ->
-          request.addExtends(
-              Extend.newBuilder().setLeaseId(lease).setDurationMs(settling.millis()));
-      case DONE -> {
-        Done.Builder done = Done.newBuilder().setLeaseId(lease).putAllUsed(settling.used());
-        if (settling.millis() > 0) {
-          done.setWorkedMs(settling.millis());
-        }
-        request.addDone(done);
-      }
     }
   }
 
@@ -175,22 +143,14 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
       for (int i = 0; i < sent.settlings().size(); i++) {
         Settling settling = sent.settlings().get(i);
         switch (settled.hasFailure() ? SettleStatus.SETTLE_STATUS_FAILED : settled.getResults(i)) {
-          case SETTLE_STATUS_SETTLED, SETTLE_STATUS_CANCELLED ->
-              subscriber.settled(settling, SettleResult.SETTLED);
-          case SETTLE_STATUS_LEASE_LOST -> refused(settling, SettleResult.LEASE_LOST, sent);
-          case SETTLE_STATUS_NOT_FOUND -> refused(settling, SettleResult.NOT_FOUND, sent);
+          case SETTLE_STATUS_SETTLED -> subscriber.settled(settling);
+          case SETTLE_STATUS_CANCELLED -> subscriber.cancelled(settling);
+          case SETTLE_STATUS_LEASE_LOST -> subscriber.refused(settling, true, sent.atNanos());
+          case SETTLE_STATUS_NOT_FOUND -> subscriber.refused(settling, false, sent.atNanos());
           case SETTLE_STATUS_UNSPECIFIED, SETTLE_STATUS_FAILED, UNRECOGNIZED ->
               subscriber.failed(settling, Failures.of(failure(settled, i)));
         }
       }
-    }
-  }
-
-  private void refused(Settling settling, SettleResult result, Sent sent) {
-    if (settling.delivery().isLeasedSince(sent.atNanos())) {
-      var unused = subscriber.settle(settling); // It named an earlier lease.
-    } else {
-      subscriber.settled(settling, result);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.vez.client;
 
-import dev.vez.client.Delivery.Settling;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -41,6 +40,9 @@ import org.slf4j.event.Level;
  * stream begins with extensions for those that handlers are working on. If the broker delivers such
  * a message again, because its lease has expired nevertheless, the handler goes on under the new
  * lease. Leases of messages that wait for a handler are not extended: others may be faster.
+ *
+ * <p>The stop signal interrupts a handler. If the handler ignores it, the subscriber settles the
+ * message after a grace period, and ignores the handler's result. The handler keeps its thread.
  */
 final class Subscriber implements Consumer {
 
@@ -76,10 +78,6 @@ final class Subscriber implements Consumer {
   private static final long LOOK_MILLIS = 200;
   private static final long END_SECONDS = 5;
 
-  /** For automatic extensions. Already completed, because nobody waits for their result. */
-  private static final CompletableFuture<SettleResult> IGNORED =
-      CompletableFuture.completedFuture(SettleResult.SETTLED);
-
   /** The first messages of a stream whose start is reported, however fast the handlers are. */
   private static final int REPORTED_STARTS = 256;
 
@@ -91,10 +89,10 @@ final class Subscriber implements Consumer {
 
   private final ManagedChannel channel;
   private final String queue;
-  private final SubscribeOptions options;
-  private final DeliveryHandler handler;
+  private final ConsumeOptions options;
+  private final JobHandler handler;
   private final ExecutorService handlers;
-  private final long extendForNanos;
+  private final JsonCodec codec;
   private final PrefetchWindow prefetch;
   private final ScheduledExecutorService timer;
   private final ScheduledFuture<?> looking;
@@ -112,7 +110,7 @@ final class Subscriber implements Consumer {
   /** Messages by ID that handlers have started, until the broker has confirmed their settlement. */
   private final Map<String, Delivery> begun = new HashMap<>();
 
-  /** Those of them that are acked. */
+  /** The messages in {@link #begun} that are acked. */
   private final Set<Delivery> acked = new HashSet<>();
 
   /**
@@ -128,12 +126,12 @@ final class Subscriber implements Consumer {
             }
           });
 
-  /** Running handlers. */
-  private final Map<Thread, Delivery> handling = new HashMap<>();
+  /** The threads of running handlers. */
+  private final Map<Delivery, Thread> handling = new HashMap<>();
 
   private final List<Settling> settlings = new ArrayList<>();
 
-  /** Complete the stages of answered settlements, as soon as the lock is released. */
+  /** Tasks for when the lock is released, because they call the code of the program. */
   private final List<Runnable> completions = new ArrayList<>();
 
   private final Backoff backoff = new Backoff();
@@ -160,9 +158,6 @@ final class Subscriber implements Consumer {
   private boolean isGathering;
   private boolean closing;
 
-  /** Whether handlers were still running when the shutdown timeout ended. */
-  private boolean hasAbandoned;
-
   /** Whether nothing can be settled any more. */
   private boolean isOver;
 
@@ -174,8 +169,9 @@ final class Subscriber implements Consumer {
   Subscriber(
       ManagedChannel channel,
       String queue,
-      SubscribeOptions options,
-      DeliveryHandler handler,
+      ConsumeOptions options,
+      JobHandler handler,
+      JsonCodec codec,
       ExecutorService handlers,
       ScheduledExecutorService timer) {
     this.channel = channel;
@@ -183,12 +179,12 @@ final class Subscriber implements Consumer {
     this.options = options;
     this.handler = handler;
     this.handlers = handlers;
-    this.extendForNanos = TimeUnit.NANOSECONDS.convert(options.extendFor());
+    this.codec = codec;
     this.prefetch = new PrefetchWindow(options);
     this.timer = timer;
     this.looking =
         timer.scheduleWithFixedDelay(
-            () -> locked(this::extendLeases), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            () -> locked(this::look), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Starts the handler threads and opens the first stream. */
@@ -199,7 +195,7 @@ final class Subscriber implements Consumer {
     locked(this::connect);
   }
 
-  /** Runs a task with the lock, and completes stages afterwards. */
+  /** Runs a task with the lock, and then the {@link #completions}. */
   void locked(Runnable task) {
     List<Runnable> tasks = List.of();
     lock.lock();
@@ -222,37 +218,27 @@ final class Subscriber implements Consumer {
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closing = true;
-      arrival.signalAll();
-      if (handling.containsKey(Thread.currentThread())) {
-        VezClient.daemon(this::close, "vez-close").start(); // This handler must return first.
-        return;
-      }
-      long nanos = TimeUnit.NANOSECONDS.convert(options.shutdownTimeout());
-      while (!handling.isEmpty() && nanos > 0) {
-        nanos = idle.awaitNanos(nanos);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      lock.unlock();
-    }
     locked(
         () -> {
-          abandon("the shutdown timeout has ended; raise it to let such jobs finish");
+          closing = true;
+          arrival.signalAll();
+        });
+    if (isInHandler()) {
+      VezClient.daemon(this::close, "vez-close").start(); // This handler must return first.
+      return;
+    }
+    awaitJobs(System.nanoTime() + Arguments.nanos(options.shutdownTimeout()));
+    locked(() -> running().forEach(each -> stop(each, StopReason.SHUTDOWN)));
+    awaitJobs(System.nanoTime() + Delivery.GRACE_NANOS);
+    locked(
+        () -> {
+          running().forEach(this::giveUp);
           finish();
         });
     ended
         .handle((result, failure) -> null)
         .completeOnTimeout(null, isAwaitingAnswers() ? END_SECONDS : 1, TimeUnit.SECONDS)
         .join();
-    abort(null);
-  }
-
-  /** Ends at once, without waiting for handlers or for the broker. */
-  void abort(@Nullable VezException failure) {
     locked(
         () -> {
           SubscribeStream last = stream;
@@ -260,28 +246,39 @@ final class Subscriber implements Consumer {
             leave(last);
             last.cancel();
           }
-          end(failure);
+          end(null);
         });
   }
 
-  /** Gives up the jobs that are running. Their handlers are interrupted, but may go on. */
-  private void abandon(String why) {
-    List<String> ids = new ArrayList<>();
-    handling.forEach(
-        (thread, delivery) -> {
-          if (delivery.abandon()) {
-            ids.add(delivery.message().id());
-            begun.remove(delivery.message().id());
-            thread.interrupt();
-          }
-        });
-    handling.values().removeIf(Delivery::isAbandoned);
-    idle.signalAll();
-    if (!ids.isEmpty()) {
-      hasAbandoned = true;
-      toReport = latest; // The broker returns messages at once unless it knows they were started.
-      warn("abandoned the running jobs " + ids + ", which will be delivered again: " + why);
+  /** Whether the current thread runs a handler of this consumer. */
+  boolean isInHandler() {
+    lock.lock();
+    try {
+      return handling.containsValue(Thread.currentThread());
+    } finally {
+      lock.unlock();
     }
+  }
+
+  /** Waits until all jobs are settled, a deadline has passed, or the thread is interrupted. */
+  private void awaitJobs(long deadlineNanos) {
+    lock.lock();
+    try {
+      for (long nanos = deadlineNanos - System.nanoTime(); nanos > 0 && !running().isEmpty(); ) {
+        nanos = idle.awaitNanos(nanos);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the jobs whose handlers are running, and whose results still count. */
+  private List<Delivery> running() {
+    return isOver
+        ? List.of()
+        : handling.keySet().stream().filter(each -> !each.isSettled()).toList();
   }
 
   /** Logs a warning as soon as the lock is released. */
@@ -307,11 +304,8 @@ final class Subscriber implements Consumer {
       if (settlings.isEmpty() || channel.isShutdown()) {
         end(null);
       }
-    } else if (!hasAbandoned) {
+    } else {
       stream.halfClose();
-    } else if (stream.unanswered().isEmpty()) {
-      // After a half-close, another worker would start the abandoned jobs at once.
-      stream.cancel();
     }
   }
 
@@ -319,12 +313,9 @@ final class Subscriber implements Consumer {
     if (isOver) {
       return;
     }
-    abandon("the worker has ended");
+    running().forEach(each -> stop(each, StopReason.LEASE_LOST)); // Nobody extends their leases.
     List<String> unconfirmed =
-        settlings.stream()
-            .filter(Settling::isAck)
-            .map(ack -> ack.delivery().message().id())
-            .toList();
+        settlings.stream().filter(Settling::isAck).map(ack -> ack.delivery().id()).toList();
     if (!unconfirmed.isEmpty()) {
       warn("the broker has not confirmed the acks of " + unconfirmed + ", so they may run again");
     }
@@ -332,10 +323,7 @@ final class Subscriber implements Consumer {
     closing = true;
     isOver = true;
     arrival.signalAll();
-    Throwable told = failure == null ? Failures.unknown("the consumer has ended", null) : failure;
-    for (Settling each : settlings) {
-      completions.add(() -> each.answer().completeExceptionally(told));
-    }
+    idle.signalAll();
     settlings.clear();
     completions.add(
         () -> {
@@ -358,36 +346,43 @@ final class Subscriber implements Consumer {
           flush();
           arrival.awaitUninterruptibly();
         } else if (!next.isExpired(now)) {
-          begun.put(next.message().id(), next);
-          handling.put(Thread.currentThread(), next);
-          extendIfDue(next, now);
-          reportStart(next);
-          lock.unlock();
-          long begunNanos = System.nanoTime();
-          Settling settling = null;
-          next.start(begunNanos);
-          try {
-            settling = handle(next);
-          } finally {
-            long nanos = System.nanoTime() - begunNanos;
-            lock.lock();
-            prefetch.handled(nanos);
-            handling.remove(Thread.currentThread());
-            boolean unusedFlag = Thread.interrupted(); // It would make the next job fail.
-            idle.signalAll();
-            if (settling != null) {
-              var unused = settle(settling);
-            } else if (!next.isSettled()
-                && (next.isLost() || options.settling() == SubscribeOptions.Settling.NOBODY)) {
-              over(next);
-            }
-            grantMore();
-          }
+          run(next, now);
         }
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Runs a job, and releases the lock meanwhile. */
+  private void run(Delivery delivery, long now) {
+    begun.put(delivery.id(), delivery);
+    handling.put(delivery, Thread.currentThread());
+    delivery.start(now);
+    extendIfDue(delivery, now);
+    reportStart(delivery);
+    long begunNanos = System.nanoTime();
+    delivery.start(begunNanos);
+    Delivery.Failure failure;
+    long nanos;
+    lock.unlock();
+    try {
+      failure = delivery.run(handler);
+      nanos = System.nanoTime() - begunNanos;
+      if (failure != null) {
+        log(delivery, failure.cause());
+      }
+    } finally {
+      lock.lock();
+    }
+    prefetch.handled(nanos);
+    handling.remove(delivery);
+    boolean unused = Thread.interrupted(); // The flag would make the next job fail.
+    idle.signalAll();
+    if (!delivery.isSettled()) {
+      settle(delivery.settle(failure));
+    }
+    grantMore();
   }
 
   private @Nullable Delivery pollWaiting() {
@@ -411,8 +406,8 @@ final class Subscriber implements Consumer {
     boolean isReported =
         starts <= REPORTED_STARTS
             || prefetch.handlingNanos() >= REPORTED_NANOS
-            || next.message().attempts() > 0
-            || (before != null && before.message().attempts() > 0);
+            || next.job().attempts() > 0
+            || (before != null && before.job().attempts() > 0);
     if (current == null || !isReported) {
       return;
     }
@@ -428,65 +423,80 @@ final class Subscriber implements Consumer {
     }
   }
 
-  /** Runs the handler. Returns the settlement of the message, null if it is left to the handler. */
-  private @Nullable Settling handle(Delivery delivery) {
+  private void log(Delivery delivery, Throwable failure) {
     try {
-      Tracing.handle(delivery, handler);
-      return options.settling() == SubscribeOptions.Settling.AUTOMATIC && delivery.isFirstToSettle()
-          ? delivery.settling(Settling.Kind.ACK, "", Map.of())
-          : null;
-    } catch (Throwable failure) {
-      // Also catches errors: if the thread died, the consumer would hold messages without
-      // processing them.
-      String text = report(delivery, failure);
-      return options.settling() != SubscribeOptions.Settling.NOBODY && delivery.isFirstToSettle()
-          ? delivery.settling(Settling.Kind.NACK, text, Map.of())
-          : null;
-    }
-  }
-
-  /** Logs the failure of a handler, and returns its text. */
-  private String report(Delivery delivery, Throwable failure) {
-    String text = failure.getClass().getName();
-    try {
-      text = Objects.requireNonNullElse(failure.toString(), text);
       LOG.atLevel(failure instanceof Error ? Level.WARN : Level.DEBUG)
           .setCause(failure)
-          .log("Queue {}: the handler failed for message {}", queue, delivery.message().id());
+          .log("Queue {}: the handler failed for message {}", queue, delivery.id());
     } catch (Throwable unprintable) {
       // The exception is the program's code too, and its getMessage may throw.
     }
-    return text;
+  }
+
+  // Stopping
+
+  /** Gives a job the stop signal, if its handler is running. */
+  private void stop(Delivery delivery, StopReason reason) {
+    Thread thread = handling.get(delivery);
+    if (thread != null && !delivery.isSettled() && delivery.stop(reason, System.nanoTime())) {
+      if (reason == StopReason.LEASE_LOST) {
+        warnOfLostLease(delivery);
+      }
+      thread.interrupt();
+    }
+  }
+
+  private void stopOverdueJobs(long now) {
+    for (Delivery each : running()) {
+      StopReason reason = each.overdue(now);
+      if (reason != null) {
+        stop(each, reason);
+      }
+      if (!each.endsGrace(now)) {
+        continue;
+      }
+      if (each.stopReason() == StopReason.LEASE_LOST) {
+        // The broker accepts its ack if nobody else has the message.
+        warnOfIgnoredStop(each);
+      } else {
+        giveUp(each);
+      }
+    }
+  }
+
+  /** Settles a job as if its handler had obeyed the stop signal. */
+  private void giveUp(Delivery delivery) {
+    warnOfIgnoredStop(delivery);
+    StopReason reason = Objects.requireNonNullElse(delivery.stopReason(), StopReason.SHUTDOWN);
+    settle(delivery.settle(Delivery.Failure.of(new JobStoppedException(reason))));
+    idle.signalAll();
+  }
+
+  private void warnOfIgnoredStop(Delivery delivery) {
+    warn(
+        ("the handler of message %s ignores the stop signal (%s), so it may overlap with the next"
+                + " delivery. Let it react to interrupts, or call job.checkStop()")
+            .formatted(delivery.id(), delivery.stopReason()));
   }
 
   // Settling
 
-  CompletionStage<SettleResult> settle(Settling settling) {
-    lock.lock();
-    try {
-      if (isOver || settling.delivery().isAbandoned()) {
-        return CompletableFuture.failedFuture(Failures.unknown("the consumer has ended", null));
-      }
-      settlings.add(settling);
-      Delivery delivery = settling.delivery();
-      // A nack may wait for a script of the queue. If it returned credit at once, a consumer whose
-      // handlers fail would get messages faster than the scripts run.
-      if (settling.isAck() && begun.get(delivery.message().id()) == delivery) {
-        acked.add(delivery);
-      } else if (settling.kind() == Settling.Kind.EXTEND) {
-        delivery.extended(System.nanoTime(), settling.millis());
-      } else if (settling.kind() == Settling.Kind.NACK) {
-        delivery.nacked();
-      }
-      if (settlings.size() >= BATCH_MAX || waiting.isEmpty()) {
-        flush();
-      } else if (!isGathering) {
-        isGathering = true;
-        var unused = timer.schedule(this::flushGathered, GATHER_MILLIS, TimeUnit.MILLISECONDS);
-      }
-      return settling.answer().minimalCompletionStage();
-    } finally {
-      lock.unlock();
+  private void settle(Settling settling) {
+    if (isOver) {
+      return;
+    }
+    settlings.add(settling);
+    Delivery delivery = settling.delivery();
+    // A nack may wait for a script of the queue. If it returned credit at once, a consumer whose
+    // handlers fail would get messages faster than the scripts run.
+    if (settling.isAck() && begun.get(delivery.id()) == delivery) {
+      acked.add(delivery);
+    }
+    if (settlings.size() >= BATCH_MAX || waiting.isEmpty()) {
+      flush();
+    } else if (!isGathering) {
+      isGathering = true;
+      var unused = timer.schedule(this::flushGathered, GATHER_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -551,46 +561,43 @@ final class Subscriber implements Consumer {
   private long wanted() {
     long ahead = waiting.size() + (stream == null ? 0 : stream.credit());
     long room = prefetch.room(ahead, begun.size() - acked.size(), handling.size());
-    return options.limit() == 0
+    return options.maxJobs() == 0
         ? room
-        : Math.min(room, options.limit() - done - ahead - begun.size());
+        : Math.min(room, options.maxJobs() - done - ahead - begun.size());
   }
 
-  private void extendLeases() {
-    if (hasAbandoned) {
-      finish(); // The last settlements may be answered by now.
-    }
+  private void look() {
+    long now = System.nanoTime();
+    stopOverdueJobs(now);
     if (!handling.isEmpty() && latest != reported) {
       toReport = latest; // This handler may take longer than others before.
     }
     if (stream != null) {
-      long now = System.nanoTime();
       begun.values().forEach(each -> extendIfDue(each, now));
       flush();
     }
   }
 
   private void extendIfDue(Delivery delivery, long now) {
-    if (delivery.isToBeExtended(now, extendForNanos)) {
+    if (delivery.isExtensionDue(now)) {
       extend(delivery, now);
     }
   }
 
   private void extend(Delivery delivery, long now) {
-    long millis = delivery.extensionMillis(now, extendForNanos);
-    if (millis > 0) {
-      delivery.extended(now, millis);
-      settlings.add(new Settling(delivery, Settling.Kind.EXTEND, "", millis, Map.of(), IGNORED));
+    Settling extension = delivery.extension(now);
+    if (extension != null) {
+      settlings.add(extension);
     }
   }
 
   /** Stops tracking a message, which makes room for another one. */
   private void over(Delivery delivery) {
-    if (begun.remove(delivery.message().id(), delivery)) {
+    if (begun.remove(delivery.id(), delivery)) {
       acked.remove(delivery);
       done++;
       grantMore();
-      if (options.limit() > 0 && done >= options.limit() && !closing) {
+      if (options.maxJobs() > 0 && done >= options.maxJobs() && !closing) {
         closing = true;
         arrival.signalAll();
         finish();
@@ -614,8 +621,7 @@ final class Subscriber implements Consumer {
     backoff.reset();
     String id = delivery.getMessage().getId();
     Delivery before = begun.get(id);
-    if (before != null
-        && (acked.contains(before) || (!before.isNacked() && handling.containsValue(before)))) {
+    if (before != null && !before.isReturned()) {
       before.lease(delivery, now); // The ack will name it.
       toReport = before;
       grantMore();
@@ -623,16 +629,15 @@ final class Subscriber implements Consumer {
       return;
     }
     if (before != null) {
-      over(before); // Its lease has expired, or it has failed.
+      over(before); // The answer to its nack or release is still on its way.
     }
     if (late.remove(id)) {
-      var unused =
-          settle(new Delivery(this, delivery, now).settling(Settling.Kind.ACK, "", Map.of()));
+      settle(new Delivery(delivery, codec, now).settle(null));
       return;
     }
     if (!closing) {
       waiting.remove(id); // The lease of an earlier delivery has expired.
-      waiting.put(id, new Delivery(this, delivery, now));
+      waiting.put(id, new Delivery(delivery, codec, now));
       arrival.signal();
     }
   }
@@ -642,40 +647,53 @@ final class Subscriber implements Consumer {
     prefetch.answered(nanos);
   }
 
-  void settled(Settling settling, SettleResult result) {
-    Delivery delivery = settling.delivery();
-    if (result == SettleResult.SETTLED) {
-      delivery.confirmed(System.nanoTime());
-    } else {
-      warnOfLostLease(settling);
-      delivery.lose();
+  void settled(Settling settling) {
+    settling.delivery().confirmed(System.nanoTime());
+    if (settling.kind() != Settling.Kind.EXTEND) {
+      over(settling.delivery());
     }
-    if (result == SettleResult.LEASE_LOST && settling.isAck()) {
-      late.add(delivery.message().id());
-    }
-    // Without its lease, a handler still finishes: the broker accepts its ack if nobody else has
-    // the message.
-    if (settling.kind() != Settling.Kind.EXTEND
-        || (result != SettleResult.SETTLED && !handling.containsValue(delivery))) {
-      over(delivery);
-    }
-    completions.add(() -> settling.answer().complete(result));
   }
 
-  /** Warns once per lease, unless the refusal only shows that this consumer has settled it. */
-  private void warnOfLostLease(Settling refused) {
-    Delivery delivery = refused.delivery();
-    boolean isHarmless =
-        refused.kind() == Settling.Kind.EXTEND
-            ? delivery.isSettled()
-            : delivery.wasSettledBefore(System.nanoTime());
-    if (!isHarmless && !delivery.isLost() && begun.get(delivery.message().id()) == delivery) {
-      warn(
-          "lost the lease of message "
-              + delivery.message().id()
-              + ", so the job may run twice. If this worker was paused or cut off from the broker,"
-              + " raise the queue's visibility timeout");
+  /** Notes that the lease was extended, but the job should stop. */
+  void cancelled(Settling settling) {
+    settled(settling);
+    stop(settling.delivery(), StopReason.CANCELLED);
+  }
+
+  /**
+   * Notes that a settlement has named a lease that has ended.
+   *
+   * @param isRedelivered whether the message has another lease
+   */
+  void refused(Settling settling, boolean isRedelivered, long sentNanos) {
+    Delivery delivery = settling.delivery();
+    if (delivery.isLeasedSince(sentNanos)) {
+      settle(settling); // Names the new lease this time.
+    } else if (settling.kind() == Settling.Kind.EXTEND) {
+      if (!delivery.isSettled()) { // Otherwise, its own settlement may have ended the lease.
+        delivery.lose();
+        stop(delivery, StopReason.LEASE_LOST);
+      }
+    } else {
+      if (!delivery.wasSettledBefore(System.nanoTime())
+          && !delivery.isLost()
+          && delivery.stopReason() != StopReason.LEASE_LOST
+          && begun.get(delivery.id()) == delivery) {
+        warnOfLostLease(delivery);
+      }
+      if (isRedelivered && settling.isAck()) {
+        late.add(delivery.id());
+      }
+      over(delivery);
     }
+  }
+
+  private void warnOfLostLease(Delivery delivery) {
+    warn(
+        "lost the lease of message "
+            + delivery.id()
+            + ", so the job may run twice. If this worker was paused or cut off from the broker,"
+            + " raise the queue's visibility timeout");
   }
 
   /**
@@ -683,20 +701,24 @@ final class Subscriber implements Consumer {
    * succeeded, because it names the lease.
    */
   void failed(Settling settling, VezException failure) {
+    Delivery delivery = settling.delivery();
     if (!closing
         && (Failures.isRetryable(failure.reason())
             || failure.reason().equals(Failures.OUTCOME_UNKNOWN))) {
       noteRepetition(settling);
-      var unused = timer.schedule(() -> settle(settling), LOOK_MILLIS, TimeUnit.MILLISECONDS);
-      return;
-    }
-    if (settling.kind() != Settling.Kind.EXTEND) {
+      var unused =
+          timer.schedule(() -> locked(() -> settle(settling)), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    } else if (settling.verdict() != null && failure.code() == VezException.Code.INVALID_ARGUMENT) {
+      warn(
+          "the verdict for message %s is invalid, so the attempt fails without it: %s"
+              .formatted(delivery.id(), failure.getMessage()));
+      settle(settling.withoutVerdict());
+    } else if (settling.kind() != Settling.Kind.EXTEND) {
       warn(
           "cannot settle message %s, so it may run again: %s"
-              .formatted(settling.delivery().message().id(), failure.getMessage()));
-      over(settling.delivery());
+              .formatted(delivery.id(), failure.getMessage()));
+      over(delivery);
     }
-    completions.add(() -> settling.answer().completeExceptionally(failure));
   }
 
   private static void noteRepetition(Settling settling) {
@@ -735,7 +757,7 @@ final class Subscriber implements Consumer {
 
   /** Whether the consumer is closing, and no longer waits for handlers. */
   private boolean isFinishing() {
-    return closing && (handling.isEmpty() || hasAbandoned);
+    return closing && running().isEmpty();
   }
 
   /** Takes back the settlements that a stream has not answered. */
@@ -744,8 +766,8 @@ final class Subscriber implements Consumer {
     // The broker returns these messages to the queue.
     waiting.clear();
     List<Settling> left = new ArrayList<>(over.unanswered());
-    // Without automatic extensions: the next stream extends all leases.
-    left.removeIf(each -> each.answer().isDone());
+    // The next stream extends all leases anyway.
+    left.removeIf(each -> each.kind() == Settling.Kind.EXTEND);
     left.forEach(Subscriber::noteRepetition);
     settlings.addAll(0, left);
   }
@@ -756,13 +778,11 @@ final class Subscriber implements Consumer {
     }
     leave(over);
     VezException failure = Failures.of(status, trailers);
-    boolean waitsForQueue =
-        status.getCode() == Status.Code.NOT_FOUND && options.waitsForQueue() && !closing;
+    boolean waitsForQueue = status.getCode() == Status.Code.NOT_FOUND && !closing;
     boolean isFinal = FINAL.contains(status.getCode()) && !waitsForQueue;
     if (status.isOk()
         || isFinal
         || channel.isShutdown()
-        || !options.reconnects()
         || (isFinishing() && settlings.isEmpty())) {
       boolean isNormal = status.isOk() || (closing && !isFinal);
       if (!isNormal) {
@@ -781,7 +801,7 @@ final class Subscriber implements Consumer {
     long now = System.nanoTime();
     failuresInARow = now - failedNanos > CALM_NANOS ? 1 : failuresInARow + 1;
     failedNanos = now;
-    if (failure.code() == Status.Code.NOT_FOUND) {
+    if (failure.code() == VezException.Code.NOT_FOUND) {
       if (!isQueueMissing) {
         warn("the queue does not exist. The worker starts as soon as it is created");
       }

@@ -27,17 +27,17 @@ final class Tracing {
     }
   }
 
-  /** Returns the headers of a message, with the current trace if there is one. */
-  static Map<String, String> add(Map<String, String> headers) {
-    return IS_ON ? OpenTelemetry.add(headers) : headers;
+  /** Returns the headers for the current trace; none if there is no trace. */
+  static Map<String, String> headers() {
+    return IS_ON ? OpenTelemetry.headers() : Map.of();
   }
 
   /** Calls a handler. The trace in the headers of the message is the current one meanwhile. */
-  static void handle(Delivery delivery, DeliveryHandler handler) throws Exception {
+  static void handle(Job job, JobHandler handler) throws Exception {
     if (IS_ON) {
-      OpenTelemetry.handle(delivery, handler);
+      OpenTelemetry.handle(job, handler);
     } else {
-      handler.handle(delivery);
+      handler.handle(job);
     }
   }
 
@@ -46,23 +46,23 @@ final class Tracing {
 
     private static final OpenTelemetry GETTER = new OpenTelemetry();
 
-    static Map<String, String> add(Map<String, String> headers) {
+    static Map<String, String> headers() {
       if (!Span.current().getSpanContext().isValid()) {
-        return headers;
+        return Map.of();
       }
-      Map<String, String> all = new HashMap<>(headers);
+      Map<String, String> all = new HashMap<>();
       W3CTraceContextPropagator.getInstance()
           .inject(Context.current(), all, (carrier, name, value) -> all.put(name, value));
       return all;
     }
 
-    static void handle(Delivery delivery, DeliveryHandler handler) throws Exception {
+    static void handle(Job job, JobHandler handler) throws Exception {
       boolean unused =
           W3CTraceContextPropagator.getInstance()
-              .extract(Context.root(), delivery.message().headers(), GETTER)
+              .extract(Context.root(), job.headers(), GETTER)
               .wrap(
                   () -> {
-                    handler.handle(delivery);
+                    handler.handle(job);
                     return true;
                   })
               .call();

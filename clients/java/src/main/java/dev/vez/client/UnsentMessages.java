@@ -2,6 +2,7 @@ package dev.vez.client;
 
 import dev.vez.protos.vez.v1.NewMessage;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ final class UnsentMessages {
    * A message and the future for its answer.
    *
    * @param number position among the messages of the producer
-   * @param options tell when the message is delivered
+   * @param deliverAt when the message is to be delivered; null if it has its delay
    * @param deadlineNanos when the message times out, by {@link System#nanoTime}
    * @param isUnknown whether an earlier attempt may have been accepted
    */
@@ -39,9 +40,9 @@ final class UnsentMessages {
       long number,
       String queue,
       NewMessage message,
-      SendOptions options,
+      @Nullable Instant deliverAt,
       long deadlineNanos,
-      CompletableFuture<SentMessage> answer,
+      CompletableFuture<Published> answer,
       boolean isUnknown) {
 
     long bytes() {
@@ -50,9 +51,11 @@ final class UnsentMessages {
 
     /** Returns the message as it must be sent now. */
     NewMessage request() {
-      return options.deliverAt() == null
-          ? message
-          : message.toBuilder().setDelayMs(options.delayMillis()).build();
+      if (deliverAt == null) {
+        return message;
+      }
+      Duration left = Duration.between(Instant.now(), deliverAt);
+      return message.toBuilder().setDelayMs(left.isNegative() ? 0 : Arguments.millis(left)).build();
     }
 
     /** Whether the message can be sent again without creating a duplicate. */
@@ -62,7 +65,7 @@ final class UnsentMessages {
 
     /** Returns a copy, marked as possibly accepted. */
     Outgoing unknown() {
-      return new Outgoing(number, queue, message, options, deadlineNanos, answer, true);
+      return new Outgoing(number, queue, message, deliverAt, deadlineNanos, answer, true);
     }
   }
 
@@ -102,13 +105,13 @@ final class UnsentMessages {
   }
 
   /** Adds a new message, and returns the future for its answer. */
-  CompletableFuture<SentMessage> add(
-      String queue, NewMessage message, SendOptions options, long deadlineNanos) {
-    CompletableFuture<SentMessage> answer = new CompletableFuture<>();
+  CompletableFuture<Published> add(
+      String queue, NewMessage message, @Nullable Instant deliverAt, long deadlineNanos) {
+    CompletableFuture<Published> answer = new CompletableFuture<>();
     queues
         .computeIfAbsent(queue, name -> new OfQueue())
         .messages
-        .add(new Outgoing(++lastNumber, queue, message, options, deadlineNanos, answer, false));
+        .add(new Outgoing(++lastNumber, queue, message, deliverAt, deadlineNanos, answer, false));
     return answer;
   }
 

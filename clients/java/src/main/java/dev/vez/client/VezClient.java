@@ -1,25 +1,14 @@
 package dev.vez.client;
 
-import com.google.protobuf.ByteString;
-import dev.vez.protos.fila.v1.AckRequest;
-import dev.vez.protos.fila.v1.ConsumeRequest;
-import dev.vez.protos.fila.v1.CreateQueueResponse;
-import dev.vez.protos.fila.v1.DeleteQueueRequest;
-import dev.vez.protos.fila.v1.EnqueueRequest;
-import dev.vez.protos.fila.v1.EnqueueResponse;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.FilaServiceGrpc;
-import dev.vez.protos.fila.v1.GetStatsRequest;
-import dev.vez.protos.fila.v1.GetStatsResponse;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.NackRequest;
-import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
-import dev.vez.protos.vez.v1.CancelResponse;
-import dev.vez.protos.vez.v1.CancelResult;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.Target;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
-import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
@@ -28,21 +17,18 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.NameResolverRegistry;
-import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import java.net.ConnectException;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,19 +38,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of a broker or cluster. Thread-safe: create one client and share it.
  *
- * <p>The methods that return a {@link CompletionStage} never block. The stages complete on a gRPC
- * thread: run slow continuations on another thread, for example with {@code thenApplyAsync}. A
- * stage that fails does so with a {@link VezException}. The client does not retry these calls;
- * {@link #producer} and {@link #subscribe} do retry.
+ * <pre>{@code
+ * try (VezClient vez = VezClient.fromEnvironment()) {
+ *   vez.declareQueue("reports", Settings.of().perTenant(Limits.of().concurrency(3)));
+ *   vez.publish("reports", Message.of("2026-12").tenant("acme"));
+ *   vez.consume("reports", 10, job -> System.out.println(job.tenant() + " " + job.text()));
+ *   vez.run();
+ * }
+ * }</pre>
+ *
+ * <p>The client connects with its first call. Calls block until the broker has answered. They are
+ * repeated while a broker restarts or a cluster elects a leader, and throw a {@link VezException}
+ * if they fail or exceed {@link ClientOptions#timeout}. {@link Producer} describes when a message
+ * is sent again.
  *
  * <p>An argument that is null, out of range or not valid Unicode is rejected at once, with a {@link
  * NullPointerException} or {@link IllegalArgumentException} that names it.
  *
  * <p>The threads of the client do not keep a program running. If the program ends before it has
- * closed the client, a shutdown hook closes the consumers of {@link #subscribe}, which lets running
- * jobs finish, and waits for the messages that were sent.
+ * closed the client, a shutdown hook closes the consumers, which lets running jobs finish, and
+ * waits for the messages that were sent.
  */
-public final class VezClient implements AutoCloseable {
+public final class VezClient implements Publisher, AutoCloseable {
 
   private static final long CLOSE_WAIT_SECONDS = 2;
 
@@ -89,18 +84,25 @@ public final class VezClient implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   private final ClientOptions options;
+  private final Calls calls;
   private final Warnings warnings = new Warnings();
   private final Thread shutdownHook = new Thread(this::beforeExit, "vez-shutdown");
 
   // What has not ended yet.
   private final Set<Producer> producers = ConcurrentHashMap.newKeySet();
   private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
-  private final Set<CompletableFuture<?>> enqueues = ConcurrentHashMap.newKeySet();
+
+  /** Completes when the client is closed, or with the first failure of a consumer. */
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Started with the first message. Set under the lock of {@link #producers}. */
+  private volatile @Nullable Producer builtIn;
 
   /** Creates a client over an existing channel. */
   VezClient(ManagedChannel channel, ClientOptions options) {
     this.channel = channel;
     this.options = options;
+    this.calls = new Calls(channel, options.timeout());
     this.handlers = newHandlers();
     this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "vez-timer"));
     try {
@@ -131,12 +133,41 @@ public final class VezClient implements AutoCloseable {
     return thread;
   }
 
-  /** Creates a client of the broker at {@code address}. It connects with the first call. */
+  /** Like {@link #fromEnvironment(ClientOptions)}, with the default options. */
+  public static VezClient fromEnvironment() {
+    return fromEnvironment(ClientOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a client of the broker that the environment variable {@code VEZ_ADDR} names, by default
+   * {@code http://localhost:5555}. Unless the options set them, the API key is {@code VEZ_API_KEY},
+   * and an {@code https://} address trusts the certificates in the file {@code VEZ_TLS_CA_CERT}.
+   *
+   * @throws IllegalArgumentException if a variable is invalid, or a file cannot be read
+   */
+  public static VezClient fromEnvironment(ClientOptions options) {
+    List<BrokerAddress> addresses =
+        BrokerAddress.parseAll(variable("VEZ_ADDR", "http://localhost:5555"));
+    ClientOptions all =
+        options.apiKey().isEmpty() ? options.withApiKey(variable("VEZ_API_KEY", "")) : options;
+    String authorities = variable("VEZ_TLS_CA_CERT", "");
+    if (all.tls() == null && addresses.get(0).secure() && !authorities.isEmpty()) {
+      all = all.withTls(new TlsOptions(Path.of(authorities), null, null));
+    }
+    return of(addresses, all);
+  }
+
+  static String variable(String name, String otherwise) {
+    String value = System.getenv().getOrDefault(name, "");
+    return value.isEmpty() ? otherwise : value;
+  }
+
+  /** Creates a client of the broker at {@code address}, with the default options. */
   public static VezClient of(BrokerAddress address) {
     return of(address, ClientOptions.DEFAULT);
   }
 
-  /** Creates a client of the broker at {@code address}. It connects with the first call. */
+  /** Creates a client of the broker at {@code address}. */
   public static VezClient of(BrokerAddress address, ClientOptions options) {
     return of(List.of(address), options);
   }
@@ -222,246 +253,249 @@ public final class VezClient implements AutoCloseable {
   }
 
   /**
-   * Makes a call for which this class has no method, for example to administer queues, API keys or
-   * a cluster. The methods and messages are those of {@code dev.vez.protos} (docs/api.md).
+   * Returns the client's connection, for calls that this class lacks, such as administration. The
+   * only type is {@code io.grpc.Channel}; use it with the stubs of {@code dev.vez.protos}
+   * (docs/api.md).
    *
-   * <pre>{@code
-   * client
-   *     .call(
-   *         VezAdminGrpc.getExplainMethod(),
-   *         ExplainRequest.newBuilder().setQueue("orders").build())
-   *     .thenAccept(response -> System.out.println(response.getState()));
-   * }</pre>
+   * @throws IllegalArgumentException for any other type
    */
-  public <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request) {
-    return call(method, request, options.callTimeout());
-  }
-
-  /**
-   * Like {@link #call(MethodDescriptor, Object)}, with another timeout. A redrive or purge of many
-   * messages can take long.
-   */
-  public <Q, R> CompletionStage<R> call(
-      MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-    Objects.requireNonNull(request, "request");
-    Arguments.positive("timeout", timeout);
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    ClientCalls.asyncUnaryCall(
-        channel.newCall(
-            method,
-            CallOptions.DEFAULT.withDeadlineAfter(Arguments.nanos(timeout), TimeUnit.NANOSECONDS)),
-        request,
-        new StreamObserver<R>() {
-          private @Nullable R response;
-
-          @Override
-          public void onNext(R value) {
-            response = value;
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            answer.completeExceptionally(
-                Failures.of(Status.fromThrowable(failure), Status.trailersFromThrowable(failure)));
-          }
-
-          @Override
-          public void onCompleted() {
-            answer.complete(response);
-          }
-        });
-    return answer.minimalCompletionStage();
-  }
-
-  /**
-   * Creates a queue and its dead-letter queue. Completes with the queue's name once the queue can
-   * be used.
-   */
-  public CompletionStage<String> createQueue(NewQueue queue) {
-    return call(FilaAdminGrpc.getCreateQueueMethod(), queue.request())
-        .thenApply(CreateQueueResponse::getQueueId);
-  }
-
-  /** Deletes a queue and its dead-letter queue, with all their messages. */
-  public CompletionStage<Void> deleteQueue(String queue) {
-    return execute(
-        FilaAdminGrpc.getDeleteQueueMethod(),
-        DeleteQueueRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build());
-  }
-
-  /** Lists all queues. */
-  public CompletionStage<ListQueuesResponse> listQueues() {
-    return call(FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance());
-  }
-
-  /** Returns statistics of one queue. */
-  public CompletionStage<GetStatsResponse> queueStats(String queue) {
-    return call(
-        FilaAdminGrpc.getGetStatsMethod(),
-        GetStatsRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build());
-  }
-
-  /**
-   * Sets or removes an entry of the runtime configuration. Completes once the broker uses the new
-   * value.
-   *
-   * @param key 1 to 256 bytes of UTF-8
-   * @param value at most 1,024 bytes of UTF-8; empty to remove the entry
-   */
-  public CompletionStage<Void> setConfig(String key, String value) {
-    SetConfigRequest request =
-        SetConfigRequest.newBuilder()
-            .setKey(Arguments.text("key", key))
-            .setValue(Arguments.text("value", value))
-            .build();
-    return execute(FilaAdminGrpc.getSetConfigMethod(), request);
-  }
-
-  /**
-   * Sends a message in a call of its own. Completes with the message's ID once the message is
-   * durable.
-   */
-  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity, as intended.
-  public CompletionStage<String> enqueue(
-      String queue, Map<String, String> headers, ByteString payload) {
-    EnqueueRequest request =
-        EnqueueRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .putAllHeaders(Arguments.headers(headers))
-            .setPayload(Objects.requireNonNull(payload, "payload"))
-            .build();
-    CompletionStage<EnqueueResponse> answer = call(FilaServiceGrpc.getEnqueueMethod(), request);
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    enqueues.add(done);
-    return answer
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                warnings.publishFailed(
-                    queue, Objects.requireNonNullElse(failure.getCause(), failure));
-              }
-              enqueues.remove(done);
-              done.complete(null);
-            })
-        .thenApply(EnqueueResponse::getMessageId);
-  }
-
-  /**
-   * Cancels messages by the names that their producers have given them ({@link SendOptions}).
-   *
-   * @param names 1 to 1,000
-   * @return one result for each name, in order. A cancelled message is never delivered again, also
-   *     after a leader change
-   */
-  public CompletionStage<List<CancelResult>> cancel(String queue, List<String> names) {
-    Objects.requireNonNull(names, "names").forEach(name -> Arguments.text("names", name));
-    return call(
-            VezServiceGrpc.getCancelMethod(),
-            CancelRequest.newBuilder()
-                .setQueue(Arguments.text("queue", queue))
-                .addAllNames(names)
-                .build())
-        .thenApply(CancelResponse::getResultsList);
-  }
-
-  /**
-   * Consumes a queue until the consumer is closed or the stream ends. Does not reconnect; see
-   * {@link #subscribe} for that.
-   *
-   * @param window maximum number of messages that the handler has at once, 1 or greater
-   */
-  public Consumer consume(String queue, int window, MessageHandler handler) {
-    Objects.requireNonNull(handler, "handler");
-    if (window < 1) {
-      throw new IllegalArgumentException("Expected a window of 1 or more, but got " + window);
+  public <T> T unwrap(Class<T> type) {
+    if (type != Channel.class) {
+      throw new IllegalArgumentException("type: expected io.grpc.Channel, but got " + type);
     }
-    StreamConsumer consumer = new StreamConsumer(window, handler);
-    FilaServiceGrpc.newStub(channel)
-        .withExecutor(handlers)
-        .consume(
-            ConsumeRequest.newBuilder().setQueue(Arguments.text("queue", queue)).build(), consumer);
-    return consumer;
+    return type.cast(channel);
   }
 
-  /** Creates a producer with default options. It opens its own stream with the first message. */
-  public Producer producer() {
-    return producer(ProducerOptions.DEFAULT);
+  Calls calls() {
+    return calls;
   }
 
-  /** Creates a producer. It opens its own stream with the first message. */
+  // Settings
+
+  /** Creates a queue and its dead-letter queue if they are missing. Changes no settings. */
+  public void declareQueue(String queue) {
+    declare("Queue " + queue, DeclareRequest.newBuilder().setTarget(target(queue)));
+  }
+
+  /**
+   * Creates a queue if it is missing, and replaces its declared settings: omitted settings return
+   * to their defaults, except for scripts. An operator's overrides stay, and the client logs a
+   * warning if they hide declared values. Requires admin permission for the queue.
+   */
+  public void declareQueue(String queue, Settings settings) {
+    declare("Queue " + queue, declaration(target(queue), settings));
+  }
+
+  /**
+   * Declares the settings of one tenant of an existing queue, in place of the queue's {@link
+   * Settings#perTenant}; otherwise like {@link #declareQueue(String, Settings)}.
+   */
+  public void declareTenant(String queue, String tenant, Settings settings) {
+    Target.Builder target = target(queue).setTenant(Arguments.text("tenant", tenant));
+    declare("Queue " + queue + ", tenant " + tenant, declaration(target, settings));
+  }
+
+  /**
+   * Declares the settings of a shared limit such as {@code llm:tokens}, or of each limit with a
+   * prefix such as {@code customer:*}; otherwise like {@link #declareQueue(String, Settings)}.
+   * Requires admin permission for all queues.
+   */
+  public void declareLimit(String limit, Settings settings) {
+    Target.Builder target = Target.newBuilder().setLimit(Arguments.text("limit", limit));
+    declare("Shared limit " + limit, declaration(target, settings));
+  }
+
+  private static Target.Builder target(String queue) {
+    return Target.newBuilder().setQueue(Arguments.text("queue", queue));
+  }
+
+  private static DeclareRequest.Builder declaration(Target.Builder target, Settings settings) {
+    return DeclareRequest.newBuilder()
+        .setTarget(target)
+        .setSettings(Objects.requireNonNull(settings, "settings").encode());
+  }
+
+  private void declare(String subject, DeclareRequest.Builder request) {
+    SettingsView view = calls.repeatable(VezAdminGrpc.getDeclareMethod(), request.build());
+    if (request.hasSettings() && view.getHiddenCount() > 0) {
+      Warnings.log(
+          "%s: an operator has overridden %s, so the declared values do not apply until the"
+                  .formatted(subject, String.join(", ", view.getHiddenList()))
+              + " overrides are reset");
+    }
+  }
+
+  // Publishing
+
+  @Override
+  public CompletionStage<Published> send(String queue, Message message) {
+    checkOpen();
+    Producer producer = builtIn;
+    return (producer == null ? startBuiltIn() : producer).send(queue, message);
+  }
+
+  private Producer startBuiltIn() {
+    synchronized (producers) {
+      Producer producer = builtIn;
+      if (producer == null) {
+        producer =
+            producer(
+                ProducerOptions.DEFAULT
+                    .withTimeout(options.timeout())
+                    .withIdempotency(options.isIdempotent()));
+        builtIn = producer;
+      }
+      return producer;
+    }
+  }
+
+  /** Waits until every message of {@link #send} has succeeded or failed. */
+  public void flush() {
+    Producer producer = builtIn;
+    if (producer != null) {
+      producer.flush();
+    }
+  }
+
+  /** Creates a producer with a stream and options of its own. Most programs need none. */
   public Producer producer(ProducerOptions producerOptions) {
     checkOpen();
-    Producer producer = new Producer(channel, producerOptions, warnings);
+    Producer producer = new Producer(channel, producerOptions, options.json(), warnings);
     producers.add(producer);
     var unused = producer.ended().thenRun(() -> producers.remove(producer));
     return producer;
   }
 
+  // Cancelling
+
+  /** Like {@link #cancel(String, String, String)}, for a message without a tenant. */
+  public CancelResult cancel(String queue, String name) {
+    return cancel(queue, "", name);
+  }
+
   /**
-   * Subscribes to a queue until the consumer is closed, its limit is reached, or the broker rejects
-   * the subscription for good, for example because the API key was revoked. If the stream breaks,
-   * the consumer opens a new one. If the queue does not exist, it logs a warning and waits for it.
-   *
-   * <pre>{@code
-   * Consumer consumer =
-   *     client.subscribe(
-   *         "orders",
-   *         SubscribeOptions.DEFAULT.withConcurrency(10),
-   *         delivery -> System.out.println(delivery.message().payload().toStringUtf8()));
-   * }</pre>
-   *
-   * <p>{@link Consumer#close} waits for running handlers, up to {@link
-   * SubscribeOptions#shutdownTimeout}, and sends their settlements. Messages that no handler has
-   * started return to the queue.
+   * Cancels the message that was published with this tenant and {@linkplain Message#name name}. It
+   * is never delivered again. Requires permission to produce.
    */
-  public Consumer subscribe(
-      String queue, SubscribeOptions subscribeOptions, DeliveryHandler handler) {
+  public CancelResult cancel(String queue, String tenant, String name) {
+    CancelRequest request =
+        CancelRequest.newBuilder()
+            .setQueue(Arguments.text("queue", queue))
+            .setTenant(Arguments.text("tenant", tenant))
+            .addNames(Arguments.text("name", name))
+            .build();
+    return switch (calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResults(0)) {
+      case CANCEL_RESULT_CANCELLED -> CancelResult.CANCELLED;
+      case CANCEL_RESULT_RUNNING -> CancelResult.RUNNING;
+      case CANCEL_RESULT_NOT_FOUND, CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED ->
+          CancelResult.NOT_FOUND;
+    };
+  }
+
+  /**
+   * Cancels all messages that a tenant has in a queue, and gives its running jobs the stop signal.
+   * Later messages are not affected. Waits for other purges of the queue, and takes as long as the
+   * broker needs, whatever the client's timeout. Requires admin permission for the queue.
+   *
+   * @return the number of messages that were removed, without running jobs
+   */
+  public long cancelAll(String queue, String tenant) {
+    CancelAllRequest request =
+        CancelAllRequest.newBuilder()
+            .setQueue(Arguments.text("queue", queue))
+            .setTenant(Arguments.text("tenant", tenant))
+            .build();
+    return calls.purge(VezServiceGrpc.getCancelAllMethod(), request).getCancelled();
+  }
+
+  /**
+   * Gives a running job the stop signal, within 5 seconds. Requires admin permission for the queue.
+   *
+   * @param drop whether the message is then dropped. Otherwise, the stop is a failed attempt
+   * @throws VezException with the reason {@code LEASE_NOT_FOUND} if the job is not running
+   */
+  public void stopJob(String queue, String messageId, boolean drop) {
+    StopJobRequest request =
+        StopJobRequest.newBuilder()
+            .setQueue(Arguments.text("queue", queue))
+            .setMessageId(Arguments.text("messageId", messageId))
+            .setDrop(drop)
+            .build();
+    // A repetition could stop the next attempt.
+    var unused = calls.once(VezServiceGrpc.getStopJobMethod(), request);
+  }
+
+  // Consuming
+
+  /**
+   * Runs a handler for each message of a queue, until the consumer or the client is closed. Returns
+   * at once; see {@link #run}. A message stays leased as long as its handler runs. The consumer
+   * reconnects if its connection breaks. If the queue does not exist, it logs a warning and waits.
+   *
+   * @param concurrency number of jobs that run in parallel, 1 to 100,000
+   * @throws IllegalStateException if the client is closed
+   */
+  public Consumer consume(String queue, int concurrency, JobHandler handler) {
+    return consume(queue, ConsumeOptions.DEFAULT.withConcurrency(concurrency), handler);
+  }
+
+  /** Like {@link #consume(String, int, JobHandler)}, with further options. */
+  public Consumer consume(String queue, ConsumeOptions consumeOptions, JobHandler handler) {
     Arguments.text("queue", queue);
     Objects.requireNonNull(handler, "handler");
     checkOpen();
     Subscriber subscriber =
-        new Subscriber(channel, queue, subscribeOptions, handler, handlers, timer);
+        new Subscriber(channel, queue, consumeOptions, handler, options.json(), handlers, timer);
     subscribers.add(subscriber);
-    var unused = subscriber.ended().whenComplete((end, failure) -> subscribers.remove(subscriber));
+    var unused =
+        subscriber
+            .ended()
+            .whenComplete(
+                (end, failure) -> {
+                  if (failure != null) {
+                    ended.completeExceptionally(failure);
+                  }
+                  subscribers.remove(subscriber);
+                });
     subscriber.start();
     return subscriber;
   }
 
-  /** Acks a leased message. The broker removes it. */
-  public CompletionStage<Void> ack(String queue, String messageId) {
-    AckRequest request =
-        AckRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .setMessageId(messageId)
-            .build();
-    return execute(FilaServiceGrpc.getAckMethod(), request);
-  }
-
   /**
-   * Nacks a leased message after a failed attempt.
+   * Waits until all consumers have ended, as they do after SIGTERM or Ctrl-C. It also returns if
+   * the thread is interrupted, with the interrupt flag set.
    *
-   * @param error what went wrong, for the queue's {@code on_failure} script; may be empty
+   * @throws VezException as soon as the broker rejects a consumer, for example because the API key
+   *     was revoked. The other consumers continue until the client is closed
    */
-  public CompletionStage<Void> nack(String queue, String messageId, String error) {
-    NackRequest request =
-        NackRequest.newBuilder()
-            .setQueue(Arguments.text("queue", queue))
-            .setMessageId(messageId)
-            .setError(Arguments.sanitized(error, Delivery.ERROR_CODE_POINTS_MAX))
-            .build();
-    return execute(FilaServiceGrpc.getNackMethod(), request);
+  public void run() {
+    try {
+      do {
+        CompletableFuture<?>[] all =
+            subscribers.stream()
+                .map(each -> each.ended().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        Object unused = CompletableFuture.anyOf(ended, CompletableFuture.allOf(all)).get();
+      } while (!subscribers.isEmpty() && !ended.isDone());
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof VezException known ? known : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**
-   * Closes the producers, which waits for their messages. Then it ends all calls and consumers at
-   * once, and closes the connections. To let running jobs finish, close their consumers first.
-   * Idempotent.
+   * Closes the consumers as {@link Consumer#close} does, waits for the messages that were sent, and
+   * closes the connections. Idempotent. In a handler, it returns without waiting.
    */
   @Override
   public void close() {
+    if (subscribers.stream().anyMatch(Subscriber::isInHandler)) {
+      daemon(this::close, "vez-close").start(); // This handler must return first.
+      return;
+    }
+    closeConsumers();
     producers.forEach(Producer::close);
-    awaitEnqueues();
-    subscribers.forEach(each -> each.abort(Failures.closed()));
     channel.shutdownNow();
     try {
       boolean unused = channel.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
@@ -471,11 +505,22 @@ public final class VezClient implements AutoCloseable {
     handlers.shutdown();
     timer.shutdownNow();
     warnings.flush();
+    ended.complete(null);
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException exiting) {
       // The hook is already running, and finds nothing left to do.
     }
+  }
+
+  /** In parallel, so that their shutdown timeouts do not add up. */
+  private void closeConsumers() {
+    Executor threads = task -> daemon(task, "vez-close").start();
+    CompletableFuture.allOf(
+            subscribers.stream()
+                .map(each -> CompletableFuture.runAsync(each::close, threads))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
   }
 
   private void checkOpen() {
@@ -486,31 +531,14 @@ public final class VezClient implements AutoCloseable {
 
   /** Leaves the client open, because other shutdown hooks may still use it. */
   private void beforeExit() {
-    List<Thread> closers =
-        subscribers.stream().map(each -> daemon(each::close, "vez-close")).toList();
-    closers.forEach(Thread::start);
+    closeConsumers();
     try {
-      for (Thread closer : closers) {
-        closer.join();
-      }
       for (Producer producer : producers) {
         producer.drain();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    awaitEnqueues();
     warnings.flush();
-  }
-
-  private void awaitEnqueues() {
-    CompletableFuture.allOf(enqueues.toArray(CompletableFuture<?>[]::new))
-        .completeOnTimeout(null, Arguments.nanos(options.callTimeout()), TimeUnit.NANOSECONDS)
-        .join();
-  }
-
-  /** Makes a call whose response is empty. */
-  private <Q> CompletionStage<Void> execute(MethodDescriptor<Q, ?> method, Q request) {
-    return call(method, request).thenAccept(response -> {});
   }
 }

@@ -8,9 +8,45 @@ import org.jspecify.annotations.Nullable;
 /** A call that failed, or whose outcome is unknown. */
 public final class VezException extends RuntimeException {
 
+  /** The kind of a failure. These are the status codes of gRPC. */
+  public enum Code {
+    /** The call was cancelled, for example by an interrupt. */
+    CANCELLED,
+    /** The broker has reported no other code. */
+    UNKNOWN,
+    /** An argument is invalid; the message names it. */
+    INVALID_ARGUMENT,
+    /** The timeout has ended. */
+    DEADLINE_EXCEEDED,
+    /** The queue or the job does not exist. */
+    NOT_FOUND,
+    /** What was to be created exists. */
+    ALREADY_EXISTS,
+    /** The API key lacks a permission. */
+    PERMISSION_DENIED,
+    /** A limit is reached. */
+    RESOURCE_EXHAUSTED,
+    /** The state of the queue does not allow the call. */
+    FAILED_PRECONDITION,
+    /** Another operation has interfered. */
+    ABORTED,
+    /** A position is out of range. */
+    OUT_OF_RANGE,
+    /** The broker does not know the call. */
+    UNIMPLEMENTED,
+    /** The broker has a defect. */
+    INTERNAL,
+    /** The broker cannot be reached, or the cluster has no leader. */
+    UNAVAILABLE,
+    /** Stored data is damaged. */
+    DATA_LOSS,
+    /** The API key is missing or invalid. */
+    UNAUTHENTICATED
+  }
+
   private static final long serialVersionUID = 1L;
 
-  private final Status.Code code;
+  private final Code code;
   private final String reason;
   private final @Nullable Duration retryAfter;
 
@@ -21,13 +57,18 @@ public final class VezException extends RuntimeException {
       Optional<Duration> retryAfter,
       @Nullable Throwable cause) {
     super(text, cause);
-    this.code = code;
+    this.code = code == Status.Code.OK ? Code.UNKNOWN : Code.valueOf(code.name());
     this.reason = reason;
     this.retryAfter = retryAfter.orElse(null);
   }
 
-  /** The gRPC status code, such as {@code NOT_FOUND}. */
-  public Status.Code code() {
+  /** Converts the failure of a call that was made over {@link VezClient#unwrap}. */
+  public static VezException of(Throwable failure) {
+    return Failures.of(Status.fromThrowable(failure), Status.trailersFromThrowable(failure));
+  }
+
+  /** The kind of the failure. */
+  public Code code() {
     return code;
   }
 
@@ -46,6 +87,6 @@ public final class VezException extends RuntimeException {
 
   /** Whether the broker could not be reached. */
   public boolean isUnreachable() {
-    return code == Status.Code.UNAVAILABLE && reason.isEmpty();
+    return code == Code.UNAVAILABLE && reason.isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 /**
- * The asynchronous Java client. Start with {@link dev.vez.client.VezClient}. Every call returns a
- * {@link java.util.concurrent.CompletionStage}, which fails with a {@link
- * dev.vez.client.VezException}.
+ * The Java client. Start with {@link dev.vez.client.VezClient}. For tests, see {@link
+ * dev.vez.client.HandlerTester} and {@link dev.vez.client.TemporaryBroker}.
  *
  * <p>More than 25 classes, because package-private access hides the internals from users.
  */

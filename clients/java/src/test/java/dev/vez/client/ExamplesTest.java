@@ -18,19 +18,13 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that the examples in docs/clients.md and in this module's documentation compile unchanged.
- */
+/** Checks that the examples in this module's doc comments compile unchanged. */
 final class ExamplesTest {
 
   private static final Path SOURCES = Path.of("src/main/java/dev/vez/client");
 
   private static final Pattern EXAMPLE =
       Pattern.compile("<pre>\\{@code\\n(.*?)\\n *\\* *}</pre>", Pattern.DOTALL);
-
-  private static final Path GUIDE = Path.of("..", "..", "docs", "clients.md");
-
-  private static final Pattern BLOCK = Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL);
 
   @TempDir private Path classes;
 
@@ -46,10 +40,6 @@ final class ExamplesTest {
       }
     }
     assertThat(examples).hasSizeGreaterThanOrEqualTo(2);
-    Matcher block = BLOCK.matcher(Files.readString(GUIDE));
-    assertThat(block.results().map(example -> example.group(1)))
-        .isNotEmpty()
-        .allSatisfy(examples::add);
 
     for (String example : examples) {
       assertThat(errorsIn(example)).as(example).isEmpty();
@@ -60,10 +50,7 @@ final class ExamplesTest {
   private String errorsIn(String example) {
     String source =
         """
-        import com.google.protobuf.ByteString;
         import dev.vez.client.*;
-        import dev.vez.protos.vez.v1.ExplainRequest;
-        import dev.vez.protos.vez.v1.VezAdminGrpc;
         import java.time.Duration;
         import java.util.*;
 

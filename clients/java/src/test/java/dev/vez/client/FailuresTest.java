@@ -13,7 +13,7 @@ class FailuresTest {
     VezException failure =
         Failures.of(Status.UNKNOWN.withCause(new ClosedChannelException()), null);
 
-    assertThat(failure.code()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(failure.code()).isEqualTo(VezException.Code.UNAVAILABLE);
     assertThat(failure.isUnreachable()).isTrue();
   }
 
@@ -21,6 +21,6 @@ class FailuresTest {
   void shouldLeaveOtherUnknownFailuresAsTheyAre() {
     VezException failure = Failures.of(Status.UNKNOWN, null);
 
-    assertThat(failure.code()).isEqualTo(Status.Code.UNKNOWN);
+    assertThat(failure.code()).isEqualTo(VezException.Code.UNKNOWN);
   }
 }

@@ -26,7 +26,7 @@ final class PrefetchWindowTest {
   })
   void shouldHaveWhatHandlersFinishBeforeMoreCanCome(
       int handlers, long handlingMicros, long roundTripMicros, int messages) {
-    PrefetchWindow window = new PrefetchWindow(SubscribeOptions.DEFAULT.withConcurrency(handlers));
+    PrefetchWindow window = new PrefetchWindow(ConsumeOptions.DEFAULT.withConcurrency(handlers));
     for (int i = 0; i < 100; i++) {
       window.handled(TimeUnit.MICROSECONDS.toNanos(handlingMicros));
       window.answered(TimeUnit.MICROSECONDS.toNanos(roundTripMicros));
@@ -37,14 +37,14 @@ final class PrefetchWindowTest {
 
   @Test
   void shouldBeginAsIfHandlersWereSlow() {
-    assertThat(new PrefetchWindow(SubscribeOptions.DEFAULT).room(0, 0, 0)).isEqualTo(2);
-    assertThat(new PrefetchWindow(SubscribeOptions.DEFAULT.withConcurrency(8)).room(0, 0, 0))
+    assertThat(new PrefetchWindow(ConsumeOptions.DEFAULT).room(0, 0, 0)).isEqualTo(2);
+    assertThat(new PrefetchWindow(ConsumeOptions.DEFAULT.withConcurrency(8)).room(0, 0, 0))
         .isEqualTo(9);
   }
 
   @Test
   void shouldFollowAChangeOfSpeedWithinAFewMessages() {
-    PrefetchWindow window = new PrefetchWindow(SubscribeOptions.DEFAULT);
+    PrefetchWindow window = new PrefetchWindow(ConsumeOptions.DEFAULT);
     window.handled(1_000);
     assertThat(window.room(0, 0, 0)).isEqualTo(257);
 
@@ -58,7 +58,7 @@ final class PrefetchWindowTest {
 
   @Test
   void shouldStayAsItIsWhereItIsFixed() {
-    PrefetchWindow window = new PrefetchWindow(SubscribeOptions.DEFAULT.withPrefetch(30));
+    PrefetchWindow window = new PrefetchWindow(ConsumeOptions.DEFAULT.withPrefetch(30));
     window.handled(1_000);
 
     assertThat(window.room(0, 0, 0)).isEqualTo(30);
@@ -77,7 +77,7 @@ final class PrefetchWindowTest {
   })
   void shouldGrantCreditInHalvesOnlyIfHandlersNeedTime(
       int prefetch, long handlingMicros, long roundTripMicros, long step) {
-    PrefetchWindow window = new PrefetchWindow(SubscribeOptions.DEFAULT.withPrefetch(prefetch));
+    PrefetchWindow window = new PrefetchWindow(ConsumeOptions.DEFAULT.withPrefetch(prefetch));
     window.handled(TimeUnit.MICROSECONDS.toNanos(handlingMicros));
     window.answered(TimeUnit.MICROSECONDS.toNanos(roundTripMicros));
 

@@ -3,7 +3,6 @@ package dev.vez.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.NewMessage;
 import io.grpc.Status;
@@ -12,7 +11,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -28,7 +26,7 @@ final class ProducerFaultsTest {
 
   private static final String HALF_AN_EMOJI = "Ann " + (char) 0xD83D;
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
-  private static final SendOptions NOW = SendOptions.DEFAULT;
+  private static final Message NOW = Message.of("");
 
   private final LoggedWarnings warnings = new LoggedWarnings();
   private final StreamingBroker broker = new StreamingBroker();
@@ -44,26 +42,31 @@ final class ProducerFaultsTest {
   @Test
   @SuppressWarnings("NullAway") // Callers without a null checker pass null.
   void shouldNameTheArgumentThatItRejects() {
-    Producer producer = client.producer();
-    ByteString empty = ByteString.EMPTY;
-    rejects("queue", () -> producer.send(HALF_AN_EMOJI, Map.of(), empty));
-    rejects("headers", () -> producer.send("q", Map.of(HALF_AN_EMOJI, "v"), empty));
-    rejects("headers[a]", () -> producer.send("q", Map.of("a", HALF_AN_EMOJI), empty));
-    rejects("headers[a]", () -> producer.send("q", Collections.singletonMap("a", null), empty));
-    rejects("payload", () -> producer.send("q", Map.of(), null));
-    rejects("headers[a]", () -> client.enqueue("q", Map.of("a", HALF_AN_EMOJI), empty));
-    rejects("names", () -> client.cancel("q", List.of(HALF_AN_EMOJI)));
-    rejects("value", () -> client.setConfig("key", HALF_AN_EMOJI));
-    rejects("handler", () -> client.subscribe("q", SubscribeOptions.DEFAULT, null));
-    rejects("settling", () -> SubscribeOptions.DEFAULT.withSettling(null));
-    rejects("name", () -> NOW.withName(HALF_AN_EMOJI));
-    rejects("idempotencyKey", () -> NOW.withIdempotencyKey(HALF_AN_EMOJI));
-    rejects("delay", () -> NOW.withDelay(FOREVER));
-    rejects("ttl", () -> NOW.withTtl(Duration.ofNanos(-1)));
-    rejects("deliverAt", () -> NOW.withDeliverAt(Instant.MAX));
-    rejects("deliverAt", () -> NOW.withDeliverAt(null));
-    rejects(
-        "visibilityTimeout", () -> NewQueue.named("q").withVisibilityTimeout(FOREVER.negated()));
+    rejects("queue", () -> client.send(HALF_AN_EMOJI, NOW));
+    rejects("message", () -> client.send("q", null));
+    rejects("headers", () -> NOW.header(HALF_AN_EMOJI, "v"));
+    rejects("headers[a]", () -> NOW.header("a", HALF_AN_EMOJI));
+    rejects("headers[a]", () -> NOW.headers(Collections.singletonMap("a", null)));
+    rejects("payload", () -> Message.of(null));
+    rejects("payload", () -> Message.of(HALF_AN_EMOJI));
+    rejects("payload", () -> Message.of(NOW));
+    rejects("tenant", () -> NOW.tenant(HALF_AN_EMOJI));
+    rejects("amount", () -> NOW.limit("tokens", 0));
+    rejects("amount", () -> NOW.limit("tokens", 1L << 32));
+    rejects("name", () -> client.cancel("q", HALF_AN_EMOJI));
+    rejects("handler", () -> client.consume("q", 1, null));
+    rejects("concurrency", () -> client.consume("q", 0, _ -> {}));
+    rejects("name", () -> NOW.name(HALF_AN_EMOJI));
+    rejects("idempotencyKey", () -> NOW.idempotencyKey(HALF_AN_EMOJI));
+    rejects("delay", () -> NOW.delay(FOREVER));
+    rejects("ttl", () -> NOW.ttl(Duration.ofNanos(-1)));
+    rejects("deliverAt", () -> NOW.deliverAt(Instant.MAX));
+    rejects("deliverAt", () -> NOW.deliverAt(null));
+    rejects("visibilityTimeout", () -> Settings.of().visibilityTimeout(FOREVER.negated()));
+    rejects("concurrency", () -> Limits.of().concurrency(-1));
+    rejects("settings", () -> client.declareQueue("q", null));
+    rejects("limit", () -> new Pause(Duration.ZERO, "l".repeat(100_000)).limit());
+    rejects("type", () -> client.unwrap(String.class));
   }
 
   private static void rejects(String name, Runnable call) {
@@ -75,8 +78,8 @@ final class ProducerFaultsTest {
   @Test
   void shouldSendWhatIsOverdueAtOnce() {
     Producer producer = client.producer(ProducerOptions.DEFAULT.withTimeout(FOREVER));
-    send(producer, NOW.withDelay(Duration.ofMillis(-1))).join();
-    send(producer, NOW.withDeliverAt(Instant.MIN)).join();
+    send(producer, NOW.delay(Duration.ofMillis(-1))).join();
+    send(producer, NOW.deliverAt(Instant.MIN)).join();
 
     assertThat(broker.batches)
         .flatExtracting(batch -> batch.getMessagesList())
@@ -96,7 +99,7 @@ final class ProducerFaultsTest {
     // The message that has timed out is not counted again when its stream ends.
     broker.onBatch = StreamingBroker::accepted;
     broker.endPublishing(StreamingBroker.status(Status.Code.UNAVAILABLE, "DRAINING"));
-    CompletableFuture<SentMessage> next = send(producer, NOW);
+    CompletableFuture<Published> next = send(producer, NOW);
     producer.close();
     assertThat(next).isCompleted();
     assertThat(broker.batches).hasSize(2);
@@ -105,15 +108,15 @@ final class ProducerFaultsTest {
   @Test
   void shouldSendEverythingBeforeItsClientIsClosed() {
     broker.opening = new CountDownLatch(1);
-    Producer producer = client.producer();
-    List<CompletableFuture<SentMessage>> answers =
+    Producer producer = client.producer(ProducerOptions.DEFAULT);
+    List<CompletableFuture<Published>> answers =
         IntStream.range(0, 2_000).mapToObj(_ -> send(producer, NOW)).toList();
     broker.opening.countDown();
 
     client.close();
 
     assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
-    assertThatThrownBy(client::producer).hasMessage("The client is closed");
+    assertThatThrownBy(() -> client.send("q", NOW)).hasMessage("The client is closed");
   }
 
   @Test
@@ -121,7 +124,7 @@ final class ProducerFaultsTest {
     broker.onBatch =
         request ->
             StreamingBroker.failed(request, Failure.newBuilder().setMessage("no such queue"));
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < 100; i++) {
         var _ = send(producer, NOW);
       }
@@ -148,7 +151,7 @@ final class ProducerFaultsTest {
     assertThat(warnings.containing("clear text")).hasSize(count);
   }
 
-  private static CompletableFuture<SentMessage> send(Producer producer, SendOptions options) {
-    return producer.send("q", Map.of(), ByteString.EMPTY, options).toCompletableFuture();
+  private static CompletableFuture<Published> send(Producer producer, Message message) {
+    return producer.send("q", message).toCompletableFuture();
   }
 }

@@ -54,7 +54,7 @@ final class ProducerTest {
 
   @Test
   void shouldSendMessagesOfAQueueInOrderAndAnswerEach() {
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       List<CompletionStage<String>> answers =
           IntStream.range(0, 1_000).mapToObj(i -> send(producer, "orders", "m" + i)).toList();
 
@@ -85,7 +85,7 @@ final class ProducerTest {
             new VezClient(
                 InProcessChannelBuilder.forName("direct").directExecutor().build(),
                 ClientOptions.DEFAULT);
-        Producer producer = own.producer()) {
+        Producer producer = own.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < 100; i++) {
         join(send(producer, "q", "m"));
       }
@@ -98,7 +98,7 @@ final class ProducerTest {
   @Test
   void shouldShareABatchAmongMessagesThatWaitAndLetQueuesTakeTurns() throws Exception {
     broker.opening = new CountDownLatch(1);
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       IntStream.range(0, 600).forEach(i -> send(producer, "busy", "m" + i));
       send(producer, "other", "m");
       broker.opening.countDown();
@@ -112,7 +112,7 @@ final class ProducerTest {
   @Test
   void shouldGiveEachQueueBatchesOfItsOwn() throws Exception {
     broker.opening = new CountDownLatch(1);
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       send(producer, "a", "1");
       send(producer, "b", "2");
       send(producer, "a", "3");
@@ -172,9 +172,8 @@ final class ProducerTest {
                         .setReason("LIMIT_REACHED")
                         .setRetryAfterMs(1))
                 : StreamingBroker.accepted(request);
-    try (Producer producer = client.producer()) {
-      assertThat(producer.sendAndWait("q", Map.of(), ByteString.copyFromUtf8("m")))
-          .isEqualTo("id-of-m");
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      assertThat(producer.publish("q", Message.of("m")).id()).isEqualTo("id-of-m");
     }
     assertThat(asked).hasValue(4);
   }
@@ -196,13 +195,13 @@ final class ProducerTest {
                 .addResults(PublishResult.newBuilder().setMessageId("third"))
                 .build();
     broker.opening = new CountDownLatch(1);
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       List<CompletionStage<String>> answers =
           List.of(send(producer, "q", "1"), send(producer, "q", "2"), send(producer, "q", "3"));
       broker.opening.countDown();
       assertThat(join(answers.get(0))).isEqualTo("first");
       VezException failure = failureOf(answers.get(1));
-      assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+      assertThat(failure.code()).isEqualTo(VezException.Code.INVALID_ARGUMENT);
       assertThat(failure).hasMessage("headers: too many");
       assertThat(join(answers.get(2))).isEqualTo("third");
     }
@@ -212,7 +211,7 @@ final class ProducerTest {
   @Test
   void shouldNeverSendAgainWhatMayHaveBeenAccepted() throws Exception {
     broker.onBatch = request -> null;
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       CompletionStage<String> unknown = send(producer, "q", "1");
       next();
       broker.onBatch = StreamingBroker::accepted;
@@ -271,15 +270,11 @@ final class ProducerTest {
                     .setCode(Status.Code.UNAVAILABLE.value())
                     .setReason("OUTCOME_UNKNOWN"));
     broker.opening = new CountDownLatch(1);
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       CompletionStage<String> keyed =
           producer
-              .send(
-                  "q",
-                  Map.of(),
-                  ByteString.copyFromUtf8("keyed"),
-                  SendOptions.DEFAULT.withIdempotencyKey("order-17"))
-              .thenApply(SentMessage::id);
+              .send("q", Message.of("keyed").idempotencyKey("order-17"))
+              .thenApply(Published::id);
       CompletionStage<String> plain = send(producer, "q", "plain");
       CompletableFuture<Void> flushed = CompletableFuture.runAsync(producer::flush);
       broker.opening.countDown();
@@ -321,7 +316,7 @@ final class ProducerTest {
   @Test
   void shouldSendAgainInOrderWhatAServerThatDrainsHasNotAnswered() throws Exception {
     broker.onBatch = request -> null;
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       List<CompletionStage<String>> answers = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         answers.add(send(producer, "q", "m" + i));
@@ -343,7 +338,7 @@ final class ProducerTest {
     int refusals = 5;
     leadAfter(refusals);
     long start = System.nanoTime();
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       assertThat(join(send(producer, "q", "m"))).isEqualTo("id-of-m");
     }
     assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -371,7 +366,7 @@ final class ProducerTest {
         Producer producer =
             lost.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofMillis(300)))) {
       VezException failure = failureOf(send(producer, "q", "m"));
-      assertThat(failure.code()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+      assertThat(failure.code()).isEqualTo(VezException.Code.DEADLINE_EXCEEDED);
       assertThat(failure.getCause()).isInstanceOf(VezException.class);
     }
   }
@@ -383,8 +378,9 @@ final class ProducerTest {
           broker.endPublishing(Status.UNAUTHENTICATED.asRuntimeException());
           return null;
         };
-    try (Producer producer = client.producer()) {
-      assertThat(failureOf(send(producer, "q", "m")).code()).isEqualTo(Status.Code.UNAUTHENTICATED);
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      assertThat(failureOf(send(producer, "q", "m")).code())
+          .isEqualTo(VezException.Code.UNAUTHENTICATED);
     }
   }
 
@@ -396,7 +392,8 @@ final class ProducerTest {
                 InProcessChannelBuilder.forName("without Publish").build(), ClientOptions.DEFAULT);
         Producer producer =
             lost.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofDays(1)))) {
-      assertThat(failureOf(send(producer, "q", "m")).code()).isEqualTo(Status.Code.UNIMPLEMENTED);
+      assertThat(failureOf(send(producer, "q", "m")).code())
+          .isEqualTo(VezException.Code.UNIMPLEMENTED);
     } finally {
       other.shutdownNow();
     }
@@ -404,7 +401,7 @@ final class ProducerTest {
 
   @Test
   void shouldAnswerAllBeforeItIsClosedAndTakeNothingAfter() {
-    Producer producer = client.producer();
+    Producer producer = client.producer(ProducerOptions.DEFAULT);
     CompletionStage<String> answer = send(producer, "q", "m");
     producer.close();
     assertThat(join(answer)).isEqualTo("id-of-m");
@@ -418,7 +415,7 @@ final class ProducerTest {
   void shouldWaitUntilTheProgramHasBeenToldWhenItFlushes() throws Exception {
     CountDownLatch isAttached = new CountDownLatch(1);
     broker.opening = isAttached;
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       CountDownLatch isTelling = new CountDownLatch(1);
       CompletableFuture<Void> goOn = new CompletableFuture<>();
       AtomicBoolean isTold = new AtomicBoolean();
@@ -453,7 +450,7 @@ final class ProducerTest {
 
   @Test
   void shouldAnswerAllWhereItIsFlushedAndClosedByWhatWaitsForAnAnswer() throws Exception {
-    Producer producer = client.producer();
+    Producer producer = client.producer(ProducerOptions.DEFAULT);
     CompletionStage<String> later =
         send(producer, "q", "first")
             .thenCompose(
@@ -532,9 +529,11 @@ final class ProducerTest {
           delays.add(request.getMessages(0).getDelayMs());
           return answer.apply(request);
         };
-    try (Producer producer = client.producer()) {
-      SendOptions inAnHour = SendOptions.DEFAULT.withDeliverAt(Instant.now().plusSeconds(3_600));
-      producer.send("q", Map.of(), ByteString.EMPTY, inAnHour).toCompletableFuture().join();
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      producer
+          .send("q", Message.of("").deliverAt(Instant.now().plusSeconds(3_600)))
+          .toCompletableFuture()
+          .join();
     }
     assertThat(delays)
         .hasSize(2)
@@ -557,7 +556,7 @@ final class ProducerTest {
   }
 
   private static CompletionStage<String> send(Producer producer, String queue, String body) {
-    return producer.send(queue, Map.of("tenant", "acme"), ByteString.copyFromUtf8(body));
+    return producer.send(queue, Message.of(body).tenant("acme")).thenApply(Published::id);
   }
 
   private static String join(CompletionStage<String> answer) {

@@ -3,26 +3,23 @@ package dev.vez.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.TlsServerCredentials;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -117,9 +114,10 @@ final class SecureClientTest {
   void shouldNeverFallBackToAConnectionInTheClear() {
     try (VezClient client =
         VezClient.of(new BrokerAddress("localhost", port(), true), ClientOptions.DEFAULT)) {
-      assertThatThrownBy(() -> join(client.enqueue("q", Map.of(), ByteString.EMPTY)))
+      assertThatThrownBy(() -> enqueue(client))
           .isInstanceOfSatisfying(
-              VezException.class, it -> assertThat(it.code()).isEqualTo(Status.Code.UNAVAILABLE));
+              VezException.class,
+              it -> assertThat(it.code()).isEqualTo(VezException.Code.UNAVAILABLE));
     }
     assertThat(tokens).isEmpty();
   }
@@ -154,7 +152,8 @@ final class SecureClientTest {
   private void assertUnavailable(ClientOptions options) {
     assertThatThrownBy(() -> enqueue(options))
         .isInstanceOfSatisfying(
-            VezException.class, it -> assertThat(it.code()).isEqualTo(Status.Code.UNAVAILABLE));
+            VezException.class,
+            it -> assertThat(it.code()).isEqualTo(VezException.Code.UNAVAILABLE));
     assertThat(tokens).isEmpty();
   }
 
@@ -164,7 +163,7 @@ final class SecureClientTest {
 
   private static String enqueue(List<BrokerAddress> addresses, ClientOptions options) {
     try (VezClient client = VezClient.of(addresses, options)) {
-      return join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+      return enqueue(client);
     }
   }
 
@@ -183,14 +182,13 @@ final class SecureClientTest {
             : new TlsOptions(authority, certificate.certificate(), certificate.key()));
   }
 
-  private static <T> T join(CompletionStage<T> stage) {
+  private static String enqueue(VezClient client) {
     try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failure) {
-      if (failure.getCause() instanceof VezException told) {
-        throw told;
-      }
-      throw failure;
+      return FilaServiceGrpc.newBlockingStub(client.unwrap(Channel.class))
+          .enqueue(EnqueueRequest.getDefaultInstance())
+          .getMessageId();
+    } catch (StatusRuntimeException failure) {
+      throw VezException.of(failure);
     }
   }
 

@@ -3,24 +3,23 @@ package dev.vez.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.vez.protos.fila.v1.EnqueueRequest;
 import dev.vez.protos.fila.v1.EnqueueResponse;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.vez.v1.Failure;
+import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -103,12 +102,12 @@ final class SeveralNodesTest {
               .formatted(serve(cutOff.service()).getPort(), serve(healthy.service()).getPort());
       for (int i = 0; i < 3; i++) {
         try (VezClient client = client(addresses);
-            Producer producer = client.producer()) {
-          producer.sendAndWait("q", Map.of(), ByteString.EMPTY);
+            Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+          producer.publish("q", Message.of(""));
         }
         int opened = healthy.opened.size();
         try (VezClient client = client(addresses);
-            Consumer _ = client.subscribe("q", SubscribeOptions.DEFAULT, _ -> {})) {
+            Consumer _ = client.consume("q", ConsumeOptions.DEFAULT, _ -> {})) {
           while (healthy.opened.size() == opened) {
             Thread.onSpinWait();
           }
@@ -139,9 +138,11 @@ final class SeveralNodesTest {
 
   private static String enqueue(VezClient client) {
     try {
-      return client.enqueue("q", Map.of(), ByteString.EMPTY).toCompletableFuture().join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof VezException known ? known : failure;
+      return FilaServiceGrpc.newBlockingStub(client.unwrap(Channel.class))
+          .enqueue(EnqueueRequest.getDefaultInstance())
+          .getMessageId();
+    } catch (StatusRuntimeException failure) {
+      throw VezException.of(failure);
     }
   }
 

@@ -23,7 +23,7 @@ class SilentBrokerTest {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         VezClient client =
             VezClient.of(BrokerAddress.parse("127.0.0.1:" + listener.getLocalPort()));
-        Consumer _ = client.subscribe("orders", SubscribeOptions.DEFAULT, _ -> {})) {
+        Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, _ -> {})) {
       listener.setSoTimeout(RECONNECT_MILLIS_MAX);
       try (Socket first = listener.accept()) {
         first.getOutputStream().write(SETTINGS_FRAME);
@@ -41,7 +41,7 @@ class SilentBrokerTest {
       try (Socket first = listener.accept()) {
         first.getOutputStream().write(SETTINGS_FRAME);
         connected.toCompletableFuture().join();
-        Consumer consumer = client.subscribe("orders", SubscribeOptions.DEFAULT, _ -> {});
+        Consumer consumer = client.consume("orders", ConsumeOptions.DEFAULT, _ -> {});
         long start = System.nanoTime();
 
         consumer.close();

@@ -7,6 +7,7 @@ import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.Failure;
 import dev.vez.protos.vez.v1.Message;
+import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
@@ -81,6 +82,11 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   volatile @Nullable StatusRuntimeException refusal;
 
   volatile boolean isAnsweringSettlements = true;
+
+  volatile boolean rejectsPauses;
+
+  /** Time limit of jobs; 0 for none. */
+  volatile long timeoutMillis;
 
   /** Duration of leases. */
   volatile long leaseMillis = 30_000;
@@ -252,6 +258,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     return Delivery.newBuilder()
         .setLeaseId(ByteString.copyFromUtf8("lease-of-" + body))
         .setLeaseMs(leaseMillis)
+        .setTimeoutMs(timeoutMillis)
         .setMessage(
             Message.newBuilder().setId("id-of-" + body).setPayload(ByteString.copyFromUtf8(body)));
   }
@@ -367,9 +374,22 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
         request.getAcksCount()
             + request.getNacksCount()
             + request.getExtendsCount()
-            + request.getDoneCount();
+            + request.getDoneCount()
+            + request.getReleasesCount();
     for (int i = 0; i < count; i++) {
-      response.addResults(status);
+      int nack = i - request.getAcksCount();
+      if (rejectsPauses
+          && nack >= 0
+          && nack < request.getNacksCount()
+          && request.getNacks(nack).hasPause()) {
+        response
+            .addResults(SettleStatus.SETTLE_STATUS_FAILED)
+            .addFailuresBuilder()
+            .setIndex(i)
+            .setFailure(Failure.newBuilder().setCode(Status.Code.INVALID_ARGUMENT.value()));
+      } else {
+        response.addResults(status);
+      }
     }
     return response.build();
   }
@@ -383,6 +403,18 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
                 .getAcksList()
                 .forEach(lease -> acked.add(lease.toStringUtf8().replace("lease-of-", ""))));
     return acked;
+  }
+
+  List<Nack> nacks() {
+    return settled.stream().flatMap(request -> request.getNacksList().stream()).toList();
+  }
+
+  /** Returns the bodies of all released messages, in order. */
+  List<String> released() {
+    return settled.stream()
+        .flatMap(request -> request.getReleasesList().stream())
+        .map(lease -> lease.toStringUtf8().replace("lease-of-", ""))
+        .toList();
   }
 
   /** Returns all acks with a report, in order. */

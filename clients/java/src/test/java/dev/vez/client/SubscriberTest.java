@@ -1,22 +1,16 @@
 package dev.vez.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.Done;
-import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.SettleRequest;
-import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -45,7 +39,7 @@ final class SubscriberTest {
 
   @Test
   void shouldHandleMessagesInOrderAndAckThem() {
-    try (Consumer consumer = client.subscribe("orders", SubscribeOptions.DEFAULT, this::note)) {
+    try (Consumer consumer = client.consume("orders", ConsumeOptions.DEFAULT, this::note)) {
       broker.deliver(bodies(0, 1_000));
       until(() -> broker.acked().size() == 1_000);
       assertThat(consumer.ended().toCompletableFuture()).isNotDone();
@@ -64,10 +58,10 @@ final class SubscriberTest {
   void shouldReportWorkingTimesToQueuesThatAreFairByTime() throws Exception {
     long start = System.nanoTime();
     try (Consumer consumer =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withPrefetch(4),
-            delivery -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30)))) {
+            ConsumeOptions.DEFAULT.withPrefetch(4),
+            job -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(30)))) {
       broker.deliverTimed(bodies(0, 4));
       until(() -> broker.done().size() == 4);
       assertThat(consumer.ended().toCompletableFuture()).isNotDone();
@@ -83,41 +77,38 @@ final class SubscriberTest {
   @Test
   void shouldReportTheWorkOfFailedAttempts() {
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT
-                .withPrefetch(2)
-                .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            delivery -> {
-              if (delivery.message().payload().toStringUtf8().equals("m0")) {
-                throw new IllegalStateException("no luck");
-              }
-              CompletionStage<SettleResult> _ = delivery.nack("rejected", Map.of("llm:tokens", 0L));
+            1,
+            job -> {
+              job.used("llm:tokens", 0);
+              throw new IllegalStateException("rejected");
             })) {
-      broker.deliverTimed("m0", "m1");
-      until(() -> nacks().size() == 2);
+      broker.deliverTimed("a");
+      until(() -> broker.nacks().size() == 1);
     }
-
-    assertThat(nacks()).allSatisfy(nack -> assertThat(nack.getWorkedMs()).isPositive());
-    assertThat(nacks())
-        .filteredOn(nack -> nack.getError().equals("rejected"))
-        .singleElement()
-        .satisfies(nack -> assertThat(nack.getUsedMap()).isEqualTo(Map.of("llm:tokens", 0L)));
+    assertThat(broker.nacks().getFirst().getWorkedMs()).isPositive();
+    assertThat(broker.nacks().getFirst().getUsedMap()).isEqualTo(Map.of("llm:tokens", 0L));
   }
 
-  private List<Nack> nacks() {
-    return broker.settled.stream().flatMap(request -> request.getNacksList().stream()).toList();
+  @Test
+  void shouldReportWhatTheWorkHasUsed() {
+    try (Consumer _ = client.consume("orders", 1, job -> job.used("llm:tokens", 950))) {
+      broker.deliver("a");
+      until(() -> broker.done().size() == 1);
+    }
+    assertThat(broker.done().getFirst().getUsedMap()).isEqualTo(Map.of("llm:tokens", 950L));
   }
 
   /** If the process crashes in a handler, only this message counts as a failed attempt. */
   @Test
   void shouldReportTheMessageThatAHandlerStartsAndSettleEarlierOnes() {
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withPrefetch(10),
-            delivery -> {
-              String body = delivery.message().payload().toStringUtf8();
+            ConsumeOptions.DEFAULT.withPrefetch(10),
+            job -> {
+              String body = job.text();
               if (body.equals("c")) {
                 until(() -> broker.started.size() == 3 && broker.acked().size() == 2);
               }
@@ -134,7 +125,7 @@ final class SubscriberTest {
   @Test
   void shouldReportTheFirstStartsOfEachStreamHoweverFastTheHandlersAre() {
     int fast = 300;
-    try (Consumer _ = client.subscribe("orders", SubscribeOptions.DEFAULT, this::note)) {
+    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, this::note)) {
       broker.deliver(bodies(0, fast));
       until(() -> broker.acked().size() == fast);
       broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
@@ -150,10 +141,10 @@ final class SubscriberTest {
   void shouldHoldNoMoreThanItsPrefetch() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withPrefetch(10).withConcurrency(2),
-            delivery -> released.await())) {
+            ConsumeOptions.DEFAULT.withPrefetch(10).withConcurrency(2),
+            job -> released.await())) {
       broker.deliver(bodies(0, 100));
       until(() -> broker.sent() == 10);
       assertThat(broker.creditGranted()).isEqualTo(10);
@@ -167,11 +158,11 @@ final class SubscriberTest {
   void shouldLeaveToTheBrokerWhatSlowHandlersCannotBeginWith(int handlers) throws Exception {
     Semaphore finished = new Semaphore(0);
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withConcurrency(handlers),
-            delivery -> {
-              note(delivery);
+            ConsumeOptions.DEFAULT.withConcurrency(handlers),
+            job -> {
+              note(job);
               finished.acquire();
             })) {
       broker.deliver(bodies(0, 100));
@@ -189,41 +180,18 @@ final class SubscriberTest {
     }
   }
 
-  /**
-   * A handler may settle many messages together, for example after writing them to a database in
-   * one transaction.
-   */
-  @Test
-  void shouldBringMoreToAHandlerThatSettlesManyTogether() {
-    List<Delivery> gathered = new ArrayList<>();
-    try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT.withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            delivery -> {
-              gathered.add(delivery);
-              if (gathered.size() == 200) {
-                gathered.forEach(Delivery::ack);
-                gathered.clear();
-              }
-            })) {
-      broker.deliver(bodies(0, 1_000));
-      until(() -> broker.acked().size() == 1_000);
-    }
-  }
-
   @Test
   void shouldGoOnWhereOneHandlerNeverReturns() {
     CountDownLatch never = new CountDownLatch(1);
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withConcurrency(2).withShutdownTimeout(Duration.ZERO),
-            delivery -> {
-              if (delivery.message().payload().toStringUtf8().equals("m0")) {
+            ConsumeOptions.DEFAULT.withConcurrency(2).withShutdownTimeout(Duration.ZERO),
+            job -> {
+              if (job.text().equals("m0")) {
                 never.await();
               }
-              note(delivery);
+              note(job);
             })) {
       broker.deliver(bodies(0, 500));
       until(() -> handled.size() == 499);
@@ -235,10 +203,10 @@ final class SubscriberTest {
   void shouldRunAsManyHandlersAtOnceAsItWasTold() throws Exception {
     CountDownLatch all = new CountDownLatch(5);
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT.withConcurrency(5),
-            delivery -> {
+            ConsumeOptions.DEFAULT.withConcurrency(5),
+            job -> {
               all.countDown();
               all.await();
             })) {
@@ -250,10 +218,10 @@ final class SubscriberTest {
   @Test
   void shouldNackWithWhatAHandlerThrows() {
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT,
-            delivery -> {
+            ConsumeOptions.DEFAULT,
+            job -> {
               throw new IllegalStateException("out of stock");
             })) {
       broker.deliver("a");
@@ -264,56 +232,12 @@ final class SubscriberTest {
     assertThat(request.getNacks(0).getError()).contains("out of stock");
   }
 
-  @Test
-  void shouldLeaveSettlingToAHandlerThatDoesIt() throws Exception {
-    BlockingQueue<Delivery> later = new LinkedBlockingQueue<>();
-    try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT
-                .withPrefetch(2)
-                .withExtendFor(Duration.ZERO)
-                .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            later::add)) {
-      broker.deliver(bodies(0, 4));
-      Delivery first = later.take();
-      Delivery second = later.take();
-      assertThat(broker.settled).isEmpty();
-      assertThat(broker.sent()).isEqualTo(2);
-
-      assertThat(first.ack().toCompletableFuture().join()).isEqualTo(SettleResult.SETTLED);
-      assertThat(second.nack("no").toCompletableFuture().join()).isEqualTo(SettleResult.SETTLED);
-      Delivery third = later.take();
-      broker.status = SettleStatus.SETTLE_STATUS_LEASE_LOST;
-      assertThat(third.extend(Duration.ofSeconds(5)).toCompletableFuture().join())
-          .isEqualTo(SettleResult.LEASE_LOST);
-      assertThat(third.isLost()).isTrue();
-    }
-  }
-
-  @Test
-  void shouldReportWhatTheWorkHasUsed() throws Exception {
-    BlockingQueue<Delivery> held = new LinkedBlockingQueue<>();
-    SubscribeOptions later =
-        SubscribeOptions.DEFAULT.withSettling(SubscribeOptions.Settling.BY_HANDLER);
-    try (Consumer _ = client.subscribe("orders", later, held::add)) {
-      broker.deliver("a");
-      Delivery delivery = held.take();
-      assertThat(delivery.done(Map.of("llm:tokens", 950L)).toCompletableFuture().join())
-          .isEqualTo(SettleResult.SETTLED);
-    }
-    assertThat(broker.settled)
-        .flatExtracting(SettleRequest::getDoneList)
-        .extracting(Done::getUsedMap)
-        .containsExactly(Map.of("llm:tokens", 950L));
-  }
-
   /** What waits behind a long job must not wait for its end: the broker gives it to others. */
   @Test
   void shouldExtendLeasesWhileHandlersRunAndDropMessagesThatWaitTooLong() throws Exception {
     broker.leaseMillis = 600;
     CountDownLatch released = new CountDownLatch(1);
-    try (Consumer _ = client.subscribe("orders", SubscribeOptions.DEFAULT, noteUntil(released))) {
+    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, noteUntil(released))) {
       broker.deliver("running", "waiting");
       // This takes longer than a lease.
       until(() -> extensionsOf("running") >= 3);
@@ -329,23 +253,11 @@ final class SubscriberTest {
     assertThat(broker.settled.getFirst().getExtends(0).getDurationMs()).isEqualTo(600);
   }
 
-  @Test
-  void shouldExtendLeasesWithoutALimitUnlessOneIsSet() {
-    assertThat(SubscribeOptions.DEFAULT.extendFor()).isGreaterThan(Duration.ofDays(100_000));
-    broker.leaseMillis = 600;
-    try (Consumer _ =
-        client.subscribe(
-            "orders", SubscribeOptions.DEFAULT, delivery -> until(() -> extensionsOf("a") >= 2))) {
-      broker.deliver("a");
-      until(() -> broker.acked().size() == 1);
-    }
-  }
-
   /** Otherwise, a proxy that resets connections would cause jobs to run again and again. */
   @Test
   void shouldKeepRunningJobsOverSeveralBrokenConnections() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (Consumer _ = client.subscribe("orders", SubscribeOptions.DEFAULT, noteUntil(released))) {
+    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, noteUntil(released))) {
       broker.deliver("a");
       until(() -> handled.size() == 1);
       for (int i = 0; i < 3; i++) {
@@ -365,27 +277,11 @@ final class SubscriberTest {
     assertThat(handled).containsExactly("a");
   }
 
-  /** The broker shortens leases when a connection breaks. */
-  @Test
-  void shouldRestoreLeasesThatItMustNotExtend() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    SubscribeOptions options = SubscribeOptions.DEFAULT.withExtendFor(Duration.ZERO);
-    try (Consumer _ = client.subscribe("orders", options, delivery -> released.await())) {
-      broker.deliver("a");
-      until(() -> !broker.started.isEmpty());
-      broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-      until(() -> extensionsOf("a") == 1);
-      released.countDown();
-    }
-    assertThat(broker.settled.getFirst().getExtends(0).getDurationMs()).isBetween(1L, 29_999L);
-  }
-
   @Test
   void shouldContinueUnderTheNewLeaseIfARunningJobIsDeliveredAgain() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (Consumer _ =
-        client.subscribe(
-            "orders", SubscribeOptions.DEFAULT.withConcurrency(2), noteUntil(released))) {
+        client.consume("orders", ConsumeOptions.DEFAULT.withConcurrency(2), noteUntil(released))) {
       broker.deliver("a");
       until(() -> handled.size() == 1);
       broker.deliverAgain("a");
@@ -401,8 +297,8 @@ final class SubscriberTest {
   @Test
   void shouldRunAJobOnceThatIsDeliveredAgainWhileItWaitsForAHandler() {
     CountDownLatch released = new CountDownLatch(1);
-    SubscribeOptions options = SubscribeOptions.DEFAULT.withConcurrency(2).withPrefetch(10);
-    try (Consumer _ = client.subscribe("orders", options, noteUntil(released))) {
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withConcurrency(2).withPrefetch(10);
+    try (Consumer _ = client.consume("orders", options, noteUntil(released))) {
       broker.deliver("a", "b", "c");
       broker.deliverAgain("c");
       until(() -> handled.size() == 2);
@@ -417,38 +313,21 @@ final class SubscriberTest {
     assertThat(broker.acked()).containsExactlyInAnyOrder("again-a", "b", "again-c", "d");
   }
 
-  /** Like a worker that leaves a message to its visibility timeout after an error. */
-  @Test
-  void shouldRunAJobAgainThatWasNotSettled() {
-    try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT
-                .withPrefetch(2)
-                .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            this::note)) {
-      broker.deliver("a");
-      until(() -> handled.size() == 1);
-      broker.deliverAgain("a");
-      until(() -> handled.size() == 2);
-    }
-  }
-
   @Test
   void shouldRunAJobAgainThatHasFailed() {
     broker.isAnsweringSettlements = false;
     try (Consumer _ =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT,
-            delivery -> {
-              note(delivery);
+            ConsumeOptions.DEFAULT,
+            job -> {
+              note(job);
               if (handled.size() == 1) {
                 throw new IllegalStateException("out of stock");
               }
             })) {
       broker.deliver("a");
-      until(() -> nacks().size() == 1);
+      until(() -> broker.nacks().size() == 1);
       broker.deliverAgain("a");
       until(() -> broker.acked().size() == 1);
       broker.isAnsweringSettlements = true;
@@ -457,79 +336,11 @@ final class SubscriberTest {
     assertThat(handled).containsExactly("a", "a");
   }
 
-  /** The broker accepts the ack if nobody else has the message. */
-  @Test
-  void shouldAckAlthoughItHasLostTheLease() throws Exception {
-    broker.leaseMillis = 600;
-    broker.status = SettleStatus.SETTLE_STATUS_NOT_FOUND;
-    Consumer consumer =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT.withLimit(1),
-            delivery -> {
-              until(delivery::isLost);
-              broker.status = SettleStatus.SETTLE_STATUS_SETTLED;
-            });
-    broker.deliver("a");
-    consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS);
-    assertThat(broker.acked()).containsExactly("a");
-  }
-
-  /** A handler that notices this may do nothing more. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldGetAnotherMessageForOneThatItHasLost(boolean isLostWhileHandled) {
-    broker.leaseMillis = 600;
-    broker.status = SettleStatus.SETTLE_STATUS_LEASE_LOST;
-    try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT
-                .withPrefetch(1)
-                .withSettling(SubscribeOptions.Settling.BY_HANDLER),
-            delivery -> {
-              note(delivery);
-              if (isLostWhileHandled) {
-                until(delivery::isLost);
-              }
-            })) {
-      broker.deliver("a", "b");
-      until(() -> handled.size() == 2);
-    }
-  }
-
-  @Test
-  void shouldStopExtendingAfterTheTimeItWasTold() throws Exception {
-    broker.leaseMillis = 600;
-    CountDownLatch released = new CountDownLatch(1);
-    BlockingQueue<Delivery> held = new LinkedBlockingQueue<>();
-    try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT.withExtendFor(Duration.ofMillis(1)),
-            delivery -> {
-              held.add(delivery);
-              released.await();
-            })) {
-      broker.deliver("a");
-      Delivery delivery = held.take();
-      // The explicit extension is answered after all automatic extensions that were due before it.
-      assertThat(
-              CompletableFuture.supplyAsync(
-                      () -> delivery.extend(Duration.ofSeconds(1)).toCompletableFuture().join(),
-                      CompletableFuture.delayedExecutor(900, TimeUnit.MILLISECONDS))
-                  .join())
-          .isEqualTo(SettleResult.SETTLED);
-      assertThat(extensionsOf("a")).isEqualTo(1);
-      released.countDown();
-    }
-  }
-
   @Test
   void shouldEndAfterItsLimitWithoutAskingForMore() throws Exception {
     broker.deliver(bodies(0, 100));
     Consumer consumer =
-        client.subscribe("orders", SubscribeOptions.DEFAULT.withLimit(30), this::note);
+        client.consume("orders", ConsumeOptions.DEFAULT.withMaxJobs(30), this::note);
 
     consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS);
     assertThat(broker.acked()).containsExactly(bodies(0, 30));
@@ -539,41 +350,11 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldLeaveMessagesAloneWhereNobodySettles() throws Exception {
-    broker.deliver(bodies(0, 100));
-    Consumer consumer =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT
-                .withPrefetch(1)
-                .withLimit(3)
-                .withSettling(SubscribeOptions.Settling.NOBODY),
-            this::note);
-
-    consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS);
-    assertThat(handled).containsExactly(bodies(0, 3));
-    assertThat(broker.settled).isEmpty();
-    assertThat(broker.sent()).isEqualTo(3);
-  }
-
-  @Test
-  void shouldEndWithItsStreamWhereThatIsAskedFor() {
-    Consumer consumer =
-        client.subscribe("orders", SubscribeOptions.DEFAULT.withReconnects(false), this::note);
-    until(broker::isSubscribed);
-    broker.endSubscription(Status.UNAVAILABLE.asRuntimeException());
-
-    assertThatThrownBy(() -> consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS))
-        .hasCauseInstanceOf(VezException.class);
-    assertThat(broker.opened).hasSize(1);
-  }
-
-  @Test
   void shouldReachALimitBeyondItsPrefetch() throws Exception {
     broker.deliver(bodies(0, 100));
     Consumer consumer =
-        client.subscribe(
-            "orders", SubscribeOptions.DEFAULT.withLimit(35).withPrefetch(30), this::note);
+        client.consume(
+            "orders", ConsumeOptions.DEFAULT.withMaxJobs(35).withPrefetch(30), this::note);
 
     consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS);
     assertThat(broker.sent()).isEqualTo(35);
@@ -583,10 +364,7 @@ final class SubscriberTest {
   void shouldOpenTheStreamAgainAndSettleWhatIsWithHandlers() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (Consumer _ =
-        client.subscribe(
-            "orders",
-            SubscribeOptions.DEFAULT.withPrefetch(5).withExtendFor(Duration.ZERO),
-            noteUntil(released))) {
+        client.consume("orders", ConsumeOptions.DEFAULT.withPrefetch(5), noteUntil(released))) {
       broker.deliver("a", "b", "c");
       until(() -> handled.contains("a"));
       broker.endSubscription(StreamingBroker.status(Status.Code.UNAVAILABLE, "NOT_LEADER"));
@@ -603,7 +381,7 @@ final class SubscriberTest {
   @Test
   void shouldSettleAgainWhatWasNotAnswered() {
     broker.isAnsweringSettlements = false;
-    try (Consumer _ = client.subscribe("orders", SubscribeOptions.DEFAULT, this::note)) {
+    try (Consumer _ = client.consume("orders", ConsumeOptions.DEFAULT, this::note)) {
       broker.deliver("a");
       until(() -> broker.acked().size() == 1);
       broker.isAnsweringSettlements = true;
@@ -614,31 +392,17 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldEndWithoutItsQueueIfItIsNotToWait() {
-    broker.refusal = StreamingBroker.status(Status.Code.NOT_FOUND, "QUEUE_NOT_FOUND");
-    Consumer consumer =
-        client.subscribe("orders", SubscribeOptions.DEFAULT.withWaitsForQueue(false), this::note);
-
-    assertThatThrownBy(() -> consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS))
-        .cause()
-        .isInstanceOfSatisfying(
-            VezException.class,
-            failure -> assertThat(failure.reason()).isEqualTo("QUEUE_NOT_FOUND"));
-    consumer.close();
-  }
-
-  @Test
   void shouldFinishWhatRunsWhenItIsClosed() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     Consumer consumer =
-        client.subscribe(
+        client.consume(
             "orders",
-            SubscribeOptions.DEFAULT,
-            delivery -> {
+            ConsumeOptions.DEFAULT,
+            job -> {
               begun.countDown();
               released.await();
-              note(delivery);
+              note(job);
             });
     broker.deliver("a", "b");
     begun.await();
@@ -657,7 +421,7 @@ final class SubscriberTest {
   void shouldBeClosedByItsHandler() throws Exception {
     CompletableFuture<Consumer> itself = new CompletableFuture<>();
     Consumer consumer =
-        client.subscribe("orders", SubscribeOptions.DEFAULT, delivery -> itself.join().close());
+        client.consume("orders", ConsumeOptions.DEFAULT, job -> itself.join().close());
     itself.complete(consumer);
     broker.deliver("a");
 
@@ -668,8 +432,7 @@ final class SubscriberTest {
   @Test
   void shouldAckTheLastMessageOverANewConnectionIfItIsClosedMeanwhile() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    Consumer consumer =
-        client.subscribe("orders", SubscribeOptions.DEFAULT, delivery -> released.await());
+    Consumer consumer = client.consume("orders", ConsumeOptions.DEFAULT, job -> released.await());
     broker.deliver("a");
     until(() -> !broker.started.isEmpty());
     Thread closer = Thread.ofPlatform().start(consumer::close);
@@ -683,25 +446,42 @@ final class SubscriberTest {
   }
 
   @Test
-  void shouldEndWithItsClient() throws Exception {
-    Consumer consumer = client.subscribe("orders", SubscribeOptions.DEFAULT, this::note);
-    until(broker::isSubscribed);
-    client.close();
+  void shouldFinishWhatRunsWhenItsClientIsClosed() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    Consumer consumer = client.consume("orders", 1, noteUntil(released));
+    broker.deliver("a");
+    until(() -> handled.size() == 1);
+    Thread closer = Thread.ofPlatform().start(client::close);
+    until(() -> closer.getState() == Thread.State.WAITING);
+    released.countDown();
 
-    assertThatThrownBy(() -> consumer.ended().toCompletableFuture().get(30, TimeUnit.SECONDS))
-        .hasCauseInstanceOf(VezException.class);
+    client.run();
+
+    closer.join();
+    assertThat(broker.acked()).containsExactly("a");
+    assertThat(consumer.ended().toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void shouldLetAHandlerCloseTheClient() {
+    Consumer _ = client.consume("orders", 1, _ -> client.close());
+    broker.deliver("a");
+
+    client.run();
+
+    assertThat(broker.acked()).containsExactly("a");
   }
 
   /** Returns a handler that notes each message, and ends when {@code released} is open. */
-  private DeliveryHandler noteUntil(CountDownLatch released) {
-    return delivery -> {
-      note(delivery);
+  private JobHandler noteUntil(CountDownLatch released) {
+    return job -> {
+      note(job);
       released.await();
     };
   }
 
-  private void note(Delivery delivery) {
-    handled.add(delivery.message().payload().toStringUtf8());
+  private void note(Job job) {
+    handled.add(job.text());
   }
 
   private long extensionsOf(String body) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -70,13 +69,15 @@ final class UnacceptableMessageTest {
   @Test
   void shouldSendWhatIsExactlyWithinTheLimit() {
     int around =
-        NewMessage.newBuilder().setPayload(payload("x".repeat(40_000))).build().getSerializedSize()
+        NewMessage.newBuilder()
+                .setPayload(ByteString.copyFromUtf8("x".repeat(40_000)))
+                .build()
+                .getSerializedSize()
             - 40_000;
-    try (Producer producer = client.producer()) {
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       String largest = "x".repeat(LIMIT - around);
-      assertThat(join(producer.send("q", Map.of(), payload(largest))))
-          .isEqualTo("id-of-" + largest);
-      assertThat(failureOf(producer.send("q", Map.of(), payload(largest + "x"))))
+      assertThat(join(producer.send("q", Message.of(largest)))).isEqualTo("id-of-" + largest);
+      assertThat(failureOf(producer.send("q", Message.of(largest + "x"))))
           .hasMessageContaining("at most 50000 bytes")
           .hasMessageContaining("but got 50001");
     }
@@ -84,10 +85,10 @@ final class UnacceptableMessageTest {
 
   @Test
   void shouldSendNoBatchThatIsLargerThanTheLimit() {
-    try (Producer producer = client.producer()) {
-      List<CompletionStage<String>> answers =
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      List<CompletionStage<Published>> answers =
           IntStream.range(0, 100)
-              .mapToObj(i -> producer.send("q", Map.of(), payload(i + "x".repeat(9_000))))
+              .mapToObj(i -> producer.send("q", Message.of(i + "x".repeat(9_000))))
               .toList();
       producer.flush();
       answers.forEach(UnacceptableMessageTest::join);
@@ -106,20 +107,20 @@ final class UnacceptableMessageTest {
           return seen.size() <= 2;
         };
     try (Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true))) {
-      assertThat(join(producer.send("q", Map.of(), payload("m")))).isEqualTo("id-of-m");
+      assertThat(join(producer.send("q", Message.of("m")))).isEqualTo("id-of-m");
     }
   }
 
   private void shouldFailAlone(Map<String, String> headers, String body, String problem) {
     broker.batches.clear();
     broker.opening = new CountDownLatch(1);
-    try (Producer producer = client.producer()) {
-      List<CompletionStage<String>> answers = new ArrayList<>();
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      List<CompletionStage<Published>> answers = new ArrayList<>();
       for (int i = 0; i < 200; i++) {
         answers.add(
             i == 100
-                ? producer.send("q", headers, payload(body))
-                : producer.send("q", Map.of(), payload("m" + i)));
+                ? producer.send("q", Message.of(body).headers(headers))
+                : producer.send("q", Message.of("m" + i)));
       }
       broker.opening.countDown();
 
@@ -127,7 +128,7 @@ final class UnacceptableMessageTest {
           .hasMessageContaining(problem)
           .satisfies(
               failure -> {
-                assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+                assertThat(failure.code()).isEqualTo(VezException.Code.INVALID_ARGUMENT);
                 assertThat(failure.reason()).isEqualTo("INVALID_ARGUMENT");
               });
       answers.forEach(UnacceptableMessageTest::join);
@@ -152,15 +153,11 @@ final class UnacceptableMessageTest {
     return digits.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(digits);
   }
 
-  private static ByteString payload(String body) {
-    return ByteString.copyFromUtf8(body);
+  private static String join(CompletionStage<Published> answer) {
+    return answer.toCompletableFuture().join().id();
   }
 
-  private static String join(CompletionStage<String> answer) {
-    return answer.toCompletableFuture().join();
-  }
-
-  private static VezException failureOf(CompletionStage<String> answer) {
+  private static VezException failureOf(CompletionStage<Published> answer) {
     try {
       throw new AssertionError("Expected a failure, but got " + join(answer));
     } catch (CompletionException failure) {

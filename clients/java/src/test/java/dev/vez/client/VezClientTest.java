@@ -2,107 +2,220 @@ package dev.vez.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
-import dev.vez.protos.fila.v1.EnqueueRequest;
-import dev.vez.protos.fila.v1.Message;
-import dev.vez.protos.fila.v1.MessageMetadata;
-import dev.vez.protos.fila.v1.MessageTimestamps;
+import dev.vez.protos.vez.v1.CancelAllRequest;
+import dev.vez.protos.vez.v1.CancelAllResponse;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.StopJobResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** The calls of the client, with a broker whose answers the tests control. */
 @Timeout(60)
 final class VezClientTest {
 
   private static final ClientOptions IMPATIENT =
-      new ClientOptions(Duration.ofMillis(300), Duration.ofMillis(100), 1024);
+      new ClientOptions(Duration.ofMillis(300), Duration.ofMillis(200), 1024);
 
-  private final ScriptedBroker broker = new ScriptedBroker();
-  private final VezClient client = new VezClient(broker.channel(), ClientOptions.DEFAULT);
+  /** The answers to the next calls. */
+  private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();
+
+  private final List<DeclareRequest> declared = new CopyOnWriteArrayList<>();
+  private final LoggedWarnings warnings = new LoggedWarnings();
+  private final String name = UUID.randomUUID().toString();
+  private final Server server;
+  private final VezClient client = client(ClientOptions.DEFAULT);
+  private volatile List<String> hidden = List.of();
+
+  VezClientTest() throws IOException {
+    server =
+        InProcessServerBuilder.forName(name)
+            .addService(new Admin())
+            .addService(new Service())
+            .build()
+            .start();
+  }
 
   @AfterEach
   void stop() {
     client.close();
-    broker.close();
+    server.shutdownNow();
+    warnings.close();
   }
 
   @Test
-  void shouldSendAMessageAndGiveItsId() {
-    String id =
-        join(client.enqueue("orders", Map.of("tenant", "acme"), ByteString.copyFromUtf8("hello")));
+  void shouldRequireATenantByDefaultIfTenantsHaveLimits() {
+    Settings limited = Settings.of().perTenant(Limits.of().concurrency(3));
 
-    assertThat(id).isEqualTo("id-1");
-    assertThat(broker.enqueued)
-        .containsExactly(
-            EnqueueRequest.newBuilder()
-                .setQueue("orders")
-                .putHeaders("tenant", "acme")
-                .setPayload(ByteString.copyFromUtf8("hello"))
-                .build());
+    client.declareQueue("q", limited);
+    client.declareQueue("q", limited.requireTenant(false));
+    client.declareQueue("q", Settings.of().maxAttempts(3));
+
+    assertThat(declared)
+        .extracting(request -> request.getSettings().getRequireTenant())
+        .containsExactly(true, false, false);
+  }
+
+  @Test
+  void shouldSendNoSettingsIfItOnlyCreatesAQueue() {
+    client.declareQueue("q");
+    client.declareQueue("q", Settings.of());
+
+    assertThat(declared).extracting(DeclareRequest::hasSettings).containsExactly(false, true);
+  }
+
+  /** Fails if the protocol gets a setting that the client lacks. */
+  @Test
+  void shouldDeclareEverySetting() {
+    Duration second = Duration.ofSeconds(1);
+    var all =
+        Settings.of()
+            .perTenant(Limits.of().concurrency(1).rate(1).burst(1).backlog(1))
+            .sharedLimits("api")
+            .timeout(second)
+            .visibilityTimeout(second)
+            .maxAttempts(1)
+            .maxRetryDelay(second)
+            .delay(second)
+            .ttl(second)
+            .fairBy(Settings.FairBy.TIME)
+            .keepOrder(true)
+            .idempotencyScope(Settings.IdempotencyScope.QUEUE)
+            .maxPerConsumer(1)
+            .onEnqueue("")
+            .onFailure("")
+            .paused(true)
+            .concurrency(1)
+            .rate(1)
+            .burst(1)
+            .backlog(1)
+            .weight(1)
+            .encode();
+
+    assertThat(all.getAllFields()).containsOnlyKeys(all.getDescriptorForType().getFields());
+    assertThat(all.getPerTenant().getAllFields())
+        .containsOnlyKeys(all.getPerTenant().getDescriptorForType().getFields());
+    assertThat(List.of(all.getFairBy(), all.getIdempotencyScope()))
+        .containsExactly("time", "queue");
+  }
+
+  @Test
+  void shouldWarnOfDeclarationsThatAnOverrideHides() {
+    client.declareLimit("api", Settings.of().rate(5));
+    hidden = List.of("concurrency");
+
+    client.declareTenant("q", "acme", Settings.of().concurrency(5));
+
+    assertThat(warnings.containing("overridden"))
+        .singleElement()
+        .asString()
+        .contains("tenant acme", "concurrency");
+  }
+
+  @Test
+  void shouldRepeatADeclarationWhileTheBrokerIsUnavailable() {
+    failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "NOT_LEADER"));
+    failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN"));
+    failures.add(Status.UNAVAILABLE.asRuntimeException());
+
+    client.declareQueue("q");
+
+    assertThat(declared).hasSize(4);
+  }
+
+  @Test
+  void shouldNotStopAJobTwice() {
+    failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "NOT_LEADER"));
+    failures.add(StreamingBroker.status(Status.Code.UNAVAILABLE, "OUTCOME_UNKNOWN"));
+
+    assertThatThrownBy(() -> client.stopJob("q", "id", false))
+        .isInstanceOfSatisfying(
+            VezException.class, e -> assertThat(e.reason()).isEqualTo("OUTCOME_UNKNOWN"));
+  }
+
+  /** The pauses add up to more than the timeout. */
+  @Test
+  void shouldWaitForAnotherPurgeBeyondItsTimeout() {
+    for (int i = 0; i < 5; i++) {
+      failures.add(StreamingBroker.status(Status.Code.FAILED_PRECONDITION, "ALREADY_RUNNING"));
+    }
+    try (VezClient impatient = client(IMPATIENT)) {
+      assertThat(impatient.cancelAll("q", "acme")).isEqualTo(7);
+    }
   }
 
   @Test
   void shouldTellCodeTextReasonAndRetryOfAFailure() {
-    broker.failure =
+    failures.add(
         StatusProto.toStatusRuntimeException(
             com.google.rpc.Status.newBuilder()
-                .setCode(Status.Code.UNAVAILABLE.value())
-                .setMessage("another node leads")
-                .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("NOT_LEADER").build()))
+                .setCode(Status.Code.RESOURCE_EXHAUSTED.value())
+                .setMessage("too many queues")
+                .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("LIMIT_REACHED").build()))
                 .addDetails(
                     Any.pack(
                         RetryInfo.newBuilder()
                             .setRetryDelay(
                                 com.google.protobuf.Duration.newBuilder().setNanos(250_000_000))
                             .build()))
-                .build());
+                .build()));
 
-    VezException failure = failureOf(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+    VezException failure = catchThrowableOfType(VezException.class, () -> client.declareQueue("q"));
 
-    assertThat(failure).hasMessage("another node leads");
-    assertThat(failure.code()).isEqualTo(Status.Code.UNAVAILABLE);
-    assertThat(failure.reason()).isEqualTo("NOT_LEADER");
+    assertThat(failure).hasMessage("too many queues");
+    assertThat(failure.code()).isEqualTo(VezException.Code.RESOURCE_EXHAUSTED);
+    assertThat(failure.reason()).isEqualTo("LIMIT_REACHED");
     assertThat(failure.retryAfter()).contains(Duration.ofMillis(250));
     assertThat(failure.isUnreachable()).isFalse();
   }
 
   @Test
   void shouldTellAFailureWithoutDetails() {
-    broker.failure = new StatusRuntimeException(Status.NOT_FOUND.withDescription("no such queue"));
+    failures.add(Status.NOT_FOUND.withDescription("no such queue").asRuntimeException());
 
-    VezException failure = failureOf(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+    VezException failure = catchThrowableOfType(VezException.class, () -> client.declareQueue("q"));
 
     assertThat(failure).hasMessage("no such queue");
-    assertThat(failure.code()).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(failure.code()).isEqualTo(VezException.Code.NOT_FOUND);
     assertThat(failure.reason()).isEmpty();
     assertThat(failure.retryAfter()).isEmpty();
   }
 
   @Test
   void shouldGiveUpACallThatTakesTooLong() {
-    try (VezClient impatient = new VezClient(broker.channel(), IMPATIENT)) {
-      assertThat(failureOf(impatient.ack("orders", "id")).code())
-          .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    try (VezClient impatient = client(IMPATIENT)) {
+      assertThat(
+              catchThrowableOfType(VezException.class, () -> impatient.declareQueue("silent"))
+                  .code())
+          .isEqualTo(VezException.Code.DEADLINE_EXCEEDED);
     }
   }
 
@@ -129,129 +242,44 @@ final class VezClientTest {
     }
   }
 
-  @Test
-  void shouldHandOverWholeMessages() throws InterruptedException {
-    broker.deliveries.add(
-        Message.newBuilder()
-            .setId("id")
-            .putHeaders("tenant", "acme")
-            .setPayload(ByteString.copyFromUtf8("hello"))
-            .setMetadata(
-                MessageMetadata.newBuilder()
-                    .setFairnessKey("acme")
-                    .setWeight(3)
-                    .addThrottleKeys("provider")
-                    .setAttemptCount(2)
-                    .setQueueId("orders"))
-            .setTimestamps(
-                MessageTimestamps.newBuilder()
-                    .setEnqueuedAt(Timestamp.newBuilder().setSeconds(1).setNanos(2))
-                    .setLeasedAt(Timestamp.newBuilder().setSeconds(3)))
-            .build());
-    var received = new LinkedBlockingQueue<ReceivedMessage>();
-
-    try (Consumer consumer = client.consume("orders", 1, message -> done(received.add(message)))) {
-      assertThat(received.poll(10, TimeUnit.SECONDS))
-          .isEqualTo(
-              new ReceivedMessage(
-                  "id",
-                  "orders",
-                  "acme",
-                  3,
-                  List.of("provider"),
-                  2,
-                  Map.of("tenant", "acme"),
-                  ByteString.copyFromUtf8("hello"),
-                  Instant.ofEpochSecond(1, 2),
-                  Instant.ofEpochSecond(3)));
-      assertThat(consumer.ended().toCompletableFuture()).isNotDone();
-    }
-  }
-
-  @Test
-  void shouldNeverHaveMoreMessagesThanItsWindow() throws InterruptedException {
-    for (int i = 0; i < 100; i++) {
-      broker.deliveries.add(Message.newBuilder().setId("id-" + i).build());
-    }
-    var held = new LinkedBlockingQueue<CompletableFuture<Void>>();
-
-    try (Consumer _ =
-        client.consume(
-            "orders",
-            3,
-            message -> {
-              CompletableFuture<Void> handling = new CompletableFuture<>();
-              held.add(handling);
-              return handling;
-            })) {
-      for (int handled = 0; handled < 97; handled++) {
-        CompletableFuture<Void> oldest = held.poll(10, TimeUnit.SECONDS);
-        assertThat(oldest).isNotNull();
-        // The transport may buffer one more message that the client has not requested.
-        assertThat(broker.sent).hasValueLessThanOrEqualTo(handled + 3 + 1);
-        oldest.complete(null);
-      }
-    }
-  }
-
-  @Test
-  void shouldEndWithTheFailureOfTheHandler() {
-    broker.deliveries.add(Message.newBuilder().setId("id").build());
-    IllegalStateException failure = new IllegalStateException("thrown by the test");
-
-    Consumer thrown =
-        client.consume(
-            "orders",
-            1,
-            message -> {
-              throw failure;
-            });
-
-    assertThatThrownBy(() -> join(thrown.ended())).hasCause(failure);
-    broker.deliveries.add(Message.newBuilder().setId("id").build());
-    Consumer failed =
-        client.consume("orders", 1, message -> CompletableFuture.failedStage(failure));
-    assertThatThrownBy(() -> join(failed.ended())).hasCause(failure);
-  }
-
-  @Test
-  void shouldEndWithTheFailureOfTheBroker() {
-    broker.failure = new StatusRuntimeException(Status.NOT_FOUND.withDescription("deleted"));
-
-    Consumer consumer = client.consume("orders", 1, message -> done(true));
-
-    VezException failure = failureOf(consumer.ended());
-    assertThat(failure.code()).isEqualTo(Status.Code.NOT_FOUND);
-  }
-
-  @Test
-  void shouldEndQuietlyWhenClosed() {
-    Consumer consumer = client.consume("orders", 1, message -> done(true));
-
-    consumer.close();
-    consumer.close();
-
-    assertThat(consumer.ended().toCompletableFuture()).isCompletedWithValue(null);
-    assertThat(broker.cancelled).hasValue(1);
-  }
-
-  private static CompletionStage<Boolean> done(boolean value) {
-    return CompletableFuture.completedStage(value);
-  }
-
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
+  private VezClient client(ClientOptions options) {
+    return new VezClient(InProcessChannelBuilder.forName(name).build(), options);
   }
 
   private static VezException failureOf(CompletionStage<?> stage) {
-    try {
-      join(stage);
-    } catch (CompletionException wrapper) {
-      if (wrapper.getCause() instanceof VezException failure) {
-        return failure;
-      }
-      throw wrapper;
+    return (VezException)
+        Objects.requireNonNull(catchThrowable(stage.toCompletableFuture()::join).getCause());
+  }
+
+  private <T> void answer(StreamObserver<T> observer, T response) {
+    StatusRuntimeException failure = failures.poll();
+    if (failure == null) {
+      observer.onNext(response);
+      observer.onCompleted();
+    } else {
+      observer.onError(failure);
     }
-    throw new AssertionError("Expected a failure");
+  }
+
+  private final class Admin extends VezAdminGrpc.VezAdminImplBase {
+    @Override
+    public void declare(DeclareRequest request, StreamObserver<SettingsView> observer) {
+      declared.add(request);
+      if (!request.getTarget().getQueue().equals("silent")) {
+        answer(observer, SettingsView.newBuilder().addAllHidden(hidden).build());
+      }
+    }
+  }
+
+  private final class Service extends VezServiceGrpc.VezServiceImplBase {
+    @Override
+    public void cancelAll(CancelAllRequest request, StreamObserver<CancelAllResponse> observer) {
+      answer(observer, CancelAllResponse.newBuilder().setCancelled(7).build());
+    }
+
+    @Override
+    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> observer) {
+      answer(observer, StopJobResponse.getDefaultInstance());
+    }
   }
 }

@@ -5,9 +5,9 @@ import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.DurationConverter;
 import dev.vez.app.cli.support.FileReadFailure;
+import dev.vez.client.Message;
 import dev.vez.client.Producer;
-import dev.vez.client.SendOptions;
-import dev.vez.client.SentMessage;
+import dev.vez.client.Published;
 import dev.vez.protos.vez.v1.PublishResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -123,23 +123,26 @@ public final class EnqueueCommand extends BrokerCommand {
     }
     deliverAt = at == null ? null : time(at);
     try {
-      SendOptions _ = options();
+      Message _ = message(ByteString.EMPTY);
     } catch (IllegalArgumentException outOfRange) {
       throw usageError(String.valueOf(outOfRange.getMessage()));
     }
   }
 
-  private SendOptions options() {
-    SendOptions options =
-        SendOptions.DEFAULT
-            .withIdempotencyKey(idempotencyKey)
-            .withTtl(ttl)
-            .withName(name)
-            .withMaxDelay(maxDelay);
-    if (delay != null) {
-      return options.withDelay(delay);
+  private Message message(ByteString payload) {
+    Message message =
+        Message.of(payload)
+            .headers(headers)
+            .idempotencyKey(idempotencyKey)
+            .name(name)
+            .maxDelay(maxDelay);
+    if (!ttl.isZero()) {
+      message = message.ttl(ttl);
     }
-    return deliverAt == null ? options : options.withDeliverAt(deliverAt);
+    if (delay != null) {
+      return message.delay(delay);
+    }
+    return deliverAt == null ? message : message.deliverAt(deliverAt);
   }
 
   private Instant time(String text) {
@@ -161,15 +164,14 @@ public final class EnqueueCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    ByteString payload = payload();
-    SendOptions options = options();
-    Queue<CompletionStage<SentMessage>> underWay = new ArrayDeque<>();
+    Message message = message(payload());
+    Queue<CompletionStage<Published>> underWay = new ArrayDeque<>();
     try (Producer producer = session.producer()) {
       for (int sent = 0; sent < count; sent++) {
         if (underWay.size() == PIPELINE) {
           printNext(session, underWay);
         }
-        underWay.add(producer.send(queue, headers, payload, options));
+        underWay.add(producer.send(queue, message));
       }
       while (!underWay.isEmpty()) {
         printNext(session, underWay);
@@ -177,8 +179,8 @@ public final class EnqueueCommand extends BrokerCommand {
     }
   }
 
-  private void printNext(BrokerSession session, Queue<CompletionStage<SentMessage>> underWay) {
-    SentMessage sent = session.await(underWay.remove());
+  private void printNext(BrokerSession session, Queue<CompletionStage<Published>> underWay) {
+    Published sent = session.await(underWay.remove());
     print(
         PublishResult.newBuilder().setMessageId(sent.id()).setDuplicate(sent.isDuplicate()).build(),
         sent.id() + (sent.isDuplicate() ? "  duplicate: nothing was enqueued" : ""));

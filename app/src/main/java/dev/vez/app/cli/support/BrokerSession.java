@@ -8,10 +8,14 @@ import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.ListQueuesRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.logging.Level;
@@ -33,8 +37,10 @@ public final class BrokerSession implements AutoCloseable {
   private final String context;
 
   private final VezClient client;
+  private final Duration timeout;
 
-  private BrokerSession(String place, String context, VezClient client) {
+  private BrokerSession(String place, String context, VezClient client, Duration timeout) {
+    this.timeout = timeout;
     this.context = context;
     this.place = place;
     this.client = client;
@@ -54,7 +60,8 @@ public final class BrokerSession implements AutoCloseable {
         new BrokerSession(
             addresses.stream().map(BrokerAddress::toString).collect(Collectors.joining(",")),
             options.context(),
-            client(addresses, client));
+            client(addresses, client),
+            client.timeout());
     try {
       session.connect();
       return session;
@@ -77,10 +84,9 @@ public final class BrokerSession implements AutoCloseable {
     try {
       client
           .connect()
-          .exceptionallyCompose(
+          .exceptionallyComposeAsync(
               _ ->
-                  client
-                      .call(
+                  start(
                           FilaAdminGrpc.getListQueuesMethod(),
                           ListQueuesRequest.getDefaultInstance(),
                           Duration.ofSeconds(1))
@@ -96,8 +102,8 @@ public final class BrokerSession implements AutoCloseable {
   /** Whether the same call may succeed later, because nodes may be restarting. */
   public static boolean isTemporary(CommandFailure failure) {
     return failure.getCause() instanceof VezException cause
-        && (cause.code() == Status.Code.UNAVAILABLE
-            || cause.code() == Status.Code.DEADLINE_EXCEEDED);
+        && (cause.code() == VezException.Code.UNAVAILABLE
+            || cause.code() == VezException.Code.DEADLINE_EXCEEDED);
   }
 
   public VezClient client() {
@@ -120,12 +126,23 @@ public final class BrokerSession implements AutoCloseable {
    * @throws CommandFailure if the call failed
    */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return await(client.call(method, request));
+    return await(start(method, request, timeout));
   }
 
   /** Makes a call that may take long, such as a purge of many messages. */
   public <Q, R> R callForLong(MethodDescriptor<Q, R> method, Q request) {
-    return await(client.call(method, request, Duration.ofDays(1)));
+    return await(start(method, request, Duration.ofDays(1)));
+  }
+
+  private <Q, R> CompletionStage<R> start(
+      MethodDescriptor<Q, R> method, Q request, Duration limit) {
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit);
+    try {
+      return CompletableFuture.completedStage(
+          ClientCalls.blockingUnaryCall(client.unwrap(Channel.class), method, options, request));
+    } catch (StatusRuntimeException failure) {
+      return CompletableFuture.failedStage(VezException.of(failure));
+    }
   }
 
   /**

@@ -1,8 +1,9 @@
-package dev.vez.client;
+package dev.vez.app.harness;
 
+import dev.vez.client.Consumer;
+import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
-import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.CompletableFuture;
@@ -60,8 +61,7 @@ final class StreamConsumer
 
   @Override
   public void onError(Throwable failure) {
-    ended.completeExceptionally(
-        Failures.of(Status.fromThrowable(failure), Status.trailersFromThrowable(failure)));
+    ended.completeExceptionally(VezException.of(failure));
   }
 
   @Override

@@ -1,31 +1,12 @@
-package dev.vez.client;
+package dev.vez.app.harness;
 
 import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.QueueConfig;
 import java.time.Duration;
-import java.util.Objects;
 
-/**
- * The settings of a queue to create.
- *
- * @param name 1 to 255 characters of {@code A-Z a-z 0-9 . _ - :}, the first a letter, digit or
- *     underscore
- * @param onEnqueueScript Lua source that defines {@code on_enqueue(msg)}; empty for none
- * @param onFailureScript Lua source that defines {@code on_failure(msg)}; empty for none
- * @param visibilityTimeout how long a lease lasts, 1 second to 12 hours; zero for the default of 30
- *     seconds
- */
+/** A queue to create through {@code fila.v1}. Empty scripts and a zero timeout are not set. */
 public record NewQueue(
     String name, String onEnqueueScript, String onFailureScript, Duration visibilityTimeout) {
-
-  public NewQueue {
-    Arguments.text("name", name);
-    Arguments.text("onEnqueueScript", onEnqueueScript);
-    Arguments.text("onFailureScript", onFailureScript);
-    if (!Objects.requireNonNull(visibilityTimeout, "visibilityTimeout").isZero()) {
-      Arguments.positive("visibilityTimeout", visibilityTimeout);
-    }
-  }
 
   /** A queue without scripts, with the default visibility timeout. */
   public static NewQueue named(String name) {
@@ -54,7 +35,7 @@ public record NewQueue(
             QueueConfig.newBuilder()
                 .setOnEnqueueScript(onEnqueueScript)
                 .setOnFailureScript(onFailureScript)
-                .setVisibilityTimeoutMs(Arguments.millis(visibilityTimeout)))
+                .setVisibilityTimeoutMs(visibilityTimeout.toMillis()))
         .build();
   }
 }

@@ -1,8 +1,11 @@
-package dev.vez.client;
+package dev.vez.app.harness;
 
 import java.util.concurrent.CompletionStage;
 
-/** Processes the messages of a consumer created with {@link VezClient#consume}. */
+/**
+ * Processes the messages of a consumer created with {@link TestClient#consume(String, int,
+ * MessageHandler)}.
+ */
 @FunctionalInterface
 public interface MessageHandler {
 

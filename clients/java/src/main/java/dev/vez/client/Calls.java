@@ -1,0 +1,73 @@
+package dev.vez.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Makes blocking calls, and repeats them until the timeout while a retry can help. */
+final class Calls {
+
+  private final ManagedChannel channel;
+  private final long timeoutNanos;
+
+  Calls(ManagedChannel channel, Duration timeout) {
+    this.channel = channel;
+    this.timeoutNanos = Arguments.nanos(timeout);
+  }
+
+  /** Makes a call that may be executed twice. */
+  <Q, R> R repeatable(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, true, false);
+  }
+
+  /** Makes a call that is repeated only if it was certainly not executed. */
+  <Q, R> R once(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, false, false);
+  }
+
+  /** Makes a repeatable call that waits for other purges, and may take any time itself. */
+  <Q, R> R purge(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, true, true);
+  }
+
+  private <Q, R> R call(
+      MethodDescriptor<Q, R> method, Q request, boolean isRepeatable, boolean isPurge) {
+    Backoff backoff = new Backoff();
+    long deadline = System.nanoTime() + timeoutNanos;
+    while (true) {
+      CallOptions options =
+          isPurge
+              ? CallOptions.DEFAULT
+              : CallOptions.DEFAULT.withDeadlineAfter(
+                  deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      try {
+        return ClientCalls.blockingUnaryCall(channel, method, options, request);
+      } catch (StatusRuntimeException e) {
+        VezException failure = VezException.of(e);
+        long pause = backoff.next();
+        if (isPurge && failure.reason().equals("ALREADY_RUNNING")) {
+          deadline = System.nanoTime() + pause + timeoutNanos;
+        } else if (channel.isShutdown()
+            || deadline - System.nanoTime() <= pause
+            || !isTemporary(failure, isRepeatable)) {
+          throw failure;
+        }
+        try {
+          TimeUnit.NANOSECONDS.sleep(pause);
+        } catch (InterruptedException interrupted) {
+          Thread.currentThread().interrupt();
+          throw failure;
+        }
+      }
+    }
+  }
+
+  private static boolean isTemporary(VezException failure, boolean isRepeatable) {
+    return Failures.isAboutNode(failure.reason())
+        || (isRepeatable && failure.code() == VezException.Code.UNAVAILABLE);
+  }
+}

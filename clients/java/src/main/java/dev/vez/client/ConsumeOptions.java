@@ -1,0 +1,65 @@
+package dev.vez.client;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Options of {@link VezClient#consume}. A value that is out of range causes an {@link
+ * IllegalArgumentException}.
+ *
+ * @param concurrency number of jobs that run in parallel, 1 to 100,000; with Java 24 or later, each
+ *     has a virtual thread
+ * @param prefetch maximum number of messages that the consumer holds, including running jobs, 1 to
+ *     100,000; or {@link #ADAPTIVE_PREFETCH}
+ * @param maxJobs number of jobs after which the consumer ends, 0 for no limit. The consumer never
+ *     receives more messages than this
+ * @param shutdownTimeout how long running jobs may take after {@link Consumer#close} or SIGTERM,
+ *     before they get the stop signal; zero or more
+ */
+public record ConsumeOptions(
+    int concurrency, int prefetch, long maxJobs, Duration shutdownTimeout) {
+
+  /**
+   * Adapts the prefetch to the speed of the handlers. The consumer prefetches one message for each
+   * handler, plus as many as the handlers process in 10 milliseconds or in two round trips to the
+   * broker, but at least 1 and at most 256. So slow jobs wait in the broker, which distributes them
+   * fairly among tenants and workers, and fast handlers never run out of messages.
+   */
+  public static final int ADAPTIVE_PREFETCH = 0;
+
+  private static final int JOBS_MAX = 100_000;
+
+  /** One job at a time, adaptive prefetch, any number of jobs, 20 seconds to shut down. */
+  public static final ConsumeOptions DEFAULT =
+      new ConsumeOptions(1, ADAPTIVE_PREFETCH, 0, Duration.ofSeconds(20));
+
+  public ConsumeOptions {
+    Arguments.range("concurrency", concurrency, 1, JOBS_MAX);
+    Arguments.range("prefetch", prefetch, ADAPTIVE_PREFETCH, JOBS_MAX);
+    Arguments.range("maxJobs", maxJobs, 0, Long.MAX_VALUE);
+    if (Objects.requireNonNull(shutdownTimeout, "shutdownTimeout").isNegative()) {
+      throw new IllegalArgumentException(
+          "shutdownTimeout: expected zero or more, but got " + shutdownTimeout);
+    }
+  }
+
+  /** Returns a copy with the given number of parallel jobs. */
+  public ConsumeOptions withConcurrency(int jobs) {
+    return new ConsumeOptions(jobs, prefetch, maxJobs, shutdownTimeout);
+  }
+
+  /** Returns a copy with the given prefetch, or with {@link #ADAPTIVE_PREFETCH}. */
+  public ConsumeOptions withPrefetch(int messages) {
+    return new ConsumeOptions(concurrency, messages, maxJobs, shutdownTimeout);
+  }
+
+  /** Returns a copy that ends after the given number of jobs. */
+  public ConsumeOptions withMaxJobs(long jobs) {
+    return new ConsumeOptions(concurrency, prefetch, jobs, shutdownTimeout);
+  }
+
+  /** Returns a copy with the given shutdown timeout. */
+  public ConsumeOptions withShutdownTimeout(Duration duration) {
+    return new ConsumeOptions(concurrency, prefetch, maxJobs, duration);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.vez.client;
+
+import dev.vez.protos.vez.v1.NewMessage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a handler in a unit test, without a broker. It is also a {@link Publisher} that records
+ * messages: give it to the code under test in place of the client. Thread-safe.
+ *
+ * <pre>{@code
+ * HandlerTester tester = new HandlerTester();
+ * JobHandler handler = job -> tester.publish("mails", Message.of(job.text()));
+ * assert tester.run(handler, Message.of("hello").tenant("acme")).isSuccess();
+ * assert tester.published("mails").equals(List.of(Message.of("hello")));
+ * }</pre>
+ */
+public final class HandlerTester implements Publisher {
+
+  private final JsonCodec codec;
+
+  // Guarded by this object.
+  private final Map<String, List<Message>> published = new HashMap<>();
+  private int attempts;
+  private boolean isLastAttempt;
+  private @Nullable StopReason stopReason;
+
+  /** Creates a tester with {@link JsonCodec#DEFAULT}. */
+  public HandlerTester() {
+    this(JsonCodec.DEFAULT);
+  }
+
+  /** Creates a tester with the codec of your client. */
+  public HandlerTester(JsonCodec codec) {
+    this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  /** Sets {@link Job#attempts} for later runs; 0 by default. Returns this tester. */
+  public synchronized HandlerTester attempts(int failed) {
+    attempts = Arguments.count("attempts", failed);
+    return this;
+  }
+
+  /** Sets {@link Job#isLastAttempt} for later runs; false by default. Returns this tester. */
+  public synchronized HandlerTester lastAttempt(boolean isLast) {
+    isLastAttempt = isLast;
+    return this;
+  }
+
+  /** Lets later runs start with the stop signal and an interrupt. Returns this tester. */
+  public synchronized HandlerTester stopped(StopReason reason) {
+    stopReason = Objects.requireNonNull(reason, "reason");
+    return this;
+  }
+
+  /**
+   * Runs a handler on this thread, with a job of the queue {@code test}. The payload is encoded and
+   * decoded as with a broker.
+   *
+   * @throws Error if the handler throws one, such as a failed assertion
+   */
+  public Outcome run(JobHandler handler, Message message) {
+    Job job = job(message.encode(codec));
+    boolean isStopped = job.stopReason().isPresent();
+    try {
+      if (isStopped) {
+        Thread.currentThread().interrupt();
+      }
+      handler.handle(job);
+      return new Outcome(job, null);
+    } catch (Exception failure) {
+      return new Outcome(job, failure);
+    } finally {
+      if (isStopped) {
+        boolean unused = Thread.interrupted();
+      }
+    }
+  }
+
+  private synchronized Job job(NewMessage sent) {
+    var message =
+        dev.vez.protos.vez.v1.Message.newBuilder()
+            .setId(UUID.randomUUID().toString())
+            .putAllHeaders(sent.getHeadersMap())
+            .setPayload(sent.getPayload());
+    message
+        .getMetadataBuilder()
+        .setQueue("test")
+        .setTenant(sent.getTenant().isEmpty() ? "default" : sent.getTenant())
+        .setAttempts(attempts);
+    message
+        .getTimestampsBuilder()
+        .getPublishedAtBuilder()
+        .setSeconds(Instant.now().getEpochSecond());
+    Job job = new Job(message.build(), isLastAttempt, codec);
+    if (stopReason != null) {
+      job.stop(stopReason);
+    }
+    return job;
+  }
+
+  /** Records a message, after checking that it can be encoded. */
+  @Override
+  public synchronized CompletionStage<Published> send(String queue, Message message) {
+    NewMessage unused = message.encode(codec);
+    published
+        .computeIfAbsent(Arguments.text("queue", queue), any -> new ArrayList<>())
+        .add(message);
+    return CompletableFuture.completedStage(new Published(UUID.randomUUID().toString(), false));
+  }
+
+  /** Returns the messages that were published to a queue, in order. */
+  public synchronized List<Message> published(String queue) {
+    return List.copyOf(published.getOrDefault(queue, List.of()));
+  }
+}

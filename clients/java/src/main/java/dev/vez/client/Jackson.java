@@ -1,0 +1,79 @@
+package dev.vez.client;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/** The default codec. Uses reflection, because Jackson 2 and 3 have different packages. */
+final class Jackson implements JsonCodec {
+
+  private record Mapper(Object instance, Method write, Method read) {}
+
+  /** Created on first use, because Jackson takes long to start. */
+  private volatile @Nullable Mapper mapper;
+
+  private Jackson() {}
+
+  static JsonCodec codec() {
+    return new Jackson();
+  }
+
+  @Override
+  public byte[] encode(Object value) throws Exception {
+    return (byte[]) invoke(mapper().write(), value);
+  }
+
+  @Override
+  public <T> T decode(byte[] json, Class<T> type) throws Exception {
+    @SuppressWarnings("unchecked") // Class.cast would reject primitive types.
+    T value = (T) invoke(mapper().read(), json, type);
+    return value;
+  }
+
+  private Object invoke(Method method, Object... arguments) throws Exception {
+    try {
+      return method.invoke(mapper().instance(), arguments);
+    } catch (InvocationTargetException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error; // Such as an OutOfMemoryError, which says nothing about the payload.
+      }
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    }
+  }
+
+  private Mapper mapper() {
+    Mapper known = mapper;
+    if (known == null) {
+      try {
+        Object instance = newMapper();
+        known =
+            new Mapper(
+                instance,
+                instance.getClass().getMethod("writeValueAsBytes", Object.class),
+                instance.getClass().getMethod("readValue", byte[].class, Class.class));
+      } catch (ReflectiveOperationException absent) {
+        throw new UnsupportedOperationException(
+            "JSON payloads require a library. Add jackson-databind to the program, or set a"
+                + " JsonCodec with ClientOptions.withJson",
+            absent);
+      }
+      mapper = known;
+    }
+    return known;
+  }
+
+  private static Object newMapper() throws ReflectiveOperationException {
+    try {
+      return Class.forName("tools.jackson.databind.json.JsonMapper").getConstructor().newInstance();
+    } catch (ClassNotFoundException noJackson3) {
+      Class<?> type = Class.forName("com.fasterxml.jackson.databind.ObjectMapper");
+      Class<?> feature = Class.forName("com.fasterxml.jackson.databind.DeserializationFeature");
+      Object instance = type.getConstructor().newInstance();
+      type.getMethod("findAndRegisterModules").invoke(instance);
+      // As in Jackson 3. Otherwise, a producer that adds a field would cause dead letters.
+      type.getMethod("disable", feature)
+          .invoke(instance, feature.getField("FAIL_ON_UNKNOWN_PROPERTIES").get(null));
+      return instance;
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package dev.vez.client;
+
+import com.google.protobuf.Timestamp;
+import dev.vez.protos.vez.v1.MessageMetadata;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message as its handler sees it. Thread-safe. In a test, {@link HandlerTester} creates jobs.
+ *
+ * <p>If the job should stop, the client sets {@link #stopReason} and interrupts the handler's
+ * thread. Returning still means success, so a handler that gives up must throw an exception. After
+ * 5 seconds, the client settles the message without the handler, which may then overlap with the
+ * next delivery.
+ */
+public final class Job {
+
+  private static final int USED_LIMITS_MAX = 50;
+
+  private final dev.vez.protos.vez.v1.Message message;
+  private final MessageMetadata metadata;
+  private final boolean isLastAttempt;
+  private final JsonCodec codec;
+
+  /** Replaced by a copy for each change, because most jobs report nothing. */
+  private volatile Map<String, Long> used = Map.of();
+
+  private volatile @Nullable StopReason stopReason;
+
+  Job(dev.vez.protos.vez.v1.Message message, boolean isLastAttempt, JsonCodec codec) {
+    this.message = message;
+    this.metadata = message.getMetadata();
+    this.isLastAttempt = isLastAttempt;
+    this.codec = codec;
+  }
+
+  /** Returns the ID of the message, a UUID. Retries and redrives do not change it. */
+  public String id() {
+    return message.getId();
+  }
+
+  /** Returns the name of the queue. */
+  public String queue() {
+    return metadata.getQueue();
+  }
+
+  /**
+   * Returns the tenant with which the message was published. Without one, it returns the tenant
+   * that the queue's script has chosen, else {@code default}.
+   */
+  public String tenant() {
+    return message.getTenant().isEmpty() ? metadata.getTenant() : message.getTenant();
+  }
+
+  /** Returns the headers, which cannot be changed. */
+  public Map<String, String> headers() {
+    return message.getHeadersMap();
+  }
+
+  /** Returns a copy of the payload. */
+  public byte[] payload() {
+    return message.getPayload().toByteArray();
+  }
+
+  /** Returns the payload as UTF-8 text. Invalid bytes become U+FFFD. */
+  public String text() {
+    return message.getPayload().toStringUtf8();
+  }
+
+  /**
+   * Decodes the payload with the client's {@link JsonCodec}.
+   *
+   * @throws Permanent if the payload is not JSON of this type, or is {@code null}
+   * @throws UnsupportedOperationException if the program has neither Jackson nor a codec
+   */
+  public <T> T json(Class<T> type) {
+    String name = type.getName();
+    try {
+      return Objects.requireNonNull(codec.decode(payload(), type), "it is null");
+    } catch (UnsupportedOperationException noCodec) {
+      throw noCodec;
+    } catch (Exception e) {
+      throw new Permanent("cannot decode the payload as " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the number of failed attempts; 0 on the first delivery. */
+  public int attempts() {
+    return metadata.getAttempts();
+  }
+
+  /** Returns whether the message becomes a dead letter if this attempt fails. */
+  public boolean isLastAttempt() {
+    return isLastAttempt;
+  }
+
+  /** Returns when the broker accepted the message, by the broker's clock. */
+  public Instant publishedAt() {
+    Timestamp time = message.getTimestamps().getPublishedAt();
+    return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+  }
+
+  /**
+   * Reports how much of a shared limit this attempt has really used, such as tokens of a language
+   * model. The broker corrects the amount that it took for the delivery, whether the attempt
+   * succeeds or fails. A later call for the same limit replaces the report.
+   *
+   * <p>An invalid report is logged and not sent, because an exception would repeat finished work.
+   *
+   * @param amount 0 to 1,000,000,000, for each of at most 50 limits
+   */
+  public synchronized void used(String limit, long amount) {
+    try {
+      Arguments.range("amount", amount, 0, Arguments.AMOUNT_MAX);
+      if (Arguments.limitName("limit", limit).isEmpty()) {
+        throw new IllegalArgumentException("limit: expected a name, but got an empty text");
+      }
+      Map<String, Long> changed = new HashMap<>(used);
+      changed.put(limit, amount);
+      Arguments.range("number of limits", changed.size(), 1, USED_LIMITS_MAX);
+      used = Map.copyOf(changed);
+    } catch (IllegalArgumentException | NullPointerException invalid) {
+      Warnings.log(
+          "Queue %s: the usage of message %s is not reported: %s"
+              .formatted(queue(), id(), invalid.getMessage()));
+    }
+  }
+
+  /** Returns the amounts that the handler has reported, by shared limit. */
+  public Map<String, Long> used() {
+    return used;
+  }
+
+  /** Returns why the job should stop; empty if it should continue. */
+  public Optional<StopReason> stopReason() {
+    return Optional.ofNullable(stopReason);
+  }
+
+  /**
+   * Gives up if the job should stop. Call it between steps that do not react to an interrupt.
+   *
+   * @throws JobStoppedException if the job has a {@link #stopReason}
+   */
+  public void checkStop() {
+    StopReason reason = stopReason;
+    if (reason != null) {
+      throw new JobStoppedException(reason);
+    }
+  }
+
+  void stop(StopReason reason) {
+    stopReason = reason;
+  }
+}

@@ -1,0 +1,23 @@
+package dev.vez.client;
+
+/**
+ * Converts payloads to and from JSON. Must be thread-safe. Set one with {@link
+ * ClientOptions#withJson} to use another library than Jackson, or a mapper of your own.
+ */
+public interface JsonCodec {
+
+  /**
+   * Uses Jackson 3 or 2, whichever the program has, and ignores unknown properties. Without
+   * Jackson, its methods throw an {@link UnsupportedOperationException}.
+   */
+  JsonCodec DEFAULT = Jackson.codec();
+
+  /** Returns the value as JSON in UTF-8. If it throws, the message is not published. */
+  byte[] encode(Object value) throws Exception;
+
+  /**
+   * Returns the value of JSON in UTF-8. If it throws, the job fails {@linkplain Permanent
+   * permanently}, except for an {@link UnsupportedOperationException}.
+   */
+  <T> T decode(byte[] json, Class<T> type) throws Exception;
+}

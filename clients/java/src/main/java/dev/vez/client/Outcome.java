@@ -1,0 +1,22 @@
+package dev.vez.client;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a handler has ended in a test; see {@link HandlerTester} and {@link TemporaryBroker#drain}.
+ *
+ * @param job the job, with the amounts that the handler has {@linkplain Job#used() used}
+ * @param failure what the handler has thrown; null if it has returned
+ */
+public record Outcome(Job job, @Nullable Throwable failure) {
+
+  /** Returns whether the handler has returned, so that the message is acked. */
+  public boolean isSuccess() {
+    return failure == null;
+  }
+
+  /** Returns the handler's verdict; null if it has returned, or has failed without one. */
+  public @Nullable Verdict verdict() {
+    return failure == null ? null : Delivery.Failure.of(failure).verdict();
+  }
+}

@@ -1,0 +1,43 @@
+package dev.vez.client;
+
+import dev.vez.protos.vez.v1.Nack;
+import java.time.Duration;
+
+/** Returns the message to its position, and pauses its tenant or one of its shared limits. */
+public final class Pause extends Verdict {
+
+  private static final long serialVersionUID = 1L;
+
+  private final Duration duration;
+  private final String limit;
+
+  /** Pauses the job's tenant for one second to 7 days. The attempt counts. */
+  public Pause(Duration duration) {
+    this(duration, "");
+  }
+
+  /**
+   * Pauses a shared limit for one second to ten minutes. The attempt does not count. If the limit
+   * does not apply to the message, the attempt fails as without a verdict.
+   */
+  public Pause(Duration duration, String limit) {
+    super("pause " + ("".equals(limit) ? "the tenant" : limit) + " for " + duration, null);
+    this.duration = bounded("duration", duration);
+    this.limit = Arguments.limitName("limit", limit);
+  }
+
+  /** Returns how long the pause lasts. */
+  public Duration duration() {
+    return duration;
+  }
+
+  /** Returns the shared limit to pause; empty to pause the tenant. */
+  public String limit() {
+    return limit;
+  }
+
+  @Override
+  void addTo(Nack.Builder nack) {
+    nack.getPauseBuilder().setDurationMs(Arguments.millis(duration)).setLimit(limit);
+  }
+}

@@ -1,0 +1,50 @@
+package dev.vez.client;
+
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Publishes messages. Let your code depend on this interface, so that a test can give it a {@link
+ * HandlerTester} instead of a {@link VezClient}.
+ *
+ * <p>All methods throw an {@link IllegalArgumentException} if a payload cannot be encoded, and an
+ * {@link IllegalStateException} if the client is closed.
+ */
+public interface Publisher {
+
+  /**
+   * Publishes a message without waiting for the answer. Messages go out in batches. Blocks only
+   * while too many messages are unanswered, so that a fast program does not fill the heap.
+   *
+   * @return completes once the message is durable, or fails with a {@link VezException}. It
+   *     completes on a network thread, so continuations must neither block nor publish
+   */
+  CompletionStage<Published> send(String queue, Message message);
+
+  /**
+   * Publishes a message, and waits until it is durable.
+   *
+   * @throws VezException if the message was not accepted, or its outcome is unknown (reason {@code
+   *     OUTCOME_UNKNOWN})
+   */
+  default Published publish(String queue, Message message) {
+    return publishAll(queue, List.of(message)).get(0);
+  }
+
+  /**
+   * Publishes messages in batches, and waits until all are durable. Returns the results in order.
+   *
+   * @throws VezException of the first message that was not accepted. Others may have been accepted;
+   *     use {@link #send} to learn the outcome of each
+   */
+  default List<Published> publishAll(String queue, List<Message> messages) {
+    List<CompletionStage<Published>> answers =
+        List.copyOf(messages).stream().map(each -> send(queue, each)).toList();
+    try {
+      return answers.stream().map(each -> each.toCompletableFuture().join()).toList();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}

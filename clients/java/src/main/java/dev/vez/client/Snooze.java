@@ -1,0 +1,28 @@
+package dev.vez.client;
+
+import dev.vez.protos.vez.v1.Nack;
+import java.time.Duration;
+
+/** Runs the job again after a delay. The attempt does not count. */
+public final class Snooze extends Verdict {
+
+  private static final long serialVersionUID = 1L;
+
+  private final Duration delay;
+
+  /** Creates the verdict, with a delay of up to 7 days. The broker waits for at least a second. */
+  public Snooze(Duration delay) {
+    super("snooze for " + delay, null);
+    this.delay = bounded("delay", delay);
+  }
+
+  /** Returns how long the message waits. */
+  public Duration delay() {
+    return delay;
+  }
+
+  @Override
+  void addTo(Nack.Builder nack) {
+    nack.getSnoozeBuilder().setDelayMs(Arguments.millis(delay));
+  }
+}

@@ -1,0 +1,161 @@
+package dev.vez.client;
+
+import dev.vez.protos.vez.v1.ExplainRequest;
+import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.SettleRequest;
+import dev.vez.protos.vez.v1.SettleResponse;
+import dev.vez.protos.vez.v1.SettleStatus;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A real broker for tests, on free ports and with data that is removed at its end. It runs {@code
+ * vez server --temporary}, and ends at the latest with this process. Starting takes a few seconds,
+ * so share it between tests; in JUnit, as a static field with {@code @AutoClose}.
+ */
+public final class TemporaryBroker implements AutoCloseable {
+
+  private static final String ADDRESS = "address: ";
+  private static final long START_SECONDS = 120;
+  private static final long STOP_SECONDS = 30;
+
+  private final Process process;
+  private final String address;
+  private final VezClient client;
+  private final JsonCodec codec;
+
+  private TemporaryBroker(Process process, String address, ClientOptions options) {
+    this.process = process;
+    this.address = address;
+    this.client = VezClient.of(BrokerAddress.parse(address), options);
+    this.codec = options.json();
+  }
+
+  /**
+   * Starts the program that the environment variable {@code VEZ} names, else {@code vez} from the
+   * {@code PATH}. Returns once the broker accepts calls. Its warnings go to standard error.
+   *
+   * @throws IllegalStateException if the program is missing, fails, or takes two minutes to start
+   */
+  public static TemporaryBroker start() {
+    return start(ClientOptions.DEFAULT);
+  }
+
+  /** Like {@link #start()}, with options for its {@link #client}, such as a codec. */
+  public static TemporaryBroker start(ClientOptions options) {
+    return start(VezClient.variable("VEZ", "vez"), options);
+  }
+
+  static TemporaryBroker start(String program, ClientOptions options) {
+    Process process;
+    try {
+      process =
+          new ProcessBuilder(program, "server", "--temporary")
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+    } catch (IOException e) {
+      throw new IllegalStateException(
+          "Cannot run '"
+              + program
+              + "'. Install Vez (see its README), and put vez on the PATH or set the environment"
+              + " variable VEZ to its path",
+          e);
+    }
+    try {
+      String address =
+          CompletableFuture.supplyAsync(
+                  () -> readAddress(process), task -> VezClient.daemon(task, "vez-start").start())
+              .orTimeout(START_SECONDS, TimeUnit.SECONDS)
+              .join();
+      return new TemporaryBroker(process, address, options);
+    } catch (RuntimeException e) {
+      process.destroy();
+      throw new IllegalStateException(
+          "'" + program + " server --temporary' has not started; see its standard error", e);
+    }
+  }
+
+  private static String readAddress(Process process) {
+    try {
+      BufferedReader output = process.inputReader();
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        if (line.startsWith(ADDRESS)) {
+          return line.substring(ADDRESS.length());
+        }
+      }
+      throw new IOException("The program has ended without printing its address");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the address for clients, such as {@code http://127.0.0.1:41234}. */
+  public String address() {
+    return address;
+  }
+
+  /** Returns a client of this broker, which is closed with the broker. */
+  public VezClient client() {
+    return client;
+  }
+
+  /**
+   * Runs the jobs of a queue on this thread, one after the other, until none runs or could start.
+   * It does not wait for scheduled messages, retries or limits. Jobs get no stop signal, and must
+   * end within the queue's visibility timeout.
+   *
+   * @return the outcomes, in the order of delivery
+   * @throws VezException if a call fails, for example because the queue does not exist
+   * @throws IllegalStateException if the broker refuses to settle a job
+   * @throws Error if the handler throws one, such as a failed assertion
+   */
+  public List<Outcome> drain(String queue, JobHandler handler) {
+    ReceiveRequest receive = ReceiveRequest.newBuilder().setQueue(queue).build();
+    ExplainRequest explain = ExplainRequest.newBuilder().setQueue(queue).build();
+    List<Outcome> outcomes = new ArrayList<>();
+    while (true) {
+      var received = client.calls().once(VezServiceGrpc.getReceiveMethod(), receive);
+      if (received.getDeliveriesCount() == 0) {
+        if (client.calls().repeatable(VezAdminGrpc.getExplainMethod(), explain).getWorkersWanted()
+            == 0) {
+          return outcomes;
+        }
+        continue;
+      }
+      Delivery delivery = new Delivery(received.getDeliveries(0), codec, System.nanoTime());
+      Delivery.Failure failure = delivery.run(handler);
+      SettleRequest.Builder settle = SettleRequest.newBuilder().setQueue(queue);
+      delivery.settle(failure).addTo(settle);
+      SettleResponse answer =
+          client.calls().once(VezServiceGrpc.getSettleMessagesMethod(), settle.build());
+      if (failure != null && failure.cause() instanceof Error error) {
+        throw error;
+      }
+      if (!answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_SETTLED)) {
+        throw new IllegalStateException("Cannot settle message " + delivery.id() + ": " + answer);
+      }
+      outcomes.add(new Outcome(delivery.job(), failure == null ? null : failure.cause()));
+    }
+  }
+
+  /** Closes the client, and stops the broker. Idempotent. */
+  @Override
+  public void close() {
+    client.close();
+    process.destroy();
+    try {
+      if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

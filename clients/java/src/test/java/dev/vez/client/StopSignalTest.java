@@ -1,0 +1,220 @@
+package dev.vez.client;
+
+import static dev.vez.client.SubscriberTest.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.protos.vez.v1.SettleStatus;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The reasons to stop a job, and what happens to its message afterwards. */
+@Timeout(60)
+final class StopSignalTest {
+
+  private static final ConsumeOptions HASTY =
+      ConsumeOptions.DEFAULT.withShutdownTimeout(Duration.ZERO);
+
+  private final LoggedWarnings warnings = new LoggedWarnings();
+  private final StreamingBroker broker = new StreamingBroker();
+  private final VezClient client = broker.client();
+  private final List<Job> started = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+
+  @AfterEach
+  void stop() {
+    mayEnd.complete(null);
+    client.close();
+    broker.close();
+    warnings.close();
+  }
+
+  @Test
+  void shouldNackAJobThatIsCancelled() {
+    broker.leaseMillis = 600;
+    start(this::sleep);
+
+    broker.status = SettleStatus.SETTLE_STATUS_CANCELLED;
+
+    until(() -> broker.nacks().size() == 1);
+    assertThat(started.getFirst().stopReason()).contains(StopReason.CANCELLED);
+    assertThat(broker.nacks().getFirst().getError()).startsWith("the job was stopped: cancelled");
+  }
+
+  @Test
+  void shouldMeasureTheTimeLimitFromTheStartOfEachJob() {
+    broker.timeoutMillis = 300;
+    start(this::sleep);
+    long begin = System.nanoTime();
+    broker.deliver("b", "c");
+
+    until(() -> broker.nacks().size() == 3);
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(600));
+    assertThat(broker.nacks()).allMatch(nack -> nack.getError().contains("timeout"));
+  }
+
+  @Test
+  void shouldReleaseAJobThatGivesUpAfterItsLeaseIsLost() {
+    broker.leaseMillis = 600;
+    Consumer consumer = start(this::sleep);
+
+    broker.status = SettleStatus.SETTLE_STATUS_LEASE_LOST;
+
+    until(() -> broker.released().size() == 1);
+    consumer.close();
+    assertThat(started.getFirst().stopReason()).contains(StopReason.LEASE_LOST);
+    assertThat(broker.nacks()).isEmpty();
+    assertThat(warnings.containing("lost the lease of message id-of-a")).hasSize(1);
+  }
+
+  /** The broker accepts the ack if nobody else has the message. */
+  @Test
+  void shouldAckAJobThatFinishesAlthoughItsLeaseIsLost() {
+    broker.leaseMillis = 600;
+    broker.status = SettleStatus.SETTLE_STATUS_NOT_FOUND;
+    start(_ -> mayEnd.join());
+    until(() -> started.getFirst().stopReason().isPresent());
+
+    mayEnd.complete(null);
+
+    until(() -> broker.acked().size() == 1);
+  }
+
+  @Test
+  void shouldStopJobsWhenTheBrokerEndsTheSubscription() {
+    start(this::sleep);
+
+    broker.endSubscription(Status.UNAUTHENTICATED.asRuntimeException());
+
+    until(() -> started.getFirst().stopReason().isPresent());
+    assertThat(started.getFirst().stopReason()).contains(StopReason.LEASE_LOST);
+  }
+
+  @Test
+  void shouldReleaseAJobAfterTheShutdownTimeoutWhateverItsVerdict() {
+    Consumer consumer =
+        start(
+            job -> {
+              try {
+                sleep(job);
+              } catch (InterruptedException e) {
+                throw new Permanent("interrupted", e);
+              }
+            });
+
+    consumer.close();
+
+    assertThat(started.getFirst().stopReason()).contains(StopReason.SHUTDOWN);
+    assertThat(broker.released()).containsExactly("a");
+    assertThat(broker.nacks()).isEmpty();
+    assertThat(broker.halfClosed).hasValue(1);
+  }
+
+  @Test
+  void shouldAckAJobThatReturnsAfterTheStopSignal() {
+    Consumer consumer =
+        start(
+            job -> {
+              while (job.stopReason().isEmpty()) {
+                Thread.onSpinWait();
+              }
+            });
+
+    consumer.close();
+
+    assertThat(broker.acked()).containsExactly("a");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldNackAJobThatIgnoresTheSignalAndKeepItsSlot() {
+    broker.timeoutMillis = 1;
+    start(_ -> mayEnd.join());
+    broker.timeoutMillis = 0;
+    broker.deliver("b");
+
+    until(() -> broker.nacks().size() == 1 && !warnings.containing("ignores the stop").isEmpty());
+    assertThat(started).hasSize(1);
+    mayEnd.complete(null);
+
+    until(() -> !broker.acked().isEmpty());
+    assertThat(broker.acked()).containsExactly("b");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldReleaseAJobThatIgnoresTheShutdown() {
+    Consumer consumer = start(_ -> mayEnd.join());
+
+    consumer.close();
+
+    assertThat(broker.released()).containsExactly("a");
+    assertThat(warnings.containing("id-of-a ignores the stop signal")).hasSize(1);
+  }
+
+  /** The broker keeps the leases of a broken connection for 10 seconds. */
+  @Test
+  void shouldConsiderALeaseLostOnceTheBrokerNeedNotKeepIt() {
+    var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(1_000).build();
+    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
+    delivery.confirmed(seconds(1));
+
+    assertThat(delivery.overdue(seconds(10))).isNull();
+    assertThat(delivery.overdue(seconds(11))).isEqualTo(StopReason.LEASE_LOST);
+  }
+
+  @Test
+  void shouldExtendALongLeaseWithinFiveSeconds() {
+    var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).build();
+    Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
+
+    assertThat(delivery.isExtensionDue(seconds(4))).isFalse();
+    assertThat(delivery.isExtensionDue(seconds(5))).isTrue();
+  }
+
+  @Test
+  void shouldKeepTheFirstReasonUnlessItIsALostLease() {
+    Delivery delivery =
+        new Delivery(dev.vez.protos.vez.v1.Delivery.getDefaultInstance(), JsonCodec.DEFAULT, 0);
+
+    assertThat(delivery.stop(StopReason.LEASE_LOST, 0)).isTrue();
+    assertThat(delivery.stop(StopReason.TIMEOUT, seconds(2))).isTrue();
+    assertThat(delivery.stop(StopReason.SHUTDOWN, seconds(3))).isFalse();
+
+    assertThat(delivery.endsGrace(seconds(6))).isFalse();
+    assertThat(delivery.endsGrace(seconds(7))).isTrue();
+    assertThat(delivery.endsGrace(seconds(8))).as("only once").isFalse();
+  }
+
+  private static long seconds(long count) {
+    return TimeUnit.SECONDS.toNanos(count);
+  }
+
+  /** Starts a consumer, and waits until it runs the job {@code a}. */
+  private Consumer start(JobHandler handler) {
+    Consumer consumer =
+        client.consume(
+            "orders",
+            HASTY,
+            job -> {
+              started.add(job);
+              handler.handle(job);
+            });
+    broker.deliver("a");
+    until(() -> !started.isEmpty());
+    return consumer;
+  }
+
+  private void sleep(Job job) throws InterruptedException {
+    new CountDownLatch(1).await();
+    job.checkStop();
+  }
+}
