@@ -149,4 +149,25 @@ class FailureVerdictTest {
             TestScripts.compiler(), "function on_failure(msg) return " + result + " end")
         .run(failed(Map.of()));
   }
+
+  @Test
+  void shouldSeeTenantAndLimits() {
+    FailureHook hook =
+        TestScripts.compileOnFailure(
+            TestScripts.compiler(),
+            "function on_failure(msg) return { action = 'retry', delay_ms = #msg.tenant + msg.limits.tokens } end");
+
+    assertThat(
+            hook.run(
+                new FailureHook.Input(
+                    "orders",
+                    new MessageId(1, 2),
+                    Map.of(),
+                    1,
+                    "",
+                    FailedAttempt.Kind.NACKED,
+                    "acme",
+                    Map.of("tokens", 950))))
+        .isEqualTo(new Decided<>(new NackVerdict.Retry(954)));
+  }
 }

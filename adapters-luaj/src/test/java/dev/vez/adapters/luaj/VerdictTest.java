@@ -370,4 +370,20 @@ class VerdictTest {
     return decided(
         compile("function on_enqueue(msg) return " + table + " end").run(input(Map.of())));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'{}', acme, acme",
+    "'{}', '', default",
+    "'{ fairness_key = \"default\" }', acme, default",
+    "'{ fairness_key = msg.tenant .. msg.limits.tokens }', acme, acme950",
+    "'{ fairness_key = tostring(msg.tenant) }', '', nil",
+  })
+  void shouldUseTheTenantUnlessTheScriptChoosesAKey(String value, String tenant, String key) {
+    EnqueueHook hook = compile("function on_enqueue(msg) return " + value + " end");
+
+    assertThat(
+            hook.run(new EnqueueHook.Input("orders", Map.of(), 0, tenant, Map.of("tokens", 950))))
+        .isEqualTo(new Decided<>(new EnqueueVerdict(key, 1, List.of())));
+  }
 }

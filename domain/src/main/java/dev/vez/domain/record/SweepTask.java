@@ -92,8 +92,8 @@ public sealed interface SweepTask {
 
   /**
    * Gives messages the fairness keys, weights and throttle keys of the queue's present {@code
-   * on_enqueue} script. The leader runs the script and proposes its verdicts. Replaces a rekey that
-   * is in progress.
+   * on_enqueue} script and shared limits. The leader runs the script and proposes its verdicts.
+   * Replaces a rekey that is in progress.
    */
   record Rekey() implements SweepTask {}
 }

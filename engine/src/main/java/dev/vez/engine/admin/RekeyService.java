@@ -1,5 +1,6 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.config.SharedLimits;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
@@ -173,7 +174,7 @@ final class RekeyService {
                 result -> {
                   switch (result) {
                     case Result.Accepted<List<Optional<StoredMessage>>>(var read) ->
-                        preview(queue.name(), sample, read, script, isRestricted, answer);
+                        preview(queue, sample, read, script, isRestricted, answer);
                     case Result.Rejected<List<Optional<StoredMessage>>>(var reason) ->
                         answer.complete(Result.rejected(reason));
                   }
@@ -182,7 +183,7 @@ final class RekeyService {
   }
 
   private void preview(
-      String queue,
+      QueueDescriptor queue,
       Sample sample,
       List<Optional<StoredMessage>> contents,
       String script,
@@ -191,7 +192,7 @@ final class RekeyService {
     EnqueueHook hook =
         input -> new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()));
     if (!script.isEmpty()) {
-      HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue) : compiler;
+      HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue.name()) : compiler;
       switch (permitted.compileOnEnqueue(script)) {
         case Compiled.Hook<EnqueueHook>(var compiled) -> hook = compiled;
         case Compiled.Refused<EnqueueHook>(var reason) -> {
@@ -210,7 +211,7 @@ final class RekeyService {
    */
   private final class Preview implements Runnable {
 
-    private final String queue;
+    private final QueueDescriptor queue;
     private final Sample sample;
     private final List<Optional<StoredMessage>> contents;
     private final EnqueueHook hook;
@@ -220,7 +221,7 @@ final class RekeyService {
     private int overruns;
 
     Preview(
-        String queue,
+        QueueDescriptor queue,
         Sample sample,
         List<Optional<StoredMessage>> contents,
         EnqueueHook hook,
@@ -242,11 +243,14 @@ final class RekeyService {
         return;
       }
       StoredMessage stored = contents.get(next).get();
-      HookResult<EnqueueVerdict> result =
-          ScriptRunner.caught(
-              hook,
-              each ->
-                  each.run(EnqueueHook.Input.of(queue, stored.content(), stored.payloadBytes())));
+      EnqueueHook.Input input =
+          EnqueueHook.Input.of(queue.name(), stored.content(), stored.payloadBytes());
+      HookResult<EnqueueVerdict> result = ScriptRunner.caught(hook, each -> each.run(input));
+      if (result instanceof HookResult.Decided<EnqueueVerdict>(var verdict)) {
+        result =
+            new HookResult.Decided<>(
+                verdict.withSharedLimits(SharedLimits.of(queue.settings()), input.limits()));
+      }
       previews.add(preview(sample.messages().get(next), result));
       if (result instanceof HookResult.Failed<EnqueueVerdict>(var cause, _)
           && cause == HookResult.Cause.LIMIT) {

@@ -207,6 +207,18 @@ public final class RequestValidator {
         : size("tenant", tenant, limits.keyBytesMax());
   }
 
+  /** Checks the union of the shared limits of a message, its queue and its script. */
+  public @Nullable InvalidArgument allSharedLimits(EnqueueVerdict verdict) {
+    int count = verdict.throttleKeys().size();
+    return count > limits.throttleKeysMax()
+        ? exceeded(
+            "limits",
+            "shared limits from the message, the queue and its script together",
+            limits.throttleKeysMax(),
+            count)
+        : null;
+  }
+
   /** Checks the keys and the weight that a script has chosen. */
   public @Nullable InvalidArgument verdict(EnqueueVerdict verdict) {
     InvalidArgument problem = fairnessKey(verdict.fairnessKey());

@@ -1,5 +1,6 @@
 package dev.vez.engine.messaging;
 
+import dev.vez.domain.config.SharedLimits;
 import dev.vez.domain.id.QueueId;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.CatalogueView;
@@ -9,18 +10,21 @@ import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.engine.hooks.ScriptRunner;
+import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@code on_enqueue} script of the queue for each message, and passes the message on with
  * the verdict. Messages of one connection for one queue keep their order. A message for another
- * queue may overtake them, so that slow scripts do not delay it.
+ * queue may overtake them, so that slow scripts do not delay it. Without a script, the caller's
+ * thread does the work.
  */
 final class EnqueueHookStage {
 
@@ -48,15 +52,28 @@ final class EnqueueHookStage {
     this.clock = clock;
   }
 
-  /** Runs the script of a queue for a message that it already has. Call this on a hook thread. */
+  /**
+   * Returns the keys that a queue now gives to a message that it already has. Call this on a hook
+   * thread.
+   */
   HookResult<EnqueueVerdict> decide(QueueDescriptor queue, EnqueueHook.Input input) {
     QueueScript<EnqueueHook> script = queue.onEnqueue();
-    if (script == null) {
-      return new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()));
+    if (script != null && !runner.isEnabled()) {
+      return new HookResult.Failed<>(HookResult.Cause.SCRIPT, ScriptRunner.OFF);
     }
-    return runner.isEnabled()
-        ? run(script, input)
-        : new HookResult.Failed<>(HookResult.Cause.SCRIPT, ScriptRunner.OFF);
+    HookResult<EnqueueVerdict> result =
+        script == null
+            ? new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()))
+            : run(script, input);
+    if (!(result instanceof HookResult.Decided<EnqueueVerdict>(var ofScript))) {
+      return result;
+    }
+    EnqueueVerdict verdict =
+        ofScript.withSharedLimits(SharedLimits.of(queue.settings()), input.limits());
+    Rejection.InvalidArgument problem = checks.allSharedLimits(verdict);
+    return problem == null
+        ? new HookResult.Decided<>(verdict)
+        : new HookResult.Failed<>(problem.problem());
   }
 
   private HookResult<EnqueueVerdict> run(QueueScript<EnqueueHook> script, EnqueueHook.Input input) {
@@ -78,47 +95,57 @@ final class EnqueueHookStage {
       return;
     }
     while (call.hasNext()) {
-      judgeNext(call, null);
+      judgeNext(call, call.queue());
     }
     call.submit(group::submit);
   }
 
-  private void resolveNext(PendingEnqueue call, EnqueueVerdict verdict) {
-    call.resolveNext(ids.next(), verdict, clock.wallMillis());
-  }
-
-  private void judgeNext(PendingEnqueue call, @Nullable QueueScript<EnqueueHook> script) {
-    if (isRefused(call)) {
-      return;
-    }
-    if (script == null) {
-      resolveNext(call, EnqueueVerdict.withoutScript(call.next().content().tenant()));
-      return;
-    }
-    switch (run(script, call.hookInput())) {
-      case HookResult.Decided<EnqueueVerdict>(var verdict) -> resolveNext(call, verdict);
-      case HookResult.Failed<EnqueueVerdict>(var cause, var reason) -> {
-        if (runner.isReplacedByDefaults(cause)) {
-          resolveNext(call, EnqueueVerdict.withoutScript(call.next().content().tenant()));
-        } else {
-          call.rejectNext(new Rejection.ScriptFailed(call.queue().name(), reason));
-        }
-      }
-    }
-  }
-
-  /**
-   * Rejects the next message if it is invalid or forbidden. A single one was validated on arrival.
-   */
-  private boolean isRefused(PendingEnqueue call) {
+  /** Resolves or rejects the next message, with the script and the settings of {@code queue}. */
+  private void judgeNext(PendingEnqueue call, QueueDescriptor queue) {
+    // A single message was validated on arrival.
     Rejection problem = call.isSingle() ? null : checks.message(call.next());
     if (problem == null) {
-      problem = call.forbidden();
+      problem = resolveNext(call, queue);
     }
     if (problem != null) {
       call.rejectNext(problem);
     }
-    return problem != null;
+  }
+
+  /** Resolves the next message and returns null, or returns why the message is not accepted. */
+  private @Nullable Rejection resolveNext(PendingEnqueue call, QueueDescriptor queue) {
+    PublishRules rules = new PublishRules(queue.settings(), call.boundTenant());
+    MessageContent content = call.next().content();
+    String tenant = content.tenant();
+    Map<String, Integer> limits = content.limits();
+    Rejection problem = rules.forbidden(tenant, limits);
+    if (problem != null) {
+      return problem;
+    }
+    EnqueueVerdict verdict = EnqueueVerdict.withoutScript(tenant);
+    QueueScript<EnqueueHook> script = queue.onEnqueue();
+    if (script != null) {
+      EnqueueHook.Input input =
+          new EnqueueHook.Input(
+              queue.name(), content.headers(), content.payload().size(), tenant, limits);
+      switch (run(script, input)) {
+        case HookResult.Decided<EnqueueVerdict>(var decided) -> verdict = decided;
+        case HookResult.Failed<EnqueueVerdict>(var cause, var reason) -> {
+          if (!runner.isReplacedByDefaults(cause)) {
+            return new Rejection.ScriptFailed(queue.name(), reason);
+          }
+        }
+      }
+    }
+    problem = rules.invalid(tenant, limits, verdict.fairnessKey());
+    if (problem == null) {
+      verdict = verdict.withSharedLimits(rules.sharedLimits(), limits);
+      problem = checks.allSharedLimits(verdict);
+    }
+    if (problem == null) {
+      call.resolveNext(ids.next(), verdict, rules, clock.wallMillis());
+    }
+    return problem;
   }
 
   private HookResult<EnqueueVerdict> checked(HookResult<EnqueueVerdict> result) {
@@ -163,11 +190,11 @@ final class EnqueueHookStage {
 
     @Override
     public void run() {
-      // The script may have been replaced while the batch has waited.
+      // The script and the settings may have changed while the batch has waited.
       QueueDescriptor current = catalogue.find(call.queue().id());
-      QueueScript<EnqueueHook> script = (current == null ? call.queue() : current).onEnqueue();
+
       for (int i = 0; i < MESSAGES_AT_ONCE && call.hasNext(); i++) {
-        judgeNext(call, script);
+        judgeNext(call, current == null ? call.queue() : current);
       }
       if (!call.hasNext()) {
         call.submit(group::submit);

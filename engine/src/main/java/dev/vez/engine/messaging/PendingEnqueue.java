@@ -7,7 +7,6 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.engine.admission.ScopedName;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.group.CommandRequest;
@@ -15,9 +14,6 @@ import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.EnqueuedMessage;
-import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.SharedLimit;
@@ -27,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A request to enqueue a batch with one command. Its messages are resolved or rejected one after
@@ -67,7 +62,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
 
   private int bytes = COMMAND_BYTES;
 
-  /** Memory for keys that the script has chosen. */
+  /** Memory for keys that the script has chosen, and for shared limits. */
   private long keyBytes;
 
   PendingEnqueue(
@@ -108,32 +103,18 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
     return batch.messages().get(results.size());
   }
 
-  EnqueueHook.Input hookInput() {
-    MessageContent content = next().content();
-    return EnqueueHook.Input.of(queue.name(), content, content.payload().size());
-  }
-
-  /** Returns why the producer's API key may not publish the next message, or null if it may. */
-  @Nullable Rejection forbidden() {
-    if (batch.boundTenant().isEmpty()) {
-      return null;
-    }
-    MessageContent content = next().content();
-    if (!content.tenant().equals(batch.boundTenant())) {
-      return Rejection.PermissionDenied.boundTo(batch.boundTenant());
-    }
-    return content.limits().isEmpty()
-        ? null
-        : new Rejection.PermissionDenied(
-            "an API key that is bound to a tenant cannot send limits: omit them");
+  String boundTenant() {
+    return batch.boundTenant();
   }
 
   /**
    * Sets all values of the next message that are written to the log. Rejects the message if the
-   * keys that scripts have chosen for this batch, or for all waiting messages of the client, need
-   * too much memory. The message itself is valid, so the client may send it again.
+   * keys that scripts and settings have added to this batch, or to all waiting messages of the
+   * client, need too much memory. The message itself is valid, so the client may send it again.
+   *
+   * @param verdict with all shared limits of the message
    */
-  void resolveNext(MessageId id, EnqueueVerdict verdict, long nowMillis) {
+  void resolveNext(MessageId id, EnqueueVerdict verdict, PublishRules rules, long nowMillis) {
     int keys = sizeOf(verdict);
     String tenant = next().content().tenant();
     // The memory for the tenant is part of the request.
@@ -144,7 +125,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
       }
       keyBytes += keys;
     }
-    Timing timing = timing(next().timing().orElse(verdict.timing()), tenant);
+    Timing timing = rules.timing(tenant, next().timing().orElse(verdict.timing()));
     NewMessage message =
         new NewMessage(
                 id,
@@ -154,7 +135,7 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
                 verdict.amounts(),
                 nowMillis,
                 next().content().encoded(),
-                ScopedName.of(tenant, next().idempotencyKey()))
+                rules.idempotencyKey(tenant, next().idempotencyKey()))
             .with(timing);
     int size =
         COMMAND_BYTES
@@ -173,21 +154,6 @@ final class PendingEnqueue extends PendingRequest<List<Result<EnqueuedMessage>>>
     messages.add(message);
     results.add(Result.accepted(new EnqueuedMessage(id)));
     bytes += size;
-  }
-
-  /** The maximum delay is at least the delay, and only exists with a name. */
-  private Timing timing(RequestedTiming requested, String tenant) {
-    long delay = Math.max(0, requested.delayMillis());
-    long ttl = Math.max(0, requested.ttlMillis());
-    if (requested.name().isEmpty()) {
-      return delay == 0 && ttl == 0 ? Timing.NONE : new Timing(delay, ttl, "", 0);
-    }
-    long maxDelay = requested.maxDelayMillis();
-    return new Timing(
-        delay,
-        ttl,
-        ScopedName.of(tenant, requested.name()),
-        maxDelay == 0 ? 0 : Math.max(delay, maxDelay));
   }
 
   /** Approximate size of the keys of a message in a log entry. */

@@ -39,9 +39,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the {@code on_enqueue} scripts of queues for messages that they already have, when the state
- * machine asks for it. The scripts run on the hook threads, within their usual limits, and take
- * turns with new messages.
+ * Applies the {@code on_enqueue} scripts and the shared limits of queues to messages that they
+ * already have, when the state machine asks for it. The scripts run on the hook threads, within
+ * their usual limits, and take turns with new messages.
  *
  * <p>Everything that must survive is in the state machine. If this node loses leadership, the next
  * leader continues.

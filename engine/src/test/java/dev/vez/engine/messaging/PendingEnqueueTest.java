@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
@@ -69,7 +70,8 @@ class PendingEnqueueTest {
       if (i == 5) {
         batch.rejectNext(new Rejection.InvalidArgument("headers", "too many"));
       } else {
-        batch.resolveNext(new MessageId(1, i), EnqueueVerdict.DEFAULT, 0);
+        batch.resolveNext(
+            new MessageId(1, i), EnqueueVerdict.DEFAULT, new PublishRules(Settings.NONE, ""), 0);
       }
     }
   }

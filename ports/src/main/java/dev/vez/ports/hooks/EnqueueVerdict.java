@@ -1,8 +1,11 @@
 package dev.vez.ports.hooks;
 
+import dev.vez.domain.config.SharedLimits;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.ports.delivery.RequestedTiming;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * The result of an {@code on_enqueue} script.
@@ -60,6 +63,32 @@ public record EnqueueVerdict(
    */
   public static EnqueueVerdict withoutScript(String tenant) {
     return tenant.isEmpty() ? DEFAULT : new EnqueueVerdict(tenant, 1, List.of());
+  }
+
+  /**
+   * Returns a copy with the union of the script's, the queue's and the message's shared limits,
+   * each with the greatest amount.
+   *
+   * @param requested the amounts of the message. Limits that the queue does not allow are left out
+   */
+  public EnqueueVerdict withSharedLimits(SharedLimits ofQueue, Map<String, Integer> requested) {
+    if (ofQueue.entries().isEmpty()) {
+      return this;
+    }
+    SortedMap<String, Integer> all = ofQueue.addTo(fairnessKey, throttleKeys, amounts);
+    requested.forEach(
+        (name, amount) -> {
+          if (ofQueue.allows(fairnessKey, name)) {
+            all.merge(name, amount, Math::max);
+          }
+        });
+    List<Integer> allAmounts = List.copyOf(all.values());
+    return new EnqueueVerdict(
+        fairnessKey,
+        weight,
+        List.copyOf(all.keySet()),
+        allAmounts.stream().allMatch(amount -> amount == 1) ? List.of() : allAmounts,
+        timing);
   }
 
   /** Returns a copy with another timing. */

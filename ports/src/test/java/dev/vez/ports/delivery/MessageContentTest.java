@@ -93,4 +93,15 @@ class MessageContentTest {
   private static Bytes bytes(String hex) {
     return Bytes.wrap(HexFormat.of().parseHex(hex));
   }
+
+  /** Fields 11 and 12 of a fila.v1 request have not been parsed, and may contain anything. */
+  @Test
+  void shouldTakeTenantAndLimitsOnlyFromARequestOfVez() {
+    // Tenant "a", a number in field 11, tenant "b", and the limit "c" with the amount 300.
+    Bytes request = bytes(PAYLOAD + "5a0161" + "5801" + "5a0162" + "62060a016310ac02");
+
+    assertThat(MessageContent.ofRequest(request).tenant()).isEqualTo("b");
+    assertThat(MessageContent.ofRequest(request).limits()).containsExactly(Map.entry("c", 300));
+    assertThat(MessageContent.ofFilaRequest(request).encoded()).isEqualTo(bytes(PAYLOAD));
+  }
 }

@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.lifecycle;
 
+import dev.vez.domain.config.SharedLimits;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
@@ -13,6 +14,8 @@ import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.PayloadRecord;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -99,10 +102,22 @@ public final class DeadLetters {
     waiting.put(flow, place, position, withoutLifetime(message));
   }
 
-  /** Moves a dead letter back to its queue, with no attempts. */
+  /**
+   * Moves a dead letter back to its queue, with no attempts. The message also gets the shared
+   * limits that the queue has begun to require since the message was published.
+   */
   public void redrive(WaitingMessage letter, MessageQueue parent) {
     waiting.end(letter, Ending.REDRIVEN);
-    copy(letter.flow(), parent, withoutLifetime(letter.message()).withoutAttempts());
+    MessageMetadata message = withoutLifetime(letter.message()).withoutAttempts();
+    SharedLimits required = SharedLimits.of(parent.settings());
+    if (!required.entries().isEmpty()) {
+      SortedMap<String, Integer> limits =
+          required.addTo(letter.flow().key, message.throttleKeys(), message.amounts());
+      message =
+          message.withKeys(
+              message.weight(), List.copyOf(limits.keySet()), List.copyOf(limits.values()));
+    }
+    copy(letter.flow(), parent, message);
   }
 
   /** Dead letters have neither a name nor an expiry, also after a redrive. */

@@ -1,0 +1,99 @@
+package dev.vez.engine.messaging;
+
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SharedLimits;
+import dev.vez.domain.message.Timing;
+import dev.vez.engine.admission.ScopedName;
+import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.result.Rejection;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the settings of a queue and the producer's API key mean for a new message. A message says
+ * whose it is and what it needs; the queue decides what is allowed, and supplies the defaults.
+ *
+ * @param boundTenant the tenant to which the producer's API key is bound; empty for none
+ */
+record PublishRules(Settings settings, String boundTenant) {
+
+  /** Returns why the producer's API key may not publish a message, or null if it may. */
+  @Nullable Rejection forbidden(String tenant, Map<String, Integer> limits) {
+    if (boundTenant.isEmpty()) {
+      return null;
+    }
+    if (!tenant.equals(boundTenant)) {
+      return Rejection.PermissionDenied.boundTo(boundTenant);
+    }
+    return limits.isEmpty()
+        ? null
+        : new Rejection.PermissionDenied(
+            "an API key that is bound to a tenant cannot send limits: omit them");
+  }
+
+  /**
+   * Returns why the queue does not accept a message, or null if it does.
+   *
+   * @param fairnessKey as the script has chosen it, if there is one
+   */
+  @Nullable Rejection invalid(String tenant, Map<String, Integer> limits, String fairnessKey) {
+    if (tenant.isEmpty()
+        && settings.flag(Setting.REQUIRE_TENANT)
+        && fairnessKey.equals(EnqueueVerdict.DEFAULT_FAIRNESS_KEY)) {
+      return new Rejection.InvalidArgument(
+          "tenant",
+          "Expected a tenant, because the queue has the setting require_tenant, but got none");
+    }
+    for (String name : limits.keySet()) {
+      if (!sharedLimits().allows(fairnessKey, name)) {
+        return new Rejection.InvalidArgument(
+            "limits",
+            "Expected a name that the queue's setting shared_limits allows (%s), but got \"%s\""
+                .formatted(
+                    settings.has(Setting.SHARED_LIMITS)
+                        ? String.join(", ", sharedLimits().entries())
+                        : "it is not set",
+                    name));
+      }
+    }
+    return null;
+  }
+
+  SharedLimits sharedLimits() {
+    return SharedLimits.of(settings);
+  }
+
+  /**
+   * Completes what the message and the script ask for with the queue's defaults. The maximum delay
+   * is at least the delay, and only exists with a name.
+   */
+  Timing timing(String tenant, RequestedTiming requested) {
+    long delay = orDefault(requested.delayMillis(), Setting.DELAY);
+    long ttl = orDefault(requested.ttlMillis(), Setting.TTL);
+    if (requested.name().isEmpty()) {
+      return delay == 0 && ttl == 0 ? Timing.NONE : new Timing(delay, ttl, "", 0);
+    }
+    long maxDelay = requested.maxDelayMillis();
+    return new Timing(
+        delay,
+        ttl,
+        ScopedName.of(tenant, requested.name()),
+        maxDelay == 0 ? 0 : Math.max(delay, maxDelay));
+  }
+
+  private long orDefault(long millis, Setting setting) {
+    return millis == RequestedTiming.UNSET ? settings.number(setting) : millis;
+  }
+
+  /**
+   * Returns the string under which an idempotency key is stored. A bound API key never uses the
+   * scope of the queue, where it could suppress the messages of other tenants and learn their IDs.
+   */
+  String idempotencyKey(String tenant, String key) {
+    boolean isOfQueue =
+        boundTenant.isEmpty() && settings.text(Setting.IDEMPOTENCY_SCOPE).equals("queue");
+    return ScopedName.of(isOfQueue ? "" : tenant, key);
+  }
+}
