@@ -34,6 +34,9 @@ final class IdempotencyAudit extends EntryAudit {
   /** Idempotency key by call. */
   private final Map<Long, String> keys = new HashMap<>();
 
+  /** How the log spells the key of a call, which includes its tenant if that is the scope. */
+  private final Map<String, String> keysInLog = new HashMap<>();
+
   IdempotencyAudit(long windowMillis, long keysMax, Findings findings) {
     this.windowMillis = windowMillis;
     this.keysMax = keysMax;
@@ -65,7 +68,11 @@ final class IdempotencyAudit extends EntryAudit {
   @Nullable Long identified(long call, MessageId id) {
     String key = keys.get(call);
     Sent first = sent.get(id);
-    if (first == null || key == null || !first.key().equals(key) || !first.isPlaced()) {
+    if (first == null
+        || key == null
+        || !key.equals(keys.get(first.number()))
+        || !keysInLog.computeIfAbsent(key, _ -> first.key()).equals(first.key())
+        || !first.isPlaced()) {
       findings.breach(
           Invariant.ONE_MESSAGE_PER_KEY,
           "Call "

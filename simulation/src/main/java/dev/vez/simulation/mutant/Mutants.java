@@ -23,6 +23,7 @@ public final class Mutants {
             FairnessMutants.all(),
             IdempotencyMutants.all(),
             TimingMutants.all(),
+            TenantMutants.all(),
             AccessMutants.all(),
             MaintenanceMutants.all(),
             StopMutants.all(),

@@ -5,12 +5,10 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.Redrive;
-import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -61,8 +59,8 @@ final class Gateway {
             message.chosenAmounts(),
             message.chosenFailure(),
             message.isPoison() && message.queue().hasScript(),
-            message.idempotencyKey(),
-            message.timing());
+            message.auditedIdempotencyKey(),
+            message.auditedTiming());
     connection.toNode(
         () ->
             call(
@@ -70,16 +68,7 @@ final class Gateway {
                 called,
                 () ->
                     (stream == null ? connection.node().messaging() : connection.node().streams())
-                        .enqueueBatch(
-                            new EnqueueBatch(
-                                message.queue().name(),
-                                List.of(
-                                    new EnqueueBatch.Message(
-                                        MessageContent.of(message.headers(), message.body()),
-                                        message.idempotencyKey(),
-                                        message.requestedTiming())),
-                                connection.number(),
-                                stream))
+                        .enqueueBatch(message.toBatch(connection.number(), stream))
                         .thenApply(Result::single),
                 enqueued -> {
                   if (!message.idempotencyKey().isEmpty()) {
@@ -90,15 +79,19 @@ final class Gateway {
   }
 
   /** Cancels messages by name. */
-  void cancel(Connection connection, String queue, List<String> names) {
+  void cancel(Connection connection, String queue, String tenant, List<String> names) {
     Called called =
-        new Event.CancelCalled(world.nextNumber(), connection.incarnation(), queue, names);
+        new Event.CancelCalled(
+            world.nextNumber(),
+            connection.incarnation(),
+            queue,
+            names.stream().map(name -> SentMessage.audited(tenant, name)).toList());
     connection.toNode(
         () ->
             call(
                 connection,
                 called,
-                () -> connection.node().messaging().cancel(new CancelRequest(queue, "", names)),
+                () -> connection.node().messaging().cancel(new CancelRequest(queue, tenant, names)),
                 _ -> {}));
   }
 

@@ -14,14 +14,17 @@ import dev.vez.simulation.world.SeededRandom;
 import dev.vez.simulation.world.SimulatedNode;
 import dev.vez.simulation.world.World;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages in bursts and with pauses. A message that was not accepted is sent again as a new
  * message, so it can arrive twice, as with any retry. A message with an idempotency key is repeated
  * with the same key if its outcome is unknown, and sometimes also if it is not. In some runs, there
- * are messages with a delay, an expiry or a name. Producers share the names.
+ * are messages with a delay, an expiry or a name. Producers share the names. In some queues without
+ * a script, messages have tenants and limits.
  */
 final class ProducerClient {
 
@@ -53,6 +56,15 @@ final class ProducerClient {
   private static final int CANCEL_PERCENT = 10;
   private static final int PURGE_PERCENT = 20;
 
+  /** Share of messages that omit a required tenant, and of those that name a forbidden limit. */
+  private static final int MISTAKE_PERCENT = 2;
+
+  /**
+   * Share of messages with an idempotency key that take the key of an earlier message of any
+   * tenant.
+   */
+  private static final int SAME_KEY_PERCENT = 15;
+
   private final World world;
   private final SimulatedCluster cluster;
   private final Gateway gateway;
@@ -61,6 +73,9 @@ final class ProducerClient {
 
   /** The stream on which the current connection sends its messages; null if it makes calls. */
   private @Nullable BatchStream stream;
+
+  /** The idempotency key of the last message with one, by queue. */
+  private final Map<String, String> lastKeys = new HashMap<>();
 
   private int left;
 
@@ -111,6 +126,19 @@ final class ProducerClient {
     KeyPlan key = chance().any(queue.keys());
     boolean isThrottled = !key.throttleKeys().isEmpty() && chance().percent(THROTTLED_PERCENT);
     List<ThrottleAmount> amounts = isThrottled ? drawAmounts(key.throttleKeys()) : List.of();
+    TenantPlan plan = queue.tenants();
+    String tenant = plan == null ? "" : key.key();
+    Map<String, Integer> limits = Map.of();
+    if (plan != null) {
+      limits = plan.toSend(tenant, amounts);
+      amounts = plan.expected(tenant, limits);
+      // The broker must reject these. Otherwise their deliveries differ from the expected ones.
+      if (plan.requiresTenant() && chance().percent(MISTAKE_PERCENT)) {
+        tenant = "";
+      } else if (chance().percent(MISTAKE_PERCENT)) {
+        limits = Map.of("misspelled", 1);
+      }
+    }
     long number = world.nextNumber();
     send(
         new SentMessage(
@@ -122,10 +150,19 @@ final class ProducerClient {
             isPoison,
             isEndless,
             chance().skewed(SentMessage.SIZE_MIN, scenario.bodyBytesMax()),
-            chance().percent(scenario.keyedPercent()) ? "key-" + number : "",
+            chance().percent(scenario.keyedPercent()) ? drawIdempotencyKey(queue, number) : "",
             scenario.hasSchedules() && chance().percent(SCHEDULED_PERCENT)
                 ? drawSchedule()
-                : Timing.NONE));
+                : new Timing(plan == null ? 0 : plan.delayMillis(), 0, "", 0),
+            tenant,
+            limits));
+  }
+
+  private String drawIdempotencyKey(QueuePlan queue, long number) {
+    if (queue.tenants() == null || !chance().percent(SAME_KEY_PERCENT)) {
+      lastKeys.put(queue.name(), "key-" + number);
+    }
+    return lastKeys.getOrDefault(queue.name(), "key-" + number);
   }
 
   private Timing drawSchedule() {
@@ -145,7 +182,9 @@ final class ProducerClient {
   private void cancel(QueuePlan queue) {
     SimulatedNode node = cluster.nodeToCall();
     if (node != null) {
-      gateway.cancel(new Connection(world, node), queue.name(), List.of(anyName(), anyName()));
+      String tenant = queue.tenants() == null ? "" : chance().any(queue.keys()).key();
+      gateway.cancel(
+          new Connection(world, node), queue.name(), tenant, List.of(anyName(), anyName()));
     }
   }
 

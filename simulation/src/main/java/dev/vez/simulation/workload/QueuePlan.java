@@ -1,11 +1,13 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Settings;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Properties of a queue in a scenario.
@@ -14,14 +16,17 @@ import java.util.stream.IntStream;
  * @param visibilityMillis duration of its leases
  * @param hasScript whether a script chooses keys and weights
  * @param hasFailureScript whether a script decides on failed attempts
- * @param keys fairness keys that producers use; without a script, the default key
+ * @param keys fairness keys that producers use
+ * @param tenants how producers name the keys as tenants; null if a script chooses them, or if there
+ *     is only the default key
  */
 record QueuePlan(
     String name,
     long visibilityMillis,
     boolean hasScript,
     boolean hasFailureScript,
-    List<KeyPlan> keys) {
+    List<KeyPlan> keys,
+    @Nullable TenantPlan tenants) {
 
   /**
    * Draws a queue.
@@ -29,11 +34,13 @@ record QueuePlan(
    * @param throttleKeys throttle keys to choose from
    */
   static QueuePlan draw(SeededRandom chance, int number, List<String> throttleKeys) {
-    boolean hasScript = chance.percent(80);
-    boolean hasWeights = chance.percent(50);
+    boolean hasScript = chance.percent(60);
+    TenantPlan tenants =
+        !hasScript && chance.percent(75) ? TenantPlan.draw(chance, throttleKeys) : null;
+    boolean hasWeights = hasScript && chance.percent(50);
     int throttledPercent = throttleKeys.isEmpty() ? 0 : chance.between(0, 100);
     List<KeyPlan> keys = new ArrayList<>();
-    if (hasScript) {
+    if (hasScript || tenants != null) {
       int count = chance.skewed(1, 12);
       for (int i = 0; i < count; i++) {
         keys.add(
@@ -46,7 +53,12 @@ record QueuePlan(
       keys.add(new KeyPlan(EnqueueVerdict.DEFAULT_FAIRNESS_KEY, 1, List.of()));
     }
     return new QueuePlan(
-        nameOf(number), chance.skewed(1_000L, 20_000L), hasScript, chance.percent(60), keys);
+        nameOf(number),
+        chance.skewed(1_000L, 20_000L),
+        hasScript,
+        chance.percent(60),
+        keys,
+        tenants);
   }
 
   /** Returns a similar queue without limits and failure script. */
@@ -56,7 +68,8 @@ record QueuePlan(
         newVisibilityMillis,
         hasScript,
         false,
-        keys.stream().map(each -> new KeyPlan(each.key(), each.weight(), List.of())).toList());
+        keys.stream().map(each -> new KeyPlan(each.key(), each.weight(), List.of())).toList(),
+        tenants == null ? null : TenantPlan.PLAIN);
   }
 
   /** Returns a similar queue with keys that need both limits, and others that need one of them. */
@@ -69,7 +82,8 @@ record QueuePlan(
         hasFailureScript,
         IntStream.range(0, 2 * needs.size())
             .mapToObj(i -> new KeyPlan("key-" + i, 1, needs.get(i % needs.size())))
-            .toList());
+            .toList(),
+        /* tenants= */ null);
   }
 
   /** Draws one or two keys, sometimes the same one twice. */
@@ -92,6 +106,9 @@ record QueuePlan(
         name,
         hasScript ? Scripts.BY_HEADERS : "",
         hasFailureScript ? Scripts.FAILURE_BY_HEADERS : "",
-        visibilityMillis);
+        visibilityMillis,
+        /* isRestricted= */ false,
+        /* clientId= */ "",
+        tenants == null ? Settings.NONE : tenants.settings());
   }
 }

@@ -3,6 +3,8 @@ package dev.vez.simulation.workload;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
+import dev.vez.ports.api.BatchStream;
+import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueVerdict;
@@ -21,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number unique in the run
  * @param queue the queue
- * @param key that the script should choose
- * @param amounts that the script should choose for each throttle key
+ * @param key that the script or the tenant should give it
+ * @param amounts that it should take from each throttle key
  * @param failure the script's decision on failed attempts
  * @param isPoison whether the scripts fail on this message
  * @param isEndless whether they fail by an endless loop
  * @param size of the body in bytes, {@link #SIZE_MIN} or greater
  * @param idempotencyKey identifies duplicates, empty for none
  * @param timing when it should be delivered, and which earlier message it replaces
+ * @param tenant that the producer names, empty for none
+ * @param limits the amounts that the producer gives
  */
 record SentMessage(
     long number,
@@ -40,7 +44,9 @@ record SentMessage(
     boolean isEndless,
     int size,
     String idempotencyKey,
-    Timing timing) {
+    Timing timing,
+    String tenant,
+    Map<String, Integer> limits) {
 
   /** The body contains at least the number and the size. */
   static final int SIZE_MIN = 12;
@@ -69,12 +75,60 @@ record SentMessage(
   /** Returns the same message with a new number. */
   SentMessage again(long newNumber) {
     return new SentMessage(
-        newNumber, queue, key, amounts, failure, isPoison, isEndless, size, idempotencyKey, timing);
+        newNumber,
+        queue,
+        key,
+        amounts,
+        failure,
+        isPoison,
+        isEndless,
+        size,
+        idempotencyKey,
+        timing,
+        tenant,
+        limits);
   }
 
-  RequestedTiming requestedTiming() {
-    return new RequestedTiming(
-        timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
+  /** Returns the request. It omits what the broker should fill in. */
+  EnqueueBatch toBatch(long origin, @Nullable BatchStream stream) {
+    TenantPlan plan = queue.tenants();
+    long delayOfQueue = plan == null ? 0 : plan.delayMillis();
+    MessageContent content = MessageContent.of(headers(), body()).withLimits(limits);
+    EnqueueBatch.Message message =
+        new EnqueueBatch.Message(
+            tenant.isEmpty() || isBound() ? content : content.withTenant(tenant),
+            idempotencyKey,
+            new RequestedTiming(
+                timing.delayMillis() == delayOfQueue ? RequestedTiming.UNSET : timing.delayMillis(),
+                timing.ttlMillis(),
+                timing.name(),
+                timing.maxDelayMillis()));
+    EnqueueBatch batch = new EnqueueBatch(queue.name(), List.of(message), origin, stream);
+    return isBound() ? batch.boundTo(tenant) : batch;
+  }
+
+  private boolean isBound() {
+    return tenant.equals(TenantPlan.BOUND_TENANT);
+  }
+
+  /** Returns its idempotency key for the auditor, equal for all messages that are duplicates. */
+  String auditedIdempotencyKey() {
+    TenantPlan plan = queue.tenants();
+    return audited(
+        plan != null && plan.sharesIdempotencyKeys() && !isBound() ? "" : tenant, idempotencyKey);
+  }
+
+  /** Returns its timing for the auditor, to which names are unique in a queue. */
+  Timing auditedTiming() {
+    return new Timing(
+        timing.delayMillis(),
+        timing.ttlMillis(),
+        audited(tenant, timing.name()),
+        timing.maxDelayMillis());
+  }
+
+  static String audited(String tenant, String name) {
+    return tenant.isEmpty() || name.isEmpty() ? name : tenant + "/" + name;
   }
 
   Map<String, String> headers() {
