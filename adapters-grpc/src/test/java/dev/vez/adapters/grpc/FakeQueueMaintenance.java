@@ -18,10 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Records requests and returns what a test has set. */
 public final class FakeQueueMaintenance implements QueueMaintenance {
 
-  record Cancelled(String queue, String tenant) {}
-
-  record Stopped(String queue, MessageId message, boolean isDropped) {}
-
   final List<Record> requests = new CopyOnWriteArrayList<>();
   public volatile PeekedMessages peeked = new PeekedMessages(List.of(), "");
 
@@ -33,13 +29,13 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
 
   @Override
   public CompletionStage<Result<Long>> cancelAll(String queue, String tenant) {
-    requests.add(new Cancelled(queue, tenant));
+
     return CompletableFuture.completedStage(Result.accepted(8L));
   }
 
   @Override
   public CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped) {
-    requests.add(new Stopped(queue, message, isDropped));
+
     return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
   }
 

@@ -35,6 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class JsonApiIT {
 
+  private static final String STOP_JOB = "vez.v1.VezService/StopJob";
+  private static final String CANCEL_ALL = "vez.v1.VezService/CancelAll";
   private static final String KEY = "a-bootstrap-key-of-more-than-32-characters";
 
   @TempDir private Path folder;
@@ -70,6 +72,36 @@ final class JsonApiIT {
       assertThat(again.getAsJsonObject("message").getAsJsonObject("metadata").has("attempts"))
           .as("a released message has no failed attempt")
           .isFalse();
+    }
+  }
+
+  @Test
+  void shouldStopAJobAndCancelATenant() throws IOException, InterruptedException {
+    try (VezServer server = start();
+        ApiClient client = new ApiClient(server.httpPort())) {
+      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+      client.call(
+          PUBLISH, "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}, {'tenant': 'acme'}]}");
+      JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+      String stop =
+          "{'queue': 'jobs', 'messageId': %s}".formatted(job.getAsJsonObject("message").get("id"));
+      String extend =
+          "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 60000}]}"
+              .formatted(job.get("leaseId"));
+      assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_SETTLED");
+
+      client.call(STOP_JOB, stop);
+      assertThat(client.call(SETTLE, extend).toString()).contains("SETTLE_STATUS_CANCELLED");
+
+      assertThat(client.call(CANCEL_ALL, "{'queue': 'jobs', 'tenant': 'acme'}").toString())
+          .isEqualTo("{\"cancelled\":\"1\"}");
+      client.call(SETTLE, "{'queue': 'jobs', 'releases': [" + job.get("leaseId") + "]}");
+      assertThat(client.call(RECEIVE, "{'queue': 'jobs'}").size()).as("deliveries").isZero();
+      assertThat(client.post(STOP_JOB, stop).statusCode()).isEqualTo(404);
+      assertThat(client.post(STOP_JOB, "{'queue': 'jobs', 'messageId': '7'}").body())
+          .contains("invalid_argument", "message_id");
+      assertThat(client.post(CANCEL_ALL, "{'queue': 'jobs'}").body())
+          .contains("invalid_argument", "tenant");
     }
   }
 

@@ -3,6 +3,7 @@ package dev.vez.engine.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -368,6 +369,58 @@ class WorkerLeasesTest {
     node.scheduler.advanceMillis(2 * GRACE_MILLIS);
 
     assertThat(other.deliveries()).isNotEmpty().allMatch(each -> each.message().attempts() == 0);
+  }
+
+  // Stopped jobs
+
+  @Test
+  void shouldEndAStoppedJobInTimeDespiteALongExtensionAndARestart() {
+    enqueue(1);
+    subscribe(1, sink);
+    Delivery job = sink.deliveries().getFirst();
+    MessageId id = job.message().id();
+    assertThat(node.accepted(node.extend("jobs", id, job.lease(), 3_600_000)))
+        .isEqualTo(Settled.APPLIED);
+    node.accepted(node.engine().maintenance().stopJob("jobs", id, /* isDropped= */ false));
+
+    node.scheduler.advanceMillis(25_000);
+    assertThat(node.accepted(node.extend("jobs", id, job.lease(), 3_600_000)))
+        .isEqualTo(Settled.CANCELLED);
+    node.crashAndRestart();
+    RecordingSink next = new RecordingSink().handingOver();
+    subscribe(1, next);
+    node.scheduler.advanceMillis(4_000);
+    assertThat(next.deliveries()).isEmpty();
+
+    node.scheduler.advanceMillis(1_100);
+    assertThat(next.deliveries()).extracting(each -> each.message().attempts()).containsExactly(1);
+    assertThat(node.telemetry.sums())
+        .containsEntry("jobs STOPPED", 1L)
+        .containsEntry("jobs EXPIRED", 1L);
+  }
+
+  /** The broker extends the leases of such a worker, which is never told of a stop. */
+  @Test
+  void shouldNotBlameOtherMessagesOfAFilaWorkerWhenAStoppedOneEnds() {
+    enqueue(4);
+    consume(sink);
+    List<Delivery> jobs = List.copyOf(sink.deliveries());
+    node.accepted(
+        node.engine()
+            .maintenance()
+            .stopJob("jobs", jobs.get(3).message().id(), /* isDropped= */ true));
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS / 2);
+    node.accepted(node.ack(jobs.getFirst()));
+
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS / 2 + 100);
+    assertThat(node.summary("jobs").depth()).isEqualTo(2);
+
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS + 5_000);
+    assertThat(sink.deliveries())
+        .filteredOn(each -> each.message().id().equals(jobs.get(2).message().id()))
+        .as("the worker hangs in the second job, and never starts the third")
+        .extracting(each -> each.message().attempts())
+        .containsExactly(0, 0);
   }
 
   // Retries

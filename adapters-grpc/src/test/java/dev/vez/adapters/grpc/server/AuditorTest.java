@@ -2,6 +2,7 @@ package dev.vez.adapters.grpc.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.adapters.grpc.Deliveries;
 import dev.vez.adapters.grpc.FakeCaller;
 import dev.vez.adapters.grpc.FakeConfigAdmin;
 import dev.vez.adapters.grpc.ManualTime;
@@ -11,6 +12,7 @@ import dev.vez.ports.telemetry.AuditEntry;
 import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueResponse;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.vez.v1.StopJobRequest;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -52,6 +54,17 @@ class AuditorTest {
               assertThat(entry.target()).isEqualTo("orders");
               assertThat(entry.result()).isEqualTo("CANCELLED");
             });
+  }
+
+  @Test
+  void shouldNameTheStoppedJobButNoOtherText() {
+    String id = Deliveries.id(1).toString();
+    StopJobRequest.Builder stop = StopJobRequest.newBuilder().setQueue("orders").setDrop(true);
+
+    assertThat(AuditedRequest.of(stop.setMessageId(id).build()).detail())
+        .containsExactly("message_id: " + id, "drop: true");
+    assertThat(AuditedRequest.of(stop.setMessageId("a secret").build()).detail())
+        .containsExactly("drop: true");
   }
 
   @Test
