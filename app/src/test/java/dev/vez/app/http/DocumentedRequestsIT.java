@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
@@ -86,8 +84,6 @@ final class DocumentedRequestsIT {
     String page = Files.readString(Path.of("..", "docs", "http.md"));
     List<String> methods =
         Stream.of(
-                FilaServiceGrpc.getServiceDescriptor(),
-                FilaAdminGrpc.getServiceDescriptor(),
                 VezServiceGrpc.getServiceDescriptor(),
                 VezAdminGrpc.getServiceDescriptor(),
                 ClusterAdminGrpc.getServiceDescriptor())
