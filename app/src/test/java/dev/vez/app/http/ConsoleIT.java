@@ -108,8 +108,8 @@ final class ConsoleIT {
 
       browser.show(1240, 1180, "light");
       browser.open(address(server));
-      browser.await("acme waits for its own messages: at most 3 may be in flight");
-      browser.await("the rate limit of llm");
+      browser.await("acme is at its concurrency limit of 3");
+      browser.await("waits for the shared limit llm");
       browser.await("Dead letters[\\s\\S]+HTTP 503");
       if ("write".equals(System.getProperty("vez.docs"))) {
         writePictures(browser);
@@ -118,10 +118,10 @@ final class ConsoleIT {
 
       browser.show(1240, 1180, "light");
       browser.evaluate("location.hash = '#/queues/jobs.dlq'; 0");
-      browser.click("Move back: java.lang.IllegalStateException: HTTP 503");
+      browser.click("Redrive: java.lang.IllegalStateException: HTTP 503");
       browser.await("vez redrive jobs.dlq --error 'java.lang.IllegalStateException: HTTP 503'");
-      browser.click("Move back");
-      browser.await("12 dead letters moved back to jobs");
+      browser.click("Redrive");
+      browser.await("12 dead letters redriven to jobs");
 
       send(client, ATTACK, 50);
       browser.evaluate("location.hash = '#/search/%3C'; 0");
@@ -152,7 +152,7 @@ final class ConsoleIT {
 
   private static void set(ApiClient api, String key, String value)
       throws IOException, InterruptedException {
-    api.call("fila.v1.FilaAdmin/SetConfig", "{'key': '%s', 'value': '%s'}".formatted(key, value));
+    api.call("vez.v1.VezAdmin/SetConfig", "{'key': '%s', 'value': '%s'}".formatted(key, value));
   }
 
   /** Waits until the chart, which shows three minutes, is full. */
@@ -186,10 +186,12 @@ final class ConsoleIT {
     }
     Map<String, String> pages =
         Map.of(
-            "#/queues/jobs", "Who waits, and why",
-            "#/queues/jobs/tenants/acme", "Who has its messages",
+            "#/queues/jobs", "Waiting tenants",
+            "#/queues/jobs/tenants/acme", "Running jobs",
             "#/queues/jobs/settings", "Settings of jobs",
             "#/queues/jobs.dlq", "12 dead letters",
+            "#/limits", "llm",
+            "#/limits/llm", "A limit that tenants and queues share",
             "#/cluster", "A single node",
             "#/search/ac", "Search for ac");
     for (String scheme : List.of("light", "dark")) {
@@ -243,7 +245,7 @@ final class ConsoleIT {
         ApiClient admin = new ApiClient(server.httpPort(), "Authorization", "Bearer " + KEY);
         Browser browser = new Browser(profile)) {
       String stranger =
-          admin.call("fila.v1.FilaAdmin/CreateApiKey", "{'name': 'x'}").get("key").getAsString();
+          admin.call("vez.v1.VezAdmin/CreateApiKey", "{'name': 'x'}").get("key").getAsString();
       browser.open(address(server));
 
       logIn(browser, "wrong");
@@ -276,9 +278,9 @@ final class ConsoleIT {
         Browser browser = new Browser(profile)) {
       admin.call(ApiClient.CREATE_QUEUE, "{'name': 'jobs'}");
       admin.call(ApiClient.PUBLISH, "{'queue': 'jobs', 'messages': [{'payload': 'YQ=='}]}");
-      JsonObject viewer = admin.call("fila.v1.FilaAdmin/CreateApiKey", "{'name': 'dashboard'}");
+      JsonObject viewer = admin.call("vez.v1.VezAdmin/CreateApiKey", "{'name': 'dashboard'}");
       admin.call(
-          "fila.v1.FilaAdmin/SetAcl",
+          "vez.v1.VezAdmin/SetPermissions",
           "{'keyId': %s, 'permissions': [{'kind': 'view', 'pattern': '*'}]}"
               .formatted(viewer.get("keyId")));
       browser.open(address(server));
@@ -289,7 +291,7 @@ final class ConsoleIT {
       browser.evaluate("location.hash = '#/cluster'; 0");
       browser.await("A single node");
       browser.evaluate("location.hash = '#/queues/jobs/settings'; 0");
-      browser.await("Duration of a lease");
+      browser.await("visibility_timeout_ms");
       browser.evaluate("location.hash = '#/queues/jobs/tenants/default'; 0");
       browser.await("Next messages");
       browser.evaluate("document.querySelector('a.id').click()");
@@ -319,6 +321,79 @@ final class ConsoleIT {
       }
       browser.click("Delete messages");
       browser.await("5 messages of default in jobs deleted");
+    }
+  }
+
+  @Test
+  void shouldOverrideAndResetADeclaredSetting() throws IOException, InterruptedException {
+    try (VezServer server = start("data", "http.listen_addr=127.0.0.1:0", "console.actions=true");
+        ApiClient api = new ApiClient(server.httpPort());
+        Browser browser = new Browser(profile)) {
+      api.call(
+          "vez.v1.VezAdmin/Declare",
+          "{'target': {'queue': 'jobs'}, 'settings': {'timeoutMs': 60000, 'paused': true}}");
+      browser.open(address(server) + "#/queues/jobs/settings");
+
+      browser.click("Change timeout_ms");
+      browser.type("timeout_ms", "90");
+      browser.click("Change");
+      browser.await("timeout_ms: expected a whole number with a unit");
+      browser.type("timeout_ms", "90s");
+      browser.await("vez queue set jobs --timeout=90s");
+      browser.click("Change");
+      browser.await("90s\\s+1m\\s+90s");
+      browser.click("Reset timeout_ms");
+      browser.click("Reset");
+      browser.await("1m\\s+1m\\s+–");
+
+      browser.click("Change per_tenant.concurrency");
+      browser.type("per_tenant.concurrency", "2000000");
+      browser.click("Change");
+      browser.await("vez queue set jobs --tenant-concurrency=2000000\\s+.*per_tenant.concurrency");
+
+      browser.open(address(server) + "#/queues/jobs");
+      browser.click("Resume");
+      browser.click("Resume");
+      browser.await("No pending messages");
+
+      browser.open(address(server) + "#/limits/llm");
+      browser.click("Change rate");
+      browser.type("rate", "2.5");
+      browser.click("Change");
+      browser.await("rate of llm is 2.5");
+      browser.click("Shared limits");
+      browser.await("llm\\s+rate 2.5");
+    }
+  }
+
+  @Test
+  void shouldStopAJobAndCancelATenant() throws IOException, InterruptedException {
+    try (VezServer server = start("data", "http.listen_addr=127.0.0.1:0", "console.actions=true");
+        ApiClient api = new ApiClient(server.httpPort());
+        Browser browser = new Browser(profile)) {
+      api.call(ApiClient.CREATE_QUEUE, "{'name': 'jobs'}");
+      api.call(
+          ApiClient.PUBLISH,
+          "{'queue': 'jobs', 'messages': [{'tenant': 'acme'}, {'tenant': 'acme'}]}");
+      JsonObject job =
+          api.call(ApiClient.RECEIVE, "{'queue': 'jobs', 'waitMs': 20000}")
+              .getAsJsonArray("deliveries")
+              .get(0)
+              .getAsJsonObject();
+      browser.open(address(server) + "#/queues/jobs/tenants/acme");
+
+      browser.click("Stop " + job.getAsJsonObject("message").get("id").getAsString());
+      browser.click("Stop");
+      browser.await("The job has been told to stop");
+      String extend =
+          "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 30000}]}"
+              .formatted(job.get("leaseId"));
+      assertThat(api.call(ApiClient.SETTLE, extend).toString()).contains("SETTLE_STATUS_CANCELLED");
+
+      browser.click("Cancel all");
+      browser.await("Cancel 2 messages of acme in jobs\\?\\s+1 running job will be told to stop");
+      browser.click("Cancel all");
+      browser.await("1 message of acme in jobs cancelled");
     }
   }
 
@@ -355,11 +430,11 @@ final class ConsoleIT {
         VezServer third = startNode(3, secret, bindAddress(), "cluster.peers=" + firstAddress);
         Browser browser = new Browser(profile)) {
       browser.open(address(third) + "#/cluster");
-      browser.await("Node 1 leads\\s+All 3 nodes answer[\\s\\S]+voters\\s+3\\s");
+      browser.await("Node 1 is the leader\\s+All 3 nodes answer[\\s\\S]+voters\\s+3\\s");
 
       first.close();
 
-      browser.await("Node [23] leads\\s+Node 1 does not answer");
+      browser.await("Node [23] is the leader\\s+Node 1 does not answer");
 
       second.close();
       browser.open(address(third) + "?again#/cluster");

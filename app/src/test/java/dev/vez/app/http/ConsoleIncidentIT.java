@@ -79,14 +79,14 @@ final class ConsoleIncidentIT {
 
         browser.click("Pause");
         browser.await("Pause acme in orders\\?\n+[\\d,]+ pending messages will wait");
-        browser.await("vez queue pause orders --key acme");
+        browser.await("vez tenant pause orders acme");
         browser.click("Pause");
         browser.await("acme in orders is paused");
-        browser.click("Change backlog.orders/acme");
-        browser.type("backlog.orders/acme", "0");
-        browser.await("vez config set backlog.orders/acme 0");
+        browser.click("Change backlog");
+        browser.type("backlog", "0");
+        browser.await("vez tenant set orders acme --backlog=0");
         browser.click("Change");
-        browser.await("backlog.orders/acme is 0");
+        browser.await("backlog of acme in orders is 0");
         assertThatThrownBy(() -> send(client, "acme", 1)).hasMessageContaining("backlog");
         assertThat(deliveriesTo("acme-eu")).as("orders behind the flood").isZero();
 
@@ -96,7 +96,7 @@ final class ConsoleIncidentIT {
         browser.click("Preview");
         browser.await("Nothing has changed yet");
         browser.click("Save");
-        browser.await("vez queue update orders --on-enqueue @script.lua --rekey");
+        browser.await("vez queue set orders --on-enqueue @script.lua --rekey");
         browser.click("Save");
         Conditions.await(() -> deliveriesTo("acme-eu") == ORDERS);
 
@@ -107,13 +107,12 @@ final class ConsoleIncidentIT {
         browser.click("Delete messages");
         browser.await("[\\d,]+ messages of acme in orders deleted");
 
-        browser.click("Change backlog.orders/acme");
-        browser.type("backlog.orders/acme", "");
-        browser.click("Change");
-        browser.await("backlog.orders/acme is removed");
+        browser.click("Reset backlog");
+        browser.click("Reset");
+        browser.await("backlog of acme in orders is reset");
         browser.click("Resume");
         browser.click("Resume");
-        browser.await("acme in orders is delivered again");
+        browser.await("acme in orders is resumed");
         int before = deliveriesTo("acme");
         send(client, "acme", 1);
         Conditions.await(() -> deliveriesTo("acme") == before + 1);

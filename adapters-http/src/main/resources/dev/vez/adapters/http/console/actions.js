@@ -1,7 +1,7 @@
 // Changes. They exist only if the broker's setting console.actions is true, and the API key permits them.
 import { call, callForLong, forget, read } from './api.js';
 import { h } from './dom.js';
-import { argument, count, counted, number, originOf } from './text.js';
+import { argument, count, counted, depth, number, originOf } from './text.js';
 
 const isEnabled = document.body.dataset.actions === 'true';
 let permitted = {};
@@ -18,13 +18,13 @@ export async function learn(queue) {
       },
     );
   const [all, own] = await Promise.all([
-    isPermitted('fila.v1.FilaAdmin/GetConfig', { key: 'console' }),
+    isPermitted('vez.v1.VezAdmin/GetConfig', { key: 'console' }),
     isPermitted('vez.v1.VezAdmin/GetRekeyProgress', { queue }),
   ]);
   permitted = { queue, all, own };
 }
 
-/** Whether messages can be deleted here, and scripts changed. Everything else needs permission for all queues. */
+/** Whether the API key is an admin of this queue. Limits, pauses and redrives need an admin of all queues. */
 export const mayChangeQueue = () => isEnabled && permitted.own;
 
 /**
@@ -92,68 +92,99 @@ export function report(result) {
   dispatchEvent(new Event('changed'));
 }
 
-const setConfig = (key, value) => call('fila.v1.FilaAdmin/SetConfig', { key, value });
-
 /** For example "3,057 messages of acme in jobs". */
 const messages = (number, queue, tenant) =>
   `${counted(number, 'message')} ${tenant == null ? `in ${queue}` : `of ${tenant} in ${queue}`}`;
 
-const keyOption = tenant => (tenant == null ? '' : ` --key ${argument(tenant)}`);
+const tenantOption = tenant => (tenant == null ? '' : ` --tenant ${argument(tenant)}`);
+
+/** Names a queue, a tenant or a shared limit. */
+export const nameOf = ({ queue, tenant, limit }) => limit ?? (tenant == null ? queue : `${tenant} in ${queue}`);
+
+/** The beginning of a command for a target, such as "vez tenant set jobs acme". */
+export const commandFor = ({ queue, tenant, limit }, verb) =>
+  [
+    'vez',
+    ...(limit ? ['limit', verb, limit] : tenant == null ? ['queue', verb, queue] : ['tenant', verb, queue, tenant]),
+  ]
+    .map(argument)
+    .join(' ');
+
+export const override = (target, change) => call('vez.v1.VezAdmin/Override', { target, ...change });
 
 /** Pauses a queue or one of its tenants, or ends the pause. */
-export function switchPause(queue, tenant, isPaused, pending) {
-  const name = tenant == null ? queue : `${tenant} in ${queue}`;
+export function switchPause(target, isPaused, pending) {
   const verb = isPaused ? 'Resume' : 'Pause';
   return button(verb, {
-    question: `${verb} ${name}?`,
+    question: `${verb} ${nameOf(target)}?`,
     details: isPaused
       ? `${counted(pending, 'pending message')} will be delivered, and scheduled ones when they are due.`
       : `${counted(pending, 'pending message')} will wait until you resume it, and so will scheduled and new ones. Running jobs continue.`,
-    command: () => `vez queue ${verb.toLowerCase()} ${argument(queue)}${keyOption(tenant)}`,
+    command: () => commandFor(target, verb.toLowerCase()),
     run: async () => {
-      await setConfig(`paused.${queue}${tenant == null ? '' : '/' + tenant}`, isPaused ? '' : 'true');
-      return `${name} is ${isPaused ? 'delivered again' : 'paused'}.`;
+      // Removing the override is enough to resume, unless the application has declared the pause.
+      const needsOverride = !isPaused || (await override(target, { clear: ['paused'] })).effective?.paused;
+      if (needsOverride) await override(target, { settings: { paused: !isPaused } });
+      return `${nameOf(target)} is ${isPaused ? 'resumed' : 'paused'}.`;
     },
   });
 }
 
-/** Changes a setting that concerns a queue. */
-export function changeSetting(key, { label, value = '', hint, queue, pending }) {
-  return button('Change', {
-    name: `Change ${key}`,
-    question: `${label} in ${queue}`,
-    details: `The change also applies to the ${counted(pending, 'pending message')} there, and to scheduled ones.`,
-    fields: [{ name: 'value', label: key, value, hint: `${hint}; empty to remove the setting` }],
-    command: ({ value }) => `vez config set ${argument(key)} ${value === '' ? '""' : argument(value)}`,
-    run: async ({ value }) => {
-      await setConfig(key, value);
-      return value === '' ? `${key} is removed.` : `${key} is ${value}.`;
+/** Tells a running job to stop. */
+export function stop(queue, messageId) {
+  return button('Stop', {
+    isOwn: true,
+    name: `Stop ${messageId}`,
+    question: 'Stop this job?',
+    details:
+      'Its handler is told to stop, which counts as a failed attempt. Its lease cannot be extended beyond 30 seconds from now.',
+    fields: [{ name: 'drop', type: 'checkbox', label: 'Drop the message instead of retrying it' }],
+    command: ({ drop }) => `vez stop ${argument(queue)} ${messageId}${drop ? ' --drop' : ''}`,
+    run: async ({ drop }) => {
+      await call('vez.v1.VezService/StopJob', { queue, messageId, drop: Boolean(drop) });
+      return 'The job has been told to stop.';
     },
   });
 }
 
-/** Deletes all messages of a queue that are not in flight. */
-export async function purgeQueue(queue, pending) {
+/** Cancels all messages of a tenant, including its running jobs. */
+export function cancelAll(queue, tenant, status) {
+  return (
+    depth(status) > 0 &&
+    button('Cancel all', {
+      isOwn: true,
+      question: `Cancel ${messages(depth(status), queue, tenant)}?`,
+      details: `${counted(status.running, 'running job')} will be told to stop. All other messages are deleted, including any that arrive until you confirm. They cannot be restored.`,
+      command: () => `vez cancel ${argument(queue)}${tenantOption(tenant)} --all`,
+      run: async () => {
+        const { cancelled } = await callForLong('vez.v1.VezService/CancelAll', { queue, tenant });
+        return `${messages(cancelled, queue, tenant)} cancelled. Running jobs have been told to stop.`;
+      },
+    })
+  );
+}
+
+/** Deletes all messages of a queue that are not running. */
+export async function purgeQueue(queue) {
   if (!mayChangeQueue()) return null;
-  const { depth, inFlight } = await read('fila.v1.FilaAdmin/GetStats', { queue });
-  const all = number(depth) - number(inFlight);
-  return purge(queue, null, { pending: Math.min(all, number(pending)), delayed: Math.max(0, all - number(pending)) });
+  const { queues = [] } = await read('vez.v1.VezAdmin/ListQueues', {});
+  return purge(queue, null, queues.find(({ name }) => name === queue) ?? {});
 }
 
-/** Deletes the pending and delayed messages of a tenant, or of all tenants if it is null. */
-export function purge(queue, tenant, { pending, delayed }) {
-  const all = number(pending) + number(delayed);
+/** Deletes the messages of a tenant that are not running, or of all tenants if `tenant` is null. */
+export function purge(queue, tenant, { pending, scheduled }) {
+  const all = number(pending) + number(scheduled);
   return (
     all > 0 &&
     button('Delete messages', {
       isOwn: true,
       question: `Delete ${messages(all, queue, tenant)}?`,
-      details: `${count(pending)} pending, ${count(delayed)} scheduled or waiting for a retry, and any that arrive until you confirm. They cannot be restored. Messages in flight remain.`,
-      command: () => `vez queue purge ${argument(queue)}${keyOption(tenant)}`,
+      details: `${count(pending)} pending, ${count(scheduled)} scheduled or retrying, and any that arrive until you confirm. They cannot be restored. Running jobs remain.`,
+      command: () => `vez queue purge ${argument(queue)}${tenantOption(tenant)}`,
       run: async () => {
         const { purged } = await callForLong('vez.v1.VezAdmin/PurgeMessages', {
           queue,
-          fairnessKey: tenant ?? undefined,
+          tenant: tenant ?? undefined,
         });
         return `${messages(purged, queue, tenant)} deleted.`;
       },
@@ -164,16 +195,16 @@ export function purge(queue, tenant, { pending, delayed }) {
 /**
  * Moves dead letters back to their queue.
  * @param letters their number, as a text
- * @param only an object with the `error` or `tenant` of those to move; empty for all
+ * @param only an object with the `error` or `tenant` of the messages to move; empty for all
  */
-export function redrive(dlqQueue, letters, { error, tenant }) {
-  const queue = originOf(dlqQueue);
-  return button('Move back', {
-    name: error == null ? undefined : `Move back: ${error}`,
-    question: `Move ${letters} back to ${queue}?`,
-    details: `${error == null ? '' : `Only those with the error “${error}”. `}Their attempts are counted from the beginning.`,
+export function redrive(deadLetterQueue, letters, { error, tenant }) {
+  const queue = originOf(deadLetterQueue);
+  return button('Redrive', {
+    name: error == null ? undefined : `Redrive: ${error}`,
+    question: `Redrive ${letters} to ${queue}?`,
+    details: `${error == null ? '' : `Only messages with the error “${error}”. `}Their attempts are counted from the beginning.`,
     fields: [
-      tenant == null && { name: 'key', label: 'Only of the tenant', hint: 'empty for all' },
+      tenant == null && { name: 'only', label: 'Only this tenant', hint: 'empty for all' },
       {
         name: 'rate',
         label: 'Messages per second',
@@ -183,23 +214,23 @@ export function redrive(dlqQueue, letters, { error, tenant }) {
         hint: 'empty for no limit',
       },
     ].filter(Boolean),
-    command: ({ key, rate }) =>
+    command: ({ only, rate }) =>
       [
-        `vez redrive ${argument(dlqQueue)}`,
+        `vez redrive ${argument(deadLetterQueue)}`,
         error != null && `--error ${argument(error)}`,
-        (tenant ?? key) && `--key ${argument(tenant ?? key)}`,
+        (tenant ?? only) && `--tenant ${argument(tenant ?? only)}`,
         rate && `--rate ${rate}`,
       ]
         .filter(Boolean)
         .join(' '),
-    run: async ({ key, rate }) => {
+    run: async ({ only, rate }) => {
       const { redriven } = await callForLong('vez.v1.VezAdmin/Redrive', {
-        dlqQueue,
+        deadLetterQueue,
         error,
-        fairnessKey: (tenant ?? key) || undefined,
+        tenant: (tenant ?? only) || undefined,
         ratePerSecond: number(rate),
       });
-      return `${counted(redriven, 'dead letter')} moved back to ${queue}.`;
+      return `${counted(redriven, 'dead letter')} redriven to ${queue}.`;
     },
   });
 }

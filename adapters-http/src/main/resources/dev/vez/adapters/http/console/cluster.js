@@ -18,15 +18,12 @@ export async function cluster() {
   const lag = node => Math.max(0, number(group.committedIndex) - applied.get(node.nodeId));
   const down = nodes.filter(node => !node.reachable);
   return [
-    title(
-      leader ? `Node ${leader} leads` : 'No node leads',
-      [
-        down.length
-          ? `${down.map(node => `Node ${node.nodeId}`).join(' and ')} ${down.length === 1 ? 'does' : 'do'} not answer.`
-          : `All ${nodes.length} nodes answer.`,
-        !leader && ' The cluster serves no calls until a majority of the voters has elected a leader.',
-      ],
-    ),
+    title(leader ? `Node ${leader} is the leader` : 'There is no leader', [
+      down.length
+        ? `${down.map(node => `Node ${node.nodeId}`).join(' and ')} ${down.length === 1 ? 'does' : 'do'} not answer.`
+        : `All ${nodes.length} nodes answer.`,
+      !leader && ' The cluster serves no calls until a majority of the voters has elected a leader.',
+    ]),
     facts(
       [`${nodes.length - down.length} of ${nodes.length}`, 'nodes answer', down.length > 0],
       [count(group.voters?.length), 'voters'],

@@ -9,28 +9,28 @@ const SHOWN = 100;
 const TENANTS = 10;
 
 const errorOf = ({ message }) => message.headers?.['vez-failure'];
-const tenantOf = ({ message }) => message.metadata.fairnessKey;
+const tenantOf = ({ message }) => message.metadata.tenant;
 
-const first = async dlqQueue =>
-  (await read('vez.v1.VezAdmin/PeekMessages', { queue: dlqQueue, limit: SHOWN }, 5_000)).messages ?? [];
+const first = async deadLetterQueue =>
+  (await read('vez.v1.VezAdmin/PeekMessages', { queue: deadLetterQueue, limit: SHOWN }, 5_000)).messages ?? [];
 
 /** The page of a dead-letter queue. */
-export async function deadLetters(dlqQueue) {
-  const { pending } = await read('vez.v1.VezAdmin/Explain', { queue: dlqQueue, longestWaitFirst: true });
-  const queue = originOf(dlqQueue);
-  const messages = await first(dlqQueue);
+export async function deadLetters(deadLetterQueue) {
+  const { pending } = await read('vez.v1.VezAdmin/Explain', { queue: deadLetterQueue, longestWaitFirst: true });
+  const queue = originOf(deadLetterQueue);
+  const messages = await first(deadLetterQueue);
   return [
     title(
       counted(pending, 'dead letter'),
       [
         'They come from ',
         h('a', { href: link('queues', queue) }, queue),
-        ', and remain here until somebody moves them back or deletes them.',
+        ', and remain here until they are redriven or deleted.',
       ],
-      number(pending) > 0 && redrive(dlqQueue, counted(pending, 'dead letter'), {}),
-      await purgeQueue(dlqQueue, pending),
+      number(pending) > 0 && redrive(deadLetterQueue, counted(pending, 'dead letter'), {}),
+      await purgeQueue(deadLetterQueue),
     ),
-    messages.length > 0 && byError(dlqQueue, pending, messages),
+    messages.length > 0 && byError(deadLetterQueue, pending, messages),
     messages.length > 0 &&
       section(
         'Messages',
@@ -42,12 +42,15 @@ export async function deadLetters(dlqQueue) {
             cells: [
               h(
                 'a',
-                { class: 'id', href: link('queues', dlqQueue, 'tenants', tenantOf(each), 'messages', each.message.id) },
+                {
+                  class: 'id',
+                  href: link('queues', deadLetterQueue, 'tenants', tenantOf(each), 'messages', each.message.id),
+                },
                 each.message.id,
               ),
               tenantOf(each),
               errorOf(each),
-              duration(Date.now() - Date.parse(each.message.timestamps.enqueuedAt)),
+              duration(Date.now() - Date.parse(each.message.timestamps.publishedAt)),
             ],
           })),
         ),
@@ -57,19 +60,19 @@ export async function deadLetters(dlqQueue) {
 
 /** The dead letters of a queue, for its own page. */
 export async function lettersOf(queue, total) {
-  const dlqQueue = queue + '.dlq';
-  const messages = number(total) > 0 ? await first(dlqQueue) : [];
-  return messages.length > 0 && byError(dlqQueue, total, messages);
+  const deadLetterQueue = queue + '.dlq';
+  const messages = number(total) > 0 ? await first(deadLetterQueue) : [];
+  return messages.length > 0 && byError(deadLetterQueue, total, messages);
 }
 
-function byError(dlqQueue, total, messages) {
+function byError(deadLetterQueue, total, messages) {
   const isPart = messages.length === SHOWN;
   const errors = [...Map.groupBy(messages, errorOf)].sort((a, b) => b[1].length - a[1].length);
   return section(
     'Dead letters',
     [
       isPart ? `by error, the first ${SHOWN} of ` : 'by error, ',
-      h('a', { href: link('queues', dlqQueue) }, isPart ? count(total) : 'all messages'),
+      h('a', { href: link('queues', deadLetterQueue) }, isPart ? count(total) : 'all messages'),
     ],
     table(
       ['Error', ['Tenants', 'reason'], ['Messages', 'figure'], ['', 'figure']],
@@ -82,12 +85,15 @@ function byError(dlqQueue, total, messages) {
             [
               tenants
                 .slice(0, TENANTS)
-                .map((key, i) => [i > 0 && ', ', h('a', { href: link('queues', dlqQueue, 'tenants', key) }, key)]),
+                .map((tenant, i) => [
+                  i > 0 && ', ',
+                  h('a', { href: link('queues', deadLetterQueue, 'tenants', tenant) }, tenant),
+                ]),
               tenants.length > TENANTS && `, and ${tenants.length - TENANTS} more`,
             ],
             count(list.length) + (isPart ? ' or more' : ''),
             error != null &&
-              redrive(dlqQueue, `${isPart ? 'at least ' : ''}${counted(list.length, 'dead letter')}`, { error }),
+              redrive(deadLetterQueue, `${isPart ? 'at least ' : ''}${counted(list.length, 'dead letter')}`, { error }),
           ],
         };
       }),

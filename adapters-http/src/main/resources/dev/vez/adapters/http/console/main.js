@@ -8,9 +8,9 @@ import { message } from './message.js';
 import { title } from './parts.js';
 import { queue } from './queue.js';
 import { search } from './search.js';
-import { settings } from './settings.js';
+import { limit, limits, settings } from './settings.js';
 import { tenant } from './tenant.js';
-import { count, isForDeadLetters, link, number, originOf, time } from './text.js';
+import { count, depth, isForDeadLetters, link, originOf, time } from './text.js';
 
 const INTERVAL_MS = 1_000;
 
@@ -25,13 +25,14 @@ let live = [];
 let loaded; // the page that is shown, unless it is an error
 
 /** Returns the content of the page with an address such as `#/queues/jobs/tenants/acme`. */
-function page([first, name, second, key, , id], queues) {
+function page([first, name, second, tenantName, , id], queues) {
   if (first === 'search') return search(name);
+  if (first === 'limits') return name ? limit(name) : limits();
   if (first === 'queues' && second === 'settings') return settings(name);
-  if (first === 'queues' && second === 'tenants') return id ? message(name, key, id) : tenant(name, key);
+  if (first === 'queues' && second === 'tenants') return id ? message(name, tenantName, id) : tenant(name, tenantName);
   if (first === 'queues' && name) return isForDeadLetters(name) ? deadLetters(name) : queue(name);
   if (queues.length > 0) {
-    const [longest] = queues.toSorted((a, b) => number(b.depth) - number(a.depth));
+    const [longest] = queues.toSorted((a, b) => depth(b) - depth(a));
     location.replace(link('queues', longest.name));
     return [];
   }
@@ -46,7 +47,7 @@ async function refresh() {
   let content;
   try {
     const path = address.slice(2).split('/').map(decodeURIComponent);
-    const listed = read('fila.v1.FilaAdmin/ListQueues', {}, 5_000).then(({ queues = [] }) => {
+    const listed = read('vez.v1.VezAdmin/ListQueues', {}, 5_000).then(({ queues = [] }) => {
       live = queues.filter(({ name }) => !isForDeadLetters(name));
     });
     if (path[0] === 'cluster') {
@@ -55,6 +56,7 @@ async function refresh() {
     } else {
       await listed;
       if (path[0] === 'queues' && path[1]) await learn(path[1]);
+      if (path[0] === 'limits') await learn('');
       content = await page(path, live);
     }
     content = content.filter(Boolean); // Empty if another page follows.
@@ -171,11 +173,12 @@ function header([first, name], queues) {
           'aria-current': queue.name === shownQueue && 'page',
         },
         queue.name,
-        h('small', {}, count(queue.depth)),
+        h('small', {}, count(depth(queue))),
       ),
     ),
   );
-  document.getElementById('cluster').setAttribute('aria-current', first === 'cluster' ? 'page' : 'false');
+  for (const id of ['limits', 'cluster'])
+    document.getElementById(id).setAttribute('aria-current', first === id ? 'page' : 'false');
 }
 
 function changed() {

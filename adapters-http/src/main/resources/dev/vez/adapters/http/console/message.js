@@ -1,9 +1,10 @@
-// One message: where it is, who has it, and what has happened to it.
+// One message: where it is, which worker runs it, and what has happened to it.
 import { call } from './api.js';
+import { stop } from './actions.js';
 import { h } from './dom.js';
 import { facts, section, table, title } from './parts.js';
-import { bytes, count, duration, isForDeadLetters, link, number, time } from './text.js';
-import { worker } from './tenant.js';
+import { bytes, count, duration, isForDeadLetters, link, time } from './text.js';
+import { describe } from './tenant.js';
 
 const PEEK = 'vez.v1.VezAdmin/PeekMessages';
 const PAGE = 100;
@@ -15,13 +16,12 @@ export const SEARCHED = 10_000;
  * Finds a message by its ID. The broker has no index for it, so this reads the messages of a queue or tenant.
  * @returns the message with the request that returns it first, or null
  */
-export async function find(queue, id, fairnessKey) {
+export async function find(queue, id, tenant) {
   let pageToken = '';
   for (let read = 0; read < SEARCHED; read += PAGE) {
-    const { messages = [], nextPageToken } = await call(PEEK, { queue, fairnessKey, limit: PAGE, pageToken });
+    const { messages = [], nextPageToken } = await call(PEEK, { queue, tenant, limit: PAGE, pageToken });
     const index = messages.findIndex(each => each.message.id === id);
-    if (index >= 0)
-      return { ...messages[index], index, request: { queue, fairnessKey, pageToken }, isNear: read === 0 };
+    if (index >= 0) return { ...messages[index], index, request: { queue, tenant, pageToken }, isNear: read === 0 };
     if (!nextPageToken) return null;
     pageToken = nextPageToken;
   }
@@ -30,12 +30,12 @@ export async function find(queue, id, fairnessKey) {
 
 let last = {};
 
-export async function message(queue, key, id) {
+export async function message(queue, tenant, id) {
   // A message far back in its queue is found once, and not again each second.
   if (last.id !== id || (last.found?.isNear && Date.now() - last.at > 3_000)) {
     last = {
       id,
-      found: await find(queue, id, key),
+      found: await find(queue, id, tenant),
       at: Date.now(),
       payload: last.id === id ? last.payload : undefined,
     };
@@ -45,7 +45,7 @@ export async function message(queue, key, id) {
     'Message ',
     h('code', {}, id),
     ' of ',
-    h('a', { href: link('queues', queue, 'tenants', key) }, key),
+    h('a', { href: link('queues', queue, 'tenants', tenant) }, tenant),
     ' in ',
     h('a', { href: link('queues', queue) }, queue),
     '.',
@@ -54,21 +54,23 @@ export async function message(queue, key, id) {
   const {
     message: { headers = {}, metadata, timestamps },
     state,
-    holder,
+    worker,
   } = found;
   const own = Object.entries(headers).filter(([name]) => !name.startsWith('vez-'));
   return [
     title(
       {
-        MESSAGE_STATE_PENDING: isForDeadLetters(queue) ? 'This message is a dead letter' : 'This message waits',
-        MESSAGE_STATE_RUNNING: 'A worker has this message',
-        MESSAGE_STATE_SCHEDULED: 'This message is delayed',
+        MESSAGE_STATE_PENDING: isForDeadLetters(queue) ? 'This message is a dead letter' : 'This message is pending',
+        MESSAGE_STATE_RUNNING: 'This job is running',
+        MESSAGE_STATE_SCHEDULED: 'This message is scheduled',
+        MESSAGE_STATE_RETRYING: 'This message is retrying',
       }[state],
       place,
+      state === 'MESSAGE_STATE_RUNNING' && stop(queue, id),
     ),
     facts(
-      [duration(Date.now() - Date.parse(timestamps.enqueuedAt)), 'since it was accepted'],
-      [count(metadata.attemptCount), 'failed attempts', metadata.attemptCount > 0],
+      [duration(Date.now() - Date.parse(timestamps.publishedAt)), 'since it was published'],
+      [count(metadata.attempts), 'failed attempts', metadata.attempts > 0],
       found.remainingMs != null && [
         duration(found.remainingMs),
         state === 'MESSAGE_STATE_RUNNING' ? 'until its lease ends' : 'until it is due',
@@ -78,14 +80,14 @@ export async function message(queue, key, id) {
     ),
     state === 'MESSAGE_STATE_RUNNING' &&
       section(
-        'Who has it',
+        'Worker',
         '',
         h(
           'p',
           {},
-          worker(holder),
-          holder?.apiKey && `, with the API key ${holder.apiKey}`,
-          holder && `, for ${duration(holder.leasedForMs)}`,
+          describe(worker),
+          worker?.apiKey && `, with the API key ${worker.apiKey}`,
+          worker && `, for ${duration(worker.runningMs)}`,
         ),
       ),
     attempts(headers),
@@ -99,12 +101,12 @@ export async function message(queue, key, id) {
           )
         : h('p', {}, 'None, or you need admin permission to see them.'),
     ),
-    metadata.throttleKeys?.length > 0 && section('Throttle keys', '', h('p', {}, metadata.throttleKeys.join(', '))),
+    metadata.sharedLimits?.length > 0 && section('Shared limits', '', h('p', {}, metadata.sharedLimits.join(', '))),
     section(
       'Payload',
       bytes(found.payloadBytes),
       last.payload == null
-        ? h('button', { type: 'button', onclick: () => showPayload(queue, key, id) }, 'Show the payload')
+        ? h('button', { type: 'button', onclick: () => showPayload(queue, tenant, id) }, 'Show the payload')
         : h('pre', { tabindex: 0 }, last.payload),
     ),
   ];
@@ -133,9 +135,9 @@ function attempts(headers) {
   );
 }
 
-async function showPayload(queue, key, id) {
+async function showPayload(queue, tenant, id) {
   try {
-    last.payload = await payload(queue, key, id);
+    last.payload = await payload(queue, tenant, id);
   } catch (failure) {
     last.payload = failure.message;
   }
@@ -143,9 +145,9 @@ async function showPayload(queue, key, id) {
 }
 
 /** Requests the payload of this message only: the first one after those before it. */
-async function payload(queue, key, id) {
+async function payload(queue, tenant, id) {
   for (;;) {
-    const found = await find(queue, id, key);
+    const found = await find(queue, id, tenant);
     if (!found) return 'The message is no longer here.';
     const { index, request } = found;
     const pageToken = index ? (await call(PEEK, { ...request, limit: index })).nextPageToken : request.pageToken;

@@ -5,7 +5,7 @@ import { assign, colour } from './colours.js';
 import { h } from './dom.js';
 import { lettersOf } from './letters.js';
 import { facts, section, table, title } from './parts.js';
-import { count, counted, duration, inFlight, isHeld, link, number, percent, reason, soon, steady } from './text.js';
+import { count, counted, duration, isHeld, link, number, percent, reason, running, soon, steady } from './text.js';
 
 const ROWS = 25;
 const PERIOD_MS = 5_000;
@@ -13,15 +13,17 @@ const PERIOD_MS = 5_000;
 export async function queue(name) {
   const state = await read('vez.v1.VezAdmin/Explain', { queue: name, longestWaitFirst: true });
   const letters = await lettersOf(name, state.deadLetters);
-  const waiting = (state.keys ?? []).filter(key => number(key.pending) > 0).map(key => steady(name, key));
+  const waiting = (state.tenants ?? [])
+    .filter(tenant => number(tenant.pending) > 0)
+    .map(tenant => steady(name, tenant));
   const deliveries = state.lastDeliveries ?? [];
   const use = state.workerUse ?? [];
-  const tenants = (state.waiting ?? []).reduce((sum, each) => sum + number(each.keys), 0);
+  const tenants = (state.waiting ?? []).reduce((sum, each) => sum + number(each.tenants), 0);
   assign([
     ...new Set([
-      ...(use[0]?.keys ?? []).map(each => each.key),
+      ...(use[0]?.tenants ?? []).map(each => each.tenant),
       ...deliveries.toReversed(),
-      ...waiting.slice(0, ROWS).map(each => each.key),
+      ...waiting.slice(0, ROWS).map(each => each.tenant),
     ]),
   ]);
   const isPaused = state.state === 'QUEUE_STATE_PAUSED';
@@ -29,58 +31,58 @@ export async function queue(name) {
     title(
       ...headline(name, state, waiting),
       h('a', { href: link('queues', name, 'settings') }, 'Settings and scripts'),
-      switchPause(name, null, isPaused, state.pending),
+      switchPause({ queue: name }, isPaused, state.pending),
     ),
     facts(
-      [count(state.pending), 'waiting'],
+      [count(state.pending), 'pending'],
       [number(state.pending) ? duration(state.longestWaitMs) : '–', 'longest wait'],
-      [count(tenants), tenants === 1 ? 'tenant waits' : 'tenants wait'],
-      [count(state.inFlight), 'in flight'],
-      [count(state.consumers), number(state.consumers) === 1 ? 'worker connected' : 'workers connected'],
+      [count(tenants), tenants === 1 ? 'waiting tenant' : 'waiting tenants'],
+      [count(state.running), 'running'],
+      [count(state.workers), number(state.workers) === 1 ? 'worker connected' : 'workers connected'],
       [count(state.deadLetters), 'dead letters', number(state.deadLetters) > 0],
     ),
     deliveries.length > 0 && section('Turns', 'the last deliveries, newest on the right', turns(deliveries)),
     waiting.length > 0 &&
       section(
-        'Who waits, and why',
+        'Waiting tenants',
         'longest wait first; the mark on a bar is the fair share',
         tenantTable(name, waiting, tenants),
       ),
-    use.length > 0 &&
-      section('Who has the workers', 'messages in flight by tenant, last 3 minutes', workers(name, use)),
+    use.length > 0 && section('Worker use', 'running jobs by tenant, last 3 minutes', workers(name, use)),
     letters,
   ];
 }
 
 /** Returns what is most important in one sentence, and details. */
 function headline(name, state, waiting) {
-  const pending = counted(state.pending, 'message');
+  const pending = counted(state.pending, 'pending message');
   const held = waiting.filter(isHeld);
   const [first] = held.length ? held : waiting;
-  if (state.state === 'QUEUE_STATE_PAUSED') return [`${name} is paused`, `${pending} wait until somebody resumes it.`];
-  if (!first) return ['Nobody waits', `All messages of ${name} are delivered.`];
-  if (state.state === 'QUEUE_STATE_NO_WORKER' && !number(state.inFlight))
-    return ['No worker is connected', `${pending} of ${name} wait for one.`];
+  if (state.state === 'QUEUE_STATE_PAUSED')
+    return [`${name} is paused`, `${pending} will be delivered when it is resumed.`];
+  if (!first) return ['No pending messages', `All messages of ${name} that are due have been delivered.`];
+  if (state.state === 'QUEUE_STATE_NO_WORKER' && !number(state.running))
+    return ['No worker is connected', `${name} has ${pending}.`];
   if (!held.length)
-    return ['Every tenant gets its turn', `${first.key} has waited longest: ${duration(first.waitedMs)}.`];
+    return ['Every tenant gets its turn', `${first.tenant} has waited longest: ${duration(first.waitedMs)}.`];
   const others = held.length - 1;
   return [
-    `${first.key} waits for ${reason(first)}`,
+    `${first.tenant} ${reason(first)}`,
     `Its next message has waited for ${duration(first.waitedMs)}. ${others ? `${counted(others, 'other tenant')} ${others === 1 ? 'waits' : 'wait'} for limits, too.` : 'All others get their turns.'}`,
   ];
 }
 
 function turns(deliveries) {
-  const each = Map.groupBy(deliveries, key => key);
+  const each = Map.groupBy(deliveries, tenant => tenant);
   const most = [...each].sort((a, b) => b[1].length - a[1].length).slice(0, 10);
   return h(
     'div',
     {
       class: 'turns',
       role: 'img',
-      'aria-label': `Of the last ${deliveries.length}: ${most.map(([key, list]) => `${key} ${list.length}`).join(', ')}`,
+      'aria-label': `Of the last ${deliveries.length}: ${most.map(([tenant, list]) => `${tenant} ${list.length}`).join(', ')}`,
     },
-    deliveries.map(key => h('i', { class: colour(key), title: key })),
+    deliveries.map(tenant => h('i', { class: colour(tenant), title: tenant })),
   );
 }
 
@@ -89,10 +91,10 @@ let order = [];
 /** Rows keep their places while somebody points at them. */
 function sorted(waiting) {
   if (document.querySelector('#tenants:is(:hover, :focus-within)')) {
-    const place = new Map(order.map((key, i) => [key, i]));
-    waiting.sort((a, b) => (place.get(a.key) ?? ROWS) - (place.get(b.key) ?? ROWS));
+    const place = new Map(order.map((tenant, i) => [tenant, i]));
+    waiting.sort((a, b) => (place.get(a.tenant) ?? ROWS) - (place.get(b.tenant) ?? ROWS));
   }
-  order = waiting.slice(0, ROWS).map(each => each.key);
+  order = waiting.slice(0, ROWS).map(each => each.tenant);
   return waiting.slice(0, ROWS);
 }
 
@@ -109,18 +111,23 @@ function tenantTable(name, waiting, tenants) {
         'Tenant',
         ['Longest wait', 'figure'],
         ['Share of workers, last minute', 'share optional'],
-        ['Waiting', 'figure optional'],
-        ['In flight', 'figure optional'],
-        ['Waits for', 'reason'],
+        ['Pending', 'figure optional'],
+        ['Running', 'figure optional'],
+        ['Status', 'reason'],
       ],
       rows.map(each => ({
-        key: each.key,
+        key: each.tenant,
         cells: [
-          h('a', { href: link('queues', name, 'tenants', each.key) }, h('i', { class: colour(each.key) }), each.key),
+          h(
+            'a',
+            { href: link('queues', name, 'tenants', each.tenant) },
+            h('i', { class: colour(each.tenant) }),
+            each.tenant,
+          ),
           duration(each.waitedMs),
           share(each, fair(each), scale),
           count(each.pending),
-          inFlight(each),
+          running(each),
           h('span', { class: isHeld(each) && 'held' }, [reason(each), soon(each)]),
         ],
       })),
@@ -145,7 +152,7 @@ function share(each, fair, scale) {
     h(
       'div',
       {},
-      h('i', { class: colour(each.key), style: { width: `${(each.workerShare / scale) * 100}%` } }),
+      h('i', { class: colour(each.tenant), style: { width: `${(each.workerShare / scale) * 100}%` } }),
       h('b', { style: { left: `${(fair / scale) * 100}%` } }),
     ),
   );
@@ -153,19 +160,19 @@ function share(each, fair, scale) {
 
 function workers(name, periods) {
   const total = period =>
-    (period.keys ?? []).reduce((sum, each) => sum + number(each.workerMs), number(period.othersMs));
+    (period.tenants ?? []).reduce((sum, each) => sum + number(each.workerMs), number(period.othersMs));
   const peak = Math.max(PERIOD_MS, ...periods.map(total));
   const all = periods.reduce((sum, period) => sum + total(period), 0) || 1;
-  const used = (periods[0].keys ?? []).map(({ key }, i) => [
-    key,
-    periods.reduce((sum, period) => sum + number(period.keys[i]?.workerMs), 0),
+  const used = (periods[0].tenants ?? []).map(({ tenant }, i) => [
+    tenant,
+    periods.reduce((sum, period) => sum + number(period.tenants[i]?.workerMs), 0),
   ]);
   const others = all - used.reduce((sum, [, ms]) => sum + ms, 0);
   return [
     h(
       'div',
       { class: 'workers', 'aria-hidden': 'true' },
-      h('small', {}, `${Math.ceil(peak / PERIOD_MS)} in flight`),
+      h('small', {}, `${Math.ceil(peak / PERIOD_MS)} running`),
       h(
         'div',
         {},
@@ -173,8 +180,8 @@ function workers(name, periods) {
           h(
             'div',
             { style: { height: `${(total(period) / peak) * 100}%` } },
-            (period.keys ?? []).map(each =>
-              h('i', { class: colour(each.key), style: { 'flex-grow': number(each.workerMs) } }),
+            (period.tenants ?? []).map(each =>
+              h('i', { class: colour(each.tenant), style: { 'flex-grow': number(each.workerMs) } }),
             ),
             h('i', { class: 'colour', style: { 'flex-grow': number(period.othersMs) } }),
           ),
@@ -187,11 +194,11 @@ function workers(name, periods) {
       { class: 'legend' },
       used
         .filter(([, ms]) => ms > 0)
-        .map(([key, ms]) =>
+        .map(([tenant, ms]) =>
           h(
             'li',
-            { 'data-key': key },
-            h('a', { href: link('queues', name, 'tenants', key) }, h('i', { class: colour(key) }), key),
+            { 'data-key': tenant },
+            h('a', { href: link('queues', name, 'tenants', tenant) }, h('i', { class: colour(tenant) }), tenant),
             ` ${percent(ms / all)}`,
           ),
         ),

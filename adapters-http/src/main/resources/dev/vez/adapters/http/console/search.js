@@ -3,7 +3,7 @@ import { read } from './api.js';
 import { h } from './dom.js';
 import { find, SEARCHED } from './message.js';
 import { section, table, title } from './parts.js';
-import { count, counted, link, number } from './text.js';
+import { count, counted, depth, link } from './text.js';
 
 const ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const RESULTS = 50;
@@ -13,17 +13,18 @@ let missing;
 addEventListener('hashchange', () => (missing = undefined));
 
 export async function search(text) {
-  const { queues = [] } = await read('fila.v1.FilaAdmin/ListQueues', {}, AGE_MS);
+  const { queues = [] } = await read('vez.v1.VezAdmin/ListQueues', {}, AGE_MS);
   return ID.test(text) ? byId(text, queues) : byName(text, queues);
 }
 
 async function byId(id, queues) {
   // Reads many messages, so it is not repeated each second.
   if (missing !== id) {
-    for (const { name, depth } of queues) {
-      const found = number(depth) > 0 && (await find(name, id));
+    for (const queue of queues) {
+      const { name } = queue;
+      const found = depth(queue) > 0 && (await find(name, id));
       if (found) {
-        location.replace(link('queues', name, 'tenants', found.message.metadata.fairnessKey, 'messages', id));
+        location.replace(link('queues', name, 'tenants', found.message.metadata.tenant, 'messages', id));
         return [];
       }
     }
@@ -50,10 +51,10 @@ async function byName(text, queues) {
         'Tenants',
         'whose names begin like this',
         table(
-          ['Tenant', ['Queue', 'reason'], ['Waiting', 'figure']],
-          tenants.slice(0, RESULTS).map(({ queue, key, pending }) => ({
-            key: `${queue}/${key}`,
-            cells: [h('a', { href: link('queues', queue, 'tenants', key) }, key), queue, count(pending)],
+          ['Tenant', ['Queue', 'reason'], ['Pending', 'figure']],
+          tenants.slice(0, RESULTS).map(({ queue, tenant, pending }) => ({
+            key: `${queue}/${tenant}`,
+            cells: [h('a', { href: link('queues', queue, 'tenants', tenant) }, tenant), queue, count(pending)],
           })),
         ),
       ),
@@ -66,15 +67,15 @@ async function byName(text, queues) {
  */
 async function tenantsOf(queue, text) {
   const answers = await Promise.all(
-    [{ fairnessKey: text }, { longestWaitFirst: true }, {}].map(each =>
+    [{ tenant: text }, { longestWaitFirst: true }, {}].map(each =>
       read('vez.v1.VezAdmin/Explain', { queue, ...each }, AGE_MS),
     ),
   );
-  const [exact, ...others] = answers.map(each => each.keys ?? []);
-  const keys = [
-    ...(answers[0].lastDeliveries ?? []).map(key => ({ key })),
-    ...exact.filter(each => number(each.pending) + number(each.inFlight) + number(each.delayed)),
+  const [exact, ...others] = answers.map(each => each.tenants ?? []);
+  const found = [
+    ...(answers[0].lastDeliveries ?? []).map(tenant => ({ tenant })),
+    ...exact.filter(depth),
     ...others.flat(),
-  ].filter(({ key }) => key.startsWith(text));
-  return [...new Map(keys.map(each => [each.key, { ...each, queue }])).values()];
+  ].filter(({ tenant }) => tenant.startsWith(text));
+  return [...new Map(found.map(each => [each.tenant, { ...each, queue }])).values()];
 }

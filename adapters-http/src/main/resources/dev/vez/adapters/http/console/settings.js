@@ -1,120 +1,200 @@
-// Settings and scripts of a queue.
+// Settings of queues, tenants and shared limits, and scripts. The broker describes which settings there are.
 import { call, read } from './api.js';
-import { button, changeSetting, mayChangeQueue, purgeQueue, report } from './actions.js';
+import { button, commandFor, mayChangeQueue, nameOf, override, purgeQueue, report } from './actions.js';
 import { h } from './dom.js';
 import { section, table, title } from './parts.js';
-import { argument, count, counted, duration, link, number } from './text.js';
+import { argument, count, counted, link, number } from './text.js';
 
-const HOOKS = [
-  {
-    hook: 'on_enqueue',
-    field: 'onEnqueueScript',
-    option: '--on-enqueue',
-    details: 'chooses the tenant and the limits of a message',
-  },
-  { hook: 'on_failure', field: 'onFailureScript', option: '--on-failure', details: 'decides about retries' },
-];
+const UNITS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
-/** Settings of the runtime configuration, with their defaults. */
-const known = queue => [
-  { key: `queue.${queue}.fair_by`, label: 'Tenants share equally', standard: 'messages', hint: 'messages or time' },
-  {
-    key: `queue.${queue}.max_attempts`,
-    label: 'Attempts until a message is a dead letter',
-    standard: 'that of the broker',
-    hint: 'a whole number; 0 for no limit',
-  },
-  {
-    key: `queue.${queue}.max_retry_delay_ms`,
-    label: 'Longest delay of a retry, in milliseconds',
-    standard: '600000',
-    hint: 'a whole number',
-  },
-  {
-    key: `concurrency.${queue}/*`,
-    label: 'Messages in flight of each tenant',
-    standard: 'no limit',
-    hint: 'a whole number',
-  },
-  {
-    key: `throttle.${queue}/*`,
-    label: 'Deliveries per second of each tenant',
-    standard: 'no limit',
-    hint: 'RATE,BURST such as 10,20',
-  },
-  { key: `backlog.${queue}/*`, label: 'Waiting messages of each tenant', standard: 'no limit', hint: 'a whole number' },
-];
+const describeAll = async () => (await read('vez.v1.VezAdmin/DescribeSettings', {}, Infinity)).settings;
+
+/** Returns the `SettingsView` of a target, with the `descriptions` of the settings that it has. */
+export async function readSettings(target) {
+  const kind = target.limit ? 'limit' : target.tenant == null ? 'queue' : 'tenant';
+  const [view, all] = await Promise.all([read('vez.v1.VezAdmin/GetSettings', target, 5_000), describeAll()]);
+  return { ...view, target, descriptions: all.filter(({ targets }) => targets.includes(kind)) };
+}
+
+/** The JSON names of a setting's field: `per_tenant.rate` is ['perTenant', 'rate']. */
+const pathOf = ({ name }) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase()).split('.');
+
+const optionOf = ({ name }) => '--' + name.replace(/^per_|_ms$/, '').replace(/[._]/g, '-');
+
+/** Returns the value of a setting in one layer, as the command line accepts it; undefined if it is not set. */
+function textOf(setting, layer) {
+  const value = pathOf(setting).reduce((part, field) => part?.[field], layer);
+  if (setting.type !== 'duration' || !number(value)) return value?.toString();
+  const [unit, size] = Object.entries(UNITS).find(([, each]) => value % each === 0);
+  return value / size + unit;
+}
+
+/** Returns a layer with only this setting. The broker checks the value. */
+function layerOf(setting, text) {
+  let value = setting.type === 'list' ? text.split(',').map(each => each.trim()) : text;
+  if (setting.type === 'duration' && text !== '0') {
+    const [, amount, unit] = text.match(/^(\d+) ?(ms|s|m|h|d)$/) ?? [];
+    if (!unit) throw new Error(`${setting.name}: expected a whole number with a unit, such as 500ms, 30s or 2h`);
+    value = amount * UNITS[unit];
+  }
+  return pathOf(setting).reduceRight((part, field) => ({ [field]: part }), value);
+}
+
+/** The settings of a target, except for scripts, with buttons to set and remove overrides. */
+export const settingsTable = view =>
+  table(
+    ['Setting', 'Value', ['Declared', 'optional'], ['Overridden', 'optional'], ['', 'figure']],
+    view.descriptions
+      .filter(({ type }) => type !== 'script')
+      .map(setting => ({
+        key: setting.name,
+        cells: [
+          [h('code', {}, setting.name), h('small', {}, setting.help.replaceAll('`', ''))],
+          h('strong', {}, textOf(setting, view.effective) ?? '–'),
+          h(view.hidden?.includes(setting.name) ? 's' : 'span', {}, textOf(setting, view.declared) ?? '–'),
+          textOf(setting, view.overridden) ?? '–',
+          [reset(view, setting), ' ', change(view, setting)],
+        ],
+      })),
+    { class: 'settings' },
+  );
+
+const change = ({ target, effective }, setting) =>
+  button('Change', {
+    isOwn: !setting.requiresGlobalAdmin,
+    name: `Change ${setting.name}`,
+    question: `Override ${setting.name} of ${nameOf(target)}?`,
+    details: 'An override takes precedence over the value that the application declares, until you reset it.',
+    fields: [
+      {
+        name: 'value',
+        label: setting.name,
+        value: textOf(setting, effective),
+        required: true,
+        hint: setting.type === 'duration' ? 'a duration such as 500ms, 30s or 2h' : setting.expected,
+      },
+    ],
+    command: ({ value }) => `${commandFor(target, 'set')} ${optionOf(setting)}=${argument(value)}`,
+    run: async ({ value }) => {
+      const view = await override(target, { settings: layerOf(setting, value.trim()) });
+      return `${setting.name} of ${nameOf(target)} is ${textOf(setting, view.effective)}.`;
+    },
+  });
+
+const reset = ({ target, declared, overridden }, setting) =>
+  textOf(setting, overridden) != null &&
+  button('Reset', {
+    isOwn: !setting.requiresGlobalAdmin,
+    name: `Reset ${setting.name}`,
+    question: `Reset ${setting.name} of ${nameOf(target)}?`,
+    details: `The override is removed, and the ${textOf(setting, declared) == null ? 'default' : 'declared value'} applies again.`,
+    command: () => `${commandFor(target, 'reset')} ${optionOf(setting)}`,
+    run: async () => {
+      await override(target, { clear: [setting.name] });
+      return `${setting.name} of ${nameOf(target)} is reset.`;
+    },
+  });
+
+/** For example "concurrency 3, rate 5": the settings that either layer sets. */
+const summary = (descriptions, { declared, overridden }) =>
+  descriptions
+    .map(setting => [setting.name, textOf(setting, overridden) ?? textOf(setting, declared)])
+    .filter(([, value]) => value != null)
+    .map(pair => pair.join(' '))
+    .join(', ');
+
+/** The page that lists the shared limits. */
+export async function limits() {
+  const [{ targets = [], nextPageToken }, { limits: levels = [] }, descriptions] = await Promise.all([
+    read('vez.v1.VezAdmin/ListSettings', { onlyLimits: true }, 5_000),
+    read('vez.v1.VezAdmin/ListSharedLimits', {}),
+    describeAll(),
+  ]);
+  const tokens = new Map(levels.map(level => [level.name, count(Math.floor(number(level.tokens)))]));
+  return [
+    title('Shared limits', ['Set one: ', h('code', {}, 'vez limit set NAME --rate 100/s')]),
+    targets.length > 0 &&
+      section(
+        'Limits with settings',
+        nextPageToken && `the first ${count(targets.length)}`,
+        table(
+          ['Shared limit', ['Settings', 'reason'], ['Tokens', 'figure']],
+          targets.map(view => {
+            const name = view.target.limit;
+            return {
+              key: name,
+              cells: [
+                h('a', { href: link('limits', name) }, name),
+                summary(descriptions, view),
+                tokens.get(name) ?? '–',
+              ],
+            };
+          }),
+        ),
+      ),
+  ];
+}
+
+/** The page of a shared limit, or of a prefix such as `customer:*`. */
+export async function limit(name) {
+  return [
+    title(name, 'A limit that tenants and queues share.'),
+    section('Settings', '', settingsTable(await readSettings({ limit: name }))),
+  ];
+}
 
 let preview = {};
 
-/** The queue whose messages get new keys because somebody has saved its script here. */
+/** The queue that is being rekeyed because somebody has saved its script here. */
 let rekeyed;
 
+/** The page with the settings and scripts of a queue. */
 export async function settings(queue) {
-  const prefixes = [
-    `queue.${queue}.`,
-    ...['concurrency', 'throttle', 'backlog', 'weight', 'paused'].map(each => `${each}.${queue}/`),
-  ];
-  const [state, explained, rekey, ...lists] = await Promise.all([
-    read('vez.v1.VezAdmin/GetQueue', { queue }, 5_000),
+  const [view, listed, descriptions, { pending }, rekey] = await Promise.all([
+    readSettings({ queue }),
+    read('vez.v1.VezAdmin/ListSettings', { queue }, 5_000),
+    describeAll(),
     read('vez.v1.VezAdmin/Explain', { queue, longestWaitFirst: true }),
     rekeyed === queue ? read('vez.v1.VezAdmin/GetRekeyProgress', { queue }) : {},
-    ...prefixes.map(prefix => read('fila.v1.FilaAdmin/ListConfig', { prefix }, 5_000)),
   ]);
-  const entries = new Map(lists.flatMap(list => list.entries ?? []).map(({ key, value }) => [key, value]));
-  const general = known(queue).map(each => ({ ...each, value: entries.get(each.key) }));
-  general.forEach(({ key }) => entries.delete(key));
-  const change = (key, rest) => changeSetting(key, { label: key, queue, pending: explained.pending, ...rest });
+  const tenants = (listed.targets ?? []).filter(({ target }) => target.tenant != null);
   return [
     title(
       `Settings of ${queue}`,
-      [h('a', { href: link('queues', queue) }, queue), ` has ${counted(explained.pending, 'waiting message')}.`],
-      await purgeQueue(queue, explained.pending),
+      [h('a', { href: link('queues', queue) }, queue), ` has ${counted(pending, 'pending message')}.`],
+      await purgeQueue(queue),
     ),
-    HOOKS.map(hook => script(queue, hook, state, explained.pending, rekey)),
-    section(
-      'Settings',
-      '',
-      table(
-        ['Setting', 'Value', ['From', 'reason'], ['', 'figure']],
-        [
-          { key: '', cells: ['Duration of a lease', duration(state.visibilityTimeoutMs), 'the queue', ''] },
-          ...general.map(({ key, label, value, standard, hint }) => ({
-            key,
-            cells: [
-              label,
-              value ?? standard,
-              value == null ? 'default' : h('code', {}, key),
-              change(key, { label, value, hint }),
-            ],
-          })),
-        ],
-      ),
-    ),
-    entries.size > 0 &&
+    section('Settings', '', settingsTable(view)),
+    tenants.length > 0 &&
       section(
-        'Settings of single tenants',
-        counted(entries.size, 'setting'),
+        'Tenants with their own settings',
+        listed.nextPageToken && `the first ${count(tenants.length)}`,
         table(
-          ['Setting', ['Value', 'reason'], ['', 'figure']],
-          [...entries].slice(0, 100).map(([key, value]) => ({
-            key,
-            cells: [h('code', {}, key), value, change(key, { value, hint: 'a new value' })],
+          ['Tenant', ['Settings', 'reason']],
+          tenants.map(each => ({
+            key: each.target.tenant,
+            cells: [
+              h('a', { href: link('queues', queue, 'tenants', each.target.tenant) }, each.target.tenant),
+              summary(descriptions, each),
+            ],
           })),
         ),
       ),
+    view.descriptions.filter(({ type }) => type === 'script').map(setting => script(view, setting, pending, rekey)),
   ].flat();
 }
 
-function script(queue, { hook, field, option, details }, state, pending, rekey) {
-  const source = state[field] ?? '';
-  const { state: condition, reason } = state.scripts?.find(each => each.function === hook) ?? {};
+function script(view, setting, pending, rekey) {
+  const { queue } = view.target;
+  const hook = setting.name;
+  const source = textOf(setting, view.effective) ?? '';
+  const { state: condition, reason } = view.scripts?.find(each => each.function === hook) ?? {};
   const isBroken = condition && condition !== 'SCRIPT_STATE_ACTIVE';
   const edited = () => document.getElementById(hook).value;
-  const isKey = hook === 'on_enqueue';
+  const isOnEnqueue = hook === 'on_enqueue';
   return section(
     hook,
-    details,
+    [setting.help, textOf(setting, view.overridden) != null && ' This script is an override.'],
     isBroken &&
       h(
         'p',
@@ -126,6 +206,7 @@ function script(queue, { hook, field, option, details }, state, pending, rekey) 
           'textarea',
           {
             id: hook,
+            'data-key': source, // Replaces the text area when the script changes.
             'aria-label': `Script ${hook}`,
             rows: Math.min(20, source.split('\n').length + 2),
             spellcheck: 'false',
@@ -139,12 +220,12 @@ function script(queue, { hook, field, option, details }, state, pending, rekey) 
       h(
         'div',
         { class: 'controls' },
-        isKey && h('button', { type: 'button', onclick: () => tryOut(queue, edited()) }, 'Preview'),
+        isOnEnqueue && h('button', { type: 'button', onclick: () => tryOut(queue, edited()) }, 'Preview'),
         button('Save', {
           isOwn: true,
           question: `Change the script ${hook} of ${queue}?`,
-          details: `${counted(pending, 'message')} wait in ${queue}.`,
-          fields: isKey
+          details: `${queue} has ${counted(pending, 'pending message')}. The script overrides the one that the application declares.`,
+          fields: isOnEnqueue
             ? [
                 {
                   name: 'rekey',
@@ -155,9 +236,9 @@ function script(queue, { hook, field, option, details }, state, pending, rekey) 
               ]
             : [],
           command: values =>
-            `vez queue update ${argument(queue)} ${option} @script.lua${values.rekey ? ' --rekey' : ''}`,
+            `${commandFor(view.target, 'set')} ${optionOf(setting)} @script.lua${values.rekey ? ' --rekey' : ''}`,
           run: async values => {
-            await call('vez.v1.VezAdmin/UpdateQueue', { queue, [field]: edited() });
+            await override(view.target, { settings: layerOf(setting, edited()) });
             if (values.rekey) {
               await call('vez.v1.VezAdmin/StartRekey', { queue });
               rekeyed = queue;
@@ -165,14 +246,15 @@ function script(queue, { hook, field, option, details }, state, pending, rekey) 
             return `${queue} uses the new script.`;
           },
         }),
+        reset(view, setting),
       ),
-    isKey && preview.queue === queue && decisions(preview),
-    isKey &&
+    isOnEnqueue && preview.queue === queue && decisions(preview),
+    isOnEnqueue &&
       rekey.id &&
       h(
         'p',
         {},
-        `${counted(rekey.changed, 'waiting message')} ${rekey.done ? 'got new keys' : 'have new keys so far'}${rekey.failed ? `; the script failed for ${count(rekey.failed)}` : ''}.`,
+        `${counted(rekey.changed, 'pending message')} rekeyed${rekey.done ? '' : ' so far'}${rekey.failed ? `; the script failed for ${count(rekey.failed)}` : ''}.`,
       ),
   );
 }
@@ -189,10 +271,8 @@ async function tryOut(queue, onEnqueueScript) {
 /** Shows what a script would change, by tenant. */
 function decisions({ problem, previews = [], depth }) {
   if (problem) return h('p', { class: 'alarm', role: 'alert' }, problem);
-  const text = keys =>
-    [keys.fairnessKey, number(keys.weight) > 1 && `weight ${keys.weight}`, ...(keys.throttleKeys ?? [])]
-      .filter(Boolean)
-      .join(', ');
+  const text = ({ tenant, weight, sharedLimits = [] }) =>
+    [tenant, number(weight) > 1 && `weight ${weight}`, ...sharedLimits].filter(Boolean).join(', ');
   const groups = [
     ...Map.groupBy(previews, each =>
       JSON.stringify([text(each.present), each.next ? text(each.next) : null, each.error ?? '']),
@@ -206,7 +286,7 @@ function decisions({ problem, previews = [], depth }) {
       {},
       previews.length
         ? `What it would decide about the first ${previews.length} of ${counted(depth, 'message')}. Nothing has changed yet.`
-        : 'The script is valid. No messages wait.',
+        : 'The script is valid. There are no pending messages.',
     ),
     previews.length > 0 &&
       table(

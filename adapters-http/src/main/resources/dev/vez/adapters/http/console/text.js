@@ -29,44 +29,47 @@ export const bytes = value =>
 
 export const time = ms => new Date(number(ms)).toLocaleString('sv');
 
-/** What a tenant waits for: the status of a fairness key from `Explain`. */
-export function reason(key) {
-  const limit = key.limit ?? {};
-  switch (key.reason?.replace('WAIT_REASON_', '')) {
+/** Says what a tenant does, without its name: for example "waits for its turn". */
+export function reason(status) {
+  switch (status.reason?.replace('WAIT_REASON_', '')) {
     case 'NO_MESSAGES':
-      return 'nothing';
+      return 'has no pending messages';
     case 'TURN':
-      return 'its turn';
+      return 'waits for its turn';
     case 'WORKER_TIME':
-      return 'others to use as much worker time';
-    case 'DELAY':
-      return 'the end of a delay';
-    case 'CONCURRENCY':
-      return `its own messages: at most ${count(key.concurrencyLimit)} may be in flight`;
-    case 'PAUSED':
-      return 'the end of its pause';
-    case 'KEY_RATE_LIMIT':
-      return 'its own rate limit';
-    case 'RATE_LIMIT':
-      return `the rate limit of ${key.throttleKey}`;
-    case 'THROTTLE_KEY_CONCURRENCY':
-      return `the messages of ${key.throttleKey}: at most ${count(limit.concurrencyLimit)} may be in flight`;
-    case 'THROTTLE_KEY_PAUSED':
-      return `the end of the pause of ${key.throttleKey}`;
+      return 'has used more than its share of worker time';
+    case 'SCHEDULED':
+      return 'has no message that is due';
+    case 'TENANT_CONCURRENCY':
+      return `is at its concurrency limit of ${count(status.concurrencyLimit)}`;
+    case 'TENANT_PAUSED':
+      return 'is paused';
+    case 'TENANT_RATE':
+      return 'is at its rate limit';
+    case 'SHARED_LIMIT_RATE':
+      return `waits for the shared limit ${status.sharedLimit} (rate)`;
+    case 'SHARED_LIMIT_CONCURRENCY':
+      return `waits for the shared limit ${status.sharedLimit} (concurrency ${count(status.limit?.concurrencyLimit)})`;
+    case 'SHARED_LIMIT_PAUSED':
+      return `waits for the shared limit ${status.sharedLimit} (paused)`;
     default:
-      return 'a reason that only newer versions know';
+      return 'waits for a reason that only newer versions know';
   }
 }
 
+/** Number of messages in a queue of `ListQueues`, or of a tenant of `Explain`. */
+export const depth = ({ pending, running, scheduled }) => number(pending) + number(running) + number(scheduled);
+
 /** For example "3 of 4". */
-export const inFlight = key =>
-  count(key.inFlight) + (number(key.concurrencyLimit) ? ` of ${count(key.concurrencyLimit)}` : '');
+export const running = status =>
+  count(status.running) + (number(status.concurrencyLimit) ? ` of ${count(status.concurrencyLimit)}` : '');
 
 /** When a tenant no longer waits for it, if that is known: for example ", in 2 s". */
-export const soon = key => (number(key.waitMs) >= 1_000 ? `, in ${duration(key.waitMs)}` : '');
+export const soon = status => (number(status.waitMs) >= 1_000 ? `, in ${duration(status.waitMs)}` : '');
 
-/** Whether a tenant waits for something else than other tenants. */
-export const isHeld = key => !['TURN', 'WORKER_TIME', 'NO_MESSAGES'].some(each => key.reason === 'WAIT_REASON_' + each);
+/** Whether a tenant waits for something other than other tenants. */
+export const isHeld = status =>
+  !['TURN', 'WORKER_TIME', 'NO_MESSAGES'].some(each => status.reason === 'WAIT_REASON_' + each);
 
 const LIMIT_SHOWN_MS = 10_000;
 const limited = new Map();
@@ -75,14 +78,14 @@ const limited = new Map();
  * Returns the status of a tenant with a reason that can be read. A tenant that uses up a limit waits for it many times a
  * second, and for its turn in between. So the limit remains the reason for ten seconds.
  */
-export function steady(queue, key) {
+export function steady(queue, status) {
   const now = Date.now();
   for (const [id, { until }] of limited) if (until < now) limited.delete(id);
-  const id = `${queue}/${key.key}`;
-  if (/LIMIT|CONCURRENCY/.test(key.reason)) limited.set(id, { until: now + LIMIT_SHOWN_MS, ...key });
-  if (isHeld(key) || !limited.has(id)) return key;
-  const { reason, throttleKey, limit } = limited.get(id);
-  return { ...key, reason, throttleKey, limit };
+  const id = `${queue}/${status.tenant}`;
+  if (/RATE|CONCURRENCY/.test(status.reason)) limited.set(id, { until: now + LIMIT_SHOWN_MS, ...status });
+  if (isHeld(status) || !limited.has(id)) return status;
+  const { reason, sharedLimit, limit } = limited.get(id);
+  return { ...status, reason, sharedLimit, limit };
 }
 
 const DEAD_LETTERS = '.dlq';
