@@ -1,15 +1,26 @@
 package dev.vez.adapters.grpc;
 
+import static dev.vez.protos.vez.v1.MessageState.MESSAGE_STATE_RETRYING;
+import static dev.vez.protos.vez.v1.MessageState.MESSAGE_STATE_SCHEDULED;
+import static dev.vez.protos.vez.v1.MessageState.MESSAGE_STATE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.adapters.grpc.codec.Failure;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.api.QueueSummary;
+import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
+import dev.vez.protos.vez.v1.MessageState;
+import dev.vez.protos.vez.v1.PeekMessagesRequest;
+import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.Permission;
 import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.SetPermissionsRequest;
@@ -71,6 +82,40 @@ class VezAdminTest {
                 .setRate(2)
                 .setBurst(3)
                 .build());
+  }
+
+  @Test
+  void shouldTellRetryingFromScheduledMessages() {
+    server.access.maintenance.peeked = new PeekedMessages(List.of(delayed(0), delayed(2)), "");
+
+    assertThat(peek(MESSAGE_STATE_UNSPECIFIED))
+        .containsExactly(MESSAGE_STATE_SCHEDULED, MESSAGE_STATE_RETRYING);
+    assertThat(peek(MESSAGE_STATE_SCHEDULED)).containsExactly(MESSAGE_STATE_SCHEDULED);
+    assertThat(peek(MESSAGE_STATE_RETRYING)).containsExactly(MESSAGE_STATE_RETRYING);
+  }
+
+  private static PeekedMessages.PeekedMessage delayed(int attempts) {
+    MessageMetadata message =
+        new MessageMetadata(
+            Deliveries.id(1), new MessagePosition(1, 0), 1, List.of(), attempts, 0, 0, 0);
+    return new PeekedMessages.PeekedMessage(
+        dev.vez.domain.message.MessageState.DELAYED,
+        "acme",
+        message,
+        new MessageContent(Bytes.EMPTY),
+        0,
+        1_000,
+        -1,
+        null);
+  }
+
+  private List<MessageState> peek(MessageState state) {
+    return client
+        .peekMessages(PeekMessagesRequest.newBuilder().setQueue("orders").setState(state).build())
+        .getMessagesList()
+        .stream()
+        .map(PeekedMessage::getState)
+        .toList();
   }
 
   @Test
