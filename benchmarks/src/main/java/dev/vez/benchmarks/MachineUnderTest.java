@@ -3,16 +3,16 @@ package dev.vez.benchmarks;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.GrantCredit;
-import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.id.ConsumerId;
@@ -53,25 +53,20 @@ final class MachineUnderTest {
 
   MachineUnderTest() {
     apply(List.of(new BecomeLeader(GroupSettings.DEFAULT, 1)));
-    queue =
-        apply(List.of(new CreateQueue(NAME, QueueConfig.DEFAULT))).outcomes().stream()
-            .map(outcome -> ((CreateQueue.Created) outcome).id())
-            .findFirst()
-            .orElseThrow();
+    declare(Target.ofQueue(NAME), Settings.NONE);
+    queue = machine.queries().catalogue().queue(NAME).orElseThrow().id();
   }
 
-  /** Sets an entry of the runtime configuration. */
-  void configure(ParsedConfigEntry entry) {
-    apply(List.of(new SetConfig("key", "value", entry, ConfigLimits.DEFAULT)));
+  /** Declares the settings of a target. */
+  void declare(Target target, Settings settings) {
+    apply(
+        List.of(
+            new ChangeSettings(SettingsChange.declare(target, settings), ConfigLimits.DEFAULT)));
   }
 
-  /**
-   * Sets what fairness keys share equally.
-   *
-   * @param unit {@link KeySetting#BY_MESSAGES} or {@link KeySetting#BY_TIME}
-   */
-  void fairBy(long unit) {
-    configure(new ParsedConfigEntry.OfKey(NAME, KeySetting.EACH_KEY, KeySetting.FAIR_BY, unit));
+  /** Sets what fairness keys share equally: {@code messages} or {@code time}. */
+  void fairBy(String unit) {
+    declare(Target.ofQueue(NAME), Settings.of(Setting.FAIR_BY, unit));
   }
 
   /** Enqueues a message of 1 KiB for each element. */

@@ -1,7 +1,6 @@
 package dev.vez.benchmarks;
 
 import dev.vez.benchmarks.MachineUnderTest.MessageKeys;
-import dev.vez.domain.config.KeySetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +51,7 @@ public class QueueMachineBenchmark {
   @Setup(Level.Trial)
   public void setUp() {
     machine = new MachineUnderTest();
-    machine.fairBy(KeySetting.FAIR_BY.parse(fairBy));
+    machine.fairBy(fairBy);
     names = new MessageKeys[keys];
     for (int key = 0; key < keys; key++) {
       names[key] = new MessageKeys("tenant-" + key, List.of());

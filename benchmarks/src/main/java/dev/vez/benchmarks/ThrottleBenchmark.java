@@ -1,7 +1,9 @@
 package dev.vez.benchmarks;
 
 import dev.vez.benchmarks.MachineUnderTest.MessageKeys;
-import dev.vez.domain.config.ParsedConfigEntry;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -90,8 +92,9 @@ public class ThrottleBenchmark {
 
   private void setBuckets(MessageKeys[] keys, long rateMicros, long burstMicros) {
     for (MessageKeys key : keys) {
-      machine.configure(
-          new ParsedConfigEntry.Bucket(key.throttle().getFirst(), rateMicros, burstMicros));
+      machine.declare(
+          Target.ofLimit(key.throttle().getFirst()),
+          Settings.of(Setting.RATE, rateMicros).with(Setting.BURST, burstMicros));
     }
   }
 

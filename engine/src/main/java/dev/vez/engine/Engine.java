@@ -22,6 +22,7 @@ import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.monitoring.NodeMonitor;
@@ -162,6 +163,11 @@ public final class Engine {
         : parts.cluster.transferLeadership(options.drainMillis());
   }
 
+  /** API for settings. In a cluster, the leader must execute the calls. */
+  public SettingsAdmin settings() {
+    return parts.admin.settings();
+  }
+
   /** API for the runtime configuration. In a cluster, the leader must execute changes. */
   public ConfigAdmin config() {
     return parts.admin.config();
@@ -195,6 +201,7 @@ public final class Engine {
                 messaging(),
                 admin(),
                 maintenance(),
+                settings(),
                 config(),
                 parts.admin.checkpoints(),
                 clusterAdmin(),

@@ -2,8 +2,9 @@ package dev.vez.engine;
 
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
@@ -25,6 +26,7 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
@@ -205,18 +207,13 @@ public final class TestNode {
 
   /** Creates a queue with declared settings. */
   public String createQueue(String name, Settings settings) {
-    return accepted(
-        engine
-            .admin()
-            .createQueue(
-                new NewQueue(
-                    name,
-                    settings.text(Setting.ON_ENQUEUE),
-                    settings.text(Setting.ON_FAILURE),
-                    settings.number(Setting.VISIBILITY_TIMEOUT),
-                    false,
-                    "",
-                    settings.without(Setting.ON_ENQUEUE).without(Setting.ON_FAILURE))));
+    accepted(change(SettingsChange.declare(Target.ofQueue(name), settings)));
+    return name;
+  }
+
+  /** Declares or overrides settings. */
+  public CompletionStage<Result<SettingsAdmin.View>> change(SettingsChange change) {
+    return engine.settings().change(change, /* isDryRun= */ false);
   }
 
   public String createQueue(String name, String onEnqueueScript) {

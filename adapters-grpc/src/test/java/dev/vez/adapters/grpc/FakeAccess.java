@@ -9,6 +9,7 @@ import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -100,6 +101,11 @@ public final class FakeAccess implements Authentication, UseCases {
   @Override
   public QueueMaintenance maintenance(Caller caller) {
     return maintenance;
+  }
+
+  @Override
+  public SettingsAdmin settings(Caller caller) {
+    return new FakeSettingsAdmin();
   }
 
   @Override

@@ -1,12 +1,10 @@
 package dev.vez.adapters.grpc;
 
-import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueAdmin;
-import dev.vez.ports.api.QueueDetails;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
@@ -31,7 +29,6 @@ final class FakeQueueAdmin implements QueueAdmin {
   volatile QueueStats stats =
       new QueueStats(new QueueSummary("orders", 0, 0, 0, 0, 1), 0, 1, 1, List.of(), List.of());
   volatile Supplier<CompletionStage<Result<Long>>> onRedrive = () -> answer(7L);
-  volatile QueueDetails details = new QueueDetails(QueueConfig.DEFAULT, List.of());
   volatile DeliveryStatus status =
       new DeliveryStatus(DeliveryStatus.State.NO_CONSUMER, 0, 0, 0, 0, List.of(), List.of());
   private volatile @Nullable Rejection rejection;
@@ -71,11 +68,6 @@ final class FakeQueueAdmin implements QueueAdmin {
   @Override
   public CompletionStage<Result<Explanation>> explainLongestWaits(String queue) {
     return explain(queue, null);
-  }
-
-  @Override
-  public CompletionStage<Result<QueueDetails>> queueDetails(String queue) {
-    return answer(details);
   }
 
   @Override

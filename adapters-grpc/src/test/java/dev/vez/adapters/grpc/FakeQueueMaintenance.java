@@ -5,7 +5,6 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.result.Done;
@@ -43,17 +42,6 @@ public final class FakeQueueMaintenance implements QueueMaintenance {
   public CompletionStage<Result<Long>> purge(Purge purge) {
     requests.add(purge);
     return CompletableFuture.completedStage(Result.accepted(7L));
-  }
-
-  @Override
-  public CompletionStage<Result<Done>> updateQueue(QueueUpdate update) {
-    requests.add(update);
-    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
-  }
-
-  @Override
-  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
-    return CompletableFuture.completedStage(Result.accepted(Done.INSTANCE));
   }
 
   @Override

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.NewQueue;
-import dev.vez.ports.api.QueueDetails;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueStats.KeyStats;
 import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
-import dev.vez.ports.api.ScriptStatus;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Rejection.QueueAlreadyExists;
 import dev.vez.ports.result.Rejection.QueueNotFound;
@@ -42,10 +40,6 @@ import dev.vez.protos.fila.v1.RevokeApiKeyRequest;
 import dev.vez.protos.fila.v1.SetAclRequest;
 import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.fila.v1.SetConfigResponse;
-import dev.vez.protos.vez.v1.GetQueueRequest;
-import dev.vez.protos.vez.v1.GetQueueResponse;
-import dev.vez.protos.vez.v1.QueueScript;
-import dev.vez.protos.vez.v1.ScriptState;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.Status;
 import java.util.List;
@@ -237,32 +231,6 @@ class FilaAdminTest {
                 .addPerKeyStats(key("b", 3, -1, 2))
                 .addPerKeyStats(key("a", 2, 5, 1))
                 .build());
-  }
-
-  @Test
-  void shouldShowTheConfigurationOfAQueueAndTheStateOfItsScripts() {
-    server.admin.details =
-        new QueueDetails(
-            new dev.vez.domain.config.QueueConfig("return 1", "return 2", 3_000),
-            Stream.of(ScriptStatus.State.values())
-                .map(state -> new ScriptStatus("on_enqueue", state, "line 1: no"))
-                .toList());
-    VezAdminGrpc.VezAdminBlockingStub vez = VezAdminGrpc.newBlockingStub(server.connect());
-
-    GetQueueResponse response =
-        vez.getQueue(GetQueueRequest.newBuilder().setQueue("orders").build());
-
-    assertThat(response.getOnEnqueueScript()).isEqualTo("return 1");
-    assertThat(response.getOnFailureScript()).isEqualTo("return 2");
-    assertThat(response.getVisibilityTimeoutMs()).isEqualTo(3_000);
-    assertThat(response.getScriptsList())
-        .allMatch(script -> script.getFunction().equals("on_enqueue"))
-        .allMatch(script -> script.getReason().equals("line 1: no"))
-        .extracting(QueueScript::getState)
-        .containsExactly(
-            ScriptState.SCRIPT_STATE_ACTIVE,
-            ScriptState.SCRIPT_STATE_BROKEN,
-            ScriptState.SCRIPT_STATE_OFF);
   }
 
   @Test

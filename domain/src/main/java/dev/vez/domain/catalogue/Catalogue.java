@@ -1,21 +1,20 @@
 package dev.vez.domain.catalogue;
 
+import dev.vez.domain.catalogue.ConfigUsage.Size;
 import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.CatalogueCommand;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.CreateApiKey;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.command.RequireAuthentication;
 import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.command.UpdateQueue;
-import dev.vez.domain.config.ParsedConfigEntry;
-import dev.vez.domain.config.QueueConfig;
-import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.ApiKeyRecord;
@@ -24,6 +23,7 @@ import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.statemachine.DigestSum;
 import dev.vez.domain.statemachine.EntryContext;
@@ -31,17 +31,15 @@ import dev.vez.domain.statemachine.MutationBatch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The queues by name, the runtime configuration, the API keys, and the cluster members. A part of
- * the group's state machine: what a command changes in the queues and limits of the group has
- * changed when the next command is applied.
+ * The queues by name, the settings, the runtime configuration, the API keys, and the cluster
+ * members. A part of the group's state machine: what a command changes in the queues and limits of
+ * the group has changed when the next command is applied.
  */
 public final class Catalogue {
 
@@ -53,7 +51,9 @@ public final class Catalogue {
   private final Supplier<DigestSum> sum;
   private final Consumer<CatalogueChange> group;
   private final TreeMap<String, CatalogueRecord> byName = new TreeMap<>();
-  private final RuntimeConfig config = new RuntimeConfig();
+  private final TreeMap<String, ConfigRecord> config = new TreeMap<>();
+  private final SettingsTable settings = new SettingsTable();
+  private final ConfigUsage usage = new ConfigUsage();
   private final ClusterMembers members;
   private final ApiKeys apiKeys;
 
@@ -79,7 +79,12 @@ public final class Catalogue {
   /** Restores the catalogue from the store. */
   public void restore(StateReader reader) {
     reader.scan(RecordKey.Type.CATALOGUE, record -> put((CatalogueRecord) record));
-    reader.scan(RecordKey.Type.CONFIG, record -> config.put((ConfigRecord) record));
+    reader.scan(
+        RecordKey.Type.CONFIG,
+        record -> config.put(((ConfigRecord) record).name(), (ConfigRecord) record));
+    reader.scan(RecordKey.Type.SETTINGS, record -> settings.put((SettingsRecord) record));
+    config.values().forEach(record -> usage.add("", Size.of(record)));
+    settings.all().forEach(record -> usage.add(record.clientId(), Size.of(record)));
     reader.scan(RecordKey.Type.MEMBER, record -> members.restore((MemberRecord) record));
     reader.scan(RecordKey.Type.API_KEY, record -> apiKeys.restore((ApiKeyRecord) record));
     reader.scan(RecordKey.Type.AUTHENTICATION, _ -> apiKeys.restoreRequired());
@@ -100,7 +105,12 @@ public final class Catalogue {
    * entries.
    */
   public Collection<ConfigRecord> config() {
-    return config.all();
+    return Collections.unmodifiableCollection(config.values());
+  }
+
+  /** Returns the settings, ordered by target. This is a view: read it only between entries. */
+  public Collection<SettingsRecord> settings() {
+    return settings.all();
   }
 
   /**
@@ -124,9 +134,8 @@ public final class Catalogue {
   /** Executes a command. */
   public CommandOutcome run(CatalogueCommand command) {
     return switch (command) {
-      case CreateQueue c -> create(c);
+      case ChangeSettings c -> change(c.change(), c.limits());
       case DeleteQueue c -> delete(c);
-      case UpdateQueue c -> update(c);
       case SetConfig c -> set(c);
       case AddMember c -> members.add(c, sum.get());
       case RemoveMember c -> members.remove(c, sum.get());
@@ -137,57 +146,85 @@ public final class Catalogue {
     };
   }
 
-  // Queues
+  // Queues and settings
 
-  private CreateQueue.Outcome create(CreateQueue command) {
-    String name = command.name();
-    if (byName.containsKey(name)) {
-      return new CreateQueue.NameTaken(name);
+  private ChangeSettings.Outcome change(SettingsChange change, ConfigLimits limits) {
+    Target target = change.target();
+    CatalogueRecord queue = byName.get(target.queue());
+    if (queue == null && change.requiresQueue()) {
+      return new CommandOutcome.QueueNotFound();
     }
+    if (queue != null && change.mode() == SettingsChange.Mode.CREATE) {
+      return new ChangeSettings.NameTaken();
+    }
+    SettingsRecord before = settings.of(target);
+    SettingsRecord after = before.with(change);
+    SetConfig.LimitReached full =
+        usage.check(
+            change.isRestricted() ? after.clientId() : "",
+            Size.of(after).minus(Size.of(before)),
+            limits);
+    if (full != null) {
+      return full;
+    }
+    write(before, after);
+    settings.apply(change, queue == null ? QueueId.NONE : queue.id()).forEach(group);
+    if (queue == null && change.createsQueue()) {
+      create(target.queue(), change.clientId());
+    }
+    return new ChangeSettings.Changed(after, settings.of(target.parent()));
+  }
+
+  /** Writes settings, unless they are the same. */
+  private void write(SettingsRecord before, SettingsRecord after) {
+    if (after.equals(before)) {
+      return;
+    }
+    Digest earlier = before.isEmpty() ? Digest.ZERO : changes.hashOf(before);
+    if (after.isEmpty()) {
+      changes.removeReplaced(sum.get(), earlier, after.key());
+    } else {
+      changes.replace(sum.get(), earlier, after);
+    }
+    usage.add(before.clientId(), Size.ZERO.minus(Size.of(before)));
+    usage.add(after.clientId(), Size.of(after));
+  }
+
+  private void create(String name, String clientId) {
     CatalogueRecord partner = byName.get(partnerOf(name));
-    CatalogueRecord queue = add(name, command.config());
+    CatalogueRecord queue = add(name, clientId);
     if (isDeadLetterName(name)) {
       host(queue, QueueId.NONE);
       if (partner != null) {
         group.accept(new CatalogueChange.LinkDeadLetters(partner.id(), queue.id()));
       }
-      return new CreateQueue.Created(queue.id());
+      return;
     }
     if (partner == null) {
-      partner = add(partnerOf(name), QueueConfig.DEFAULT.ofClient(command.config().clientId()));
+      partner = add(partnerOf(name), clientId);
       host(partner, QueueId.NONE);
     }
     host(queue, partner.id());
-    return new CreateQueue.Created(queue.id());
   }
 
-  private CatalogueRecord add(String name, QueueConfig config) {
-    CatalogueRecord record = new CatalogueRecord(name, entry.nextQueueId(), config);
+  private CatalogueRecord add(String name, String clientId) {
+    CatalogueRecord record = new CatalogueRecord(name, entry.nextQueueId(), clientId);
     changes.put(sum.get(), record);
     put(record);
     return record;
   }
 
-  /** Creates a queue in the group, with the settings that the configuration already has for it. */
+  /** Creates a queue in the group, with the settings that exist for its name. */
   private void host(CatalogueRecord queue, QueueId deadLetters) {
     group.accept(
         new CatalogueChange.CreateQueue(
             new QueueRecord(
-                queue.id(), settingsOf(queue), deadLetters, queue.config().clientId(), List.of())));
-    List<CatalogueChange.KeyValue> settings = config.keySettings(queue.name());
-    if (!settings.isEmpty()) {
-      group.accept(new CatalogueChange.SetKeySettings(queue.id(), settings));
-    }
-  }
-
-  private Settings settingsOf(CatalogueRecord queue) {
-    Settings settings =
-        queue
-            .config()
-            .settings()
-            .with(Setting.VISIBILITY_TIMEOUT, queue.config().visibilityTimeoutMillis());
-    int maxAttempts = config.maxAttempts(queue.name());
-    return maxAttempts < 0 ? settings : settings.with(Setting.MAX_ATTEMPTS, maxAttempts);
+                queue.id(),
+                settings.ofQueue(queue.name()),
+                deadLetters,
+                queue.clientId(),
+                List.of())));
+    settings.ofNewQueue(queue.name(), queue.id()).forEach(group);
   }
 
   private DeleteQueue.Outcome delete(DeleteQueue command) {
@@ -207,62 +244,12 @@ public final class Catalogue {
   private void remove(CatalogueRecord record) {
     changes.remove(sum.get(), record);
     byName.remove(record.name());
-    if (!record.config().clientId().isEmpty()) {
-      // The client could otherwise fill the configuration, which others need, too.
-      config.setByAdminsOf(record.name()).forEach(this::remove);
+    for (SettingsRecord before : settings.withTenants(record.name())) {
+      SettingsRecord after = before.afterDeletion(!record.clientId().isEmpty());
+      write(before, after);
+      settings.put(after);
     }
     group.accept(new CatalogueChange.DeleteQueue(record.id()));
-  }
-
-  private UpdateQueue.Outcome update(UpdateQueue command) {
-    CatalogueRecord record = byName.get(command.name());
-    if (record == null) {
-      return new CommandOutcome.QueueNotFound();
-    }
-    Optional<SetConfig.LimitReached.Limit> exceeded = exceededBy(command);
-    if (exceeded.isPresent()) {
-      return new SetConfig.LimitReached(exceeded.get());
-    }
-    command.entries().forEach(this::apply);
-    QueueConfig earlier = record.config();
-    String onEnqueue =
-        Objects.requireNonNullElse(command.onEnqueueScript(), earlier.onEnqueueScript());
-    String onFailure =
-        Objects.requireNonNullElse(command.onFailureScript(), earlier.onFailureScript());
-    boolean isAnyNew = command.onEnqueueScript() != null || command.onFailureScript() != null;
-    boolean isAnyKept =
-        (command.onEnqueueScript() == null && !onEnqueue.isEmpty())
-            || (command.onFailureScript() == null && !onFailure.isEmpty());
-    long visibilityTimeoutMillis =
-        command.visibilityTimeoutMillis() == 0
-            ? earlier.visibilityTimeoutMillis()
-            : command.visibilityTimeoutMillis();
-    CatalogueRecord changed =
-        new CatalogueRecord(
-            record.name(),
-            record.id(),
-            new QueueConfig(
-                onEnqueue,
-                onFailure,
-                visibilityTimeoutMillis,
-                (isAnyNew && command.isRestricted()) || (isAnyKept && earlier.isRestricted()),
-                earlier.clientId(),
-                earlier.settings()));
-    changes.replace(sum.get(), changes.hashOf(record), changed);
-    put(changed);
-    group.accept(new CatalogueChange.SetQueueSettings(record.id(), settingsOf(changed)));
-    return new UpdateQueue.Updated();
-  }
-
-  /** Returns the limit that the entries of an update would exceed, if any. */
-  private Optional<SetConfig.LimitReached.Limit> exceededBy(UpdateQueue command) {
-    return command.entries().isEmpty()
-        ? Optional.empty()
-        : config.exceededBy(
-            command.entries().stream()
-                .map(entry -> new ConfigRecord(entry.key(), entry.value()))
-                .toList(),
-            command.entries().getFirst().limits());
   }
 
   private void put(CatalogueRecord record) {
@@ -283,40 +270,23 @@ public final class Catalogue {
   // Configuration
 
   private SetConfig.Outcome set(SetConfig command) {
-    Optional<SetConfig.LimitReached.Limit> exceeded =
-        command.value().isEmpty()
-            ? Optional.empty()
-            : config.exceededBy(
-                List.of(new ConfigRecord(command.key(), command.value())), command.limits());
-    if (exceeded.isPresent()) {
-      return new SetConfig.LimitReached(exceeded.get());
+    ConfigRecord before = config.get(command.key());
+    ConfigRecord after =
+        command.value().isEmpty() ? null : new ConfigRecord(command.key(), command.value());
+    Size growth = Size.of(after).minus(Size.of(before));
+    SetConfig.LimitReached full = usage.check("", growth, command.limits());
+    if (full != null) {
+      return full;
     }
-    apply(command);
+    usage.add("", growth);
+    if (after != null) {
+      changes.replace(sum.get(), before == null ? Digest.ZERO : changes.hashOf(before), after);
+      config.put(after.name(), after);
+    } else if (before != null) {
+      changes.remove(sum.get(), before);
+      config.remove(before.name());
+    }
+    CatalogueChange.SetGroupSetting.of(command).ifPresent(group);
     return new SetConfig.Changed();
-  }
-
-  /** Sets or removes an entry. The caller has checked the limits. */
-  private void apply(SetConfig command) {
-    @Nullable ConfigRecord earlier = config.find(command.key()).orElse(null);
-    if (!command.value().isEmpty()) {
-      ConfigRecord record = new ConfigRecord(command.key(), command.value());
-      changes.replace(sum.get(), earlier == null ? Digest.ZERO : changes.hashOf(earlier), record);
-      config.put(record);
-    } else if (earlier != null) {
-      remove(earlier);
-    }
-    ConfigChanges.of(command, name -> queue(name).map(CatalogueRecord::id)).forEach(group);
-    if (command.meaning() instanceof ParsedConfigEntry.MaxAttempts(var name, _)) {
-      queue(name)
-          .ifPresent(
-              queue ->
-                  group.accept(
-                      new CatalogueChange.SetQueueSettings(queue.id(), settingsOf(queue))));
-    }
-  }
-
-  private void remove(ConfigRecord record) {
-    changes.remove(sum.get(), record);
-    config.remove(record.name());
   }
 }

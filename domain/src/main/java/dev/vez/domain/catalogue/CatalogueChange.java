@@ -1,13 +1,16 @@
 package dev.vez.domain.catalogue;
 
+import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.DynamicGroupSetting;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.QueueRecord;
 import java.util.List;
+import java.util.Optional;
 
 /** A change that a command for the catalogue causes in the queues and limits of the group. */
 public sealed interface CatalogueChange {
@@ -40,6 +43,16 @@ public sealed interface CatalogueChange {
     public SetGroupSetting {
       setting.checked(value);
     }
+
+    /** Returns the change that an entry of the runtime configuration causes, if any. */
+    public static Optional<CatalogueChange> of(SetConfig entry) {
+      String text = entry.value().strip();
+      return Optional.ofNullable(DynamicGroupSetting.find(entry.key()))
+          .map(
+              it ->
+                  new SetGroupSetting(
+                      it, text.isEmpty() ? it.defaultValue() : Long.parseLong(text)));
+    }
   }
 
   /**
@@ -56,14 +69,11 @@ public sealed interface CatalogueChange {
   /**
    * A setting of a fairness key.
    *
-   * @param fairnessKey the key, or {@link KeySetting#EACH_KEY}
-   * @param value a valid value, or {@link KeySetting#UNSET}
+   * @param fairnessKey the key, or {@link KeySettings#EACH_KEY}
+   * @param value see {@link KeySettings#get}. Removing {@link Setting#PAUSED} also ends a pause
+   *     that a worker or script began
    */
-  record KeyValue(String fairnessKey, KeySetting setting, long value) {
-    public KeyValue {
-      setting.checked(value);
-    }
-  }
+  record KeyValue(String fairnessKey, Setting setting, long value) {}
 
   /** Deletes a queue with all its messages. */
   record DeleteQueue(QueueId queue) implements CatalogueChange {}
@@ -85,6 +95,9 @@ public sealed interface CatalogueChange {
     }
   }
 
+  /** Ends the pause of a throttle key that a worker or script began, if there is one. */
+  record EndPause(String throttleKey) implements CatalogueChange {}
+
   /** Removes a token bucket, if it exists. */
   record RemoveBucket(String throttleKey) implements CatalogueChange {}
 
@@ -92,14 +105,14 @@ public sealed interface CatalogueChange {
    * Limits the number of messages in flight with a throttle key.
    *
    * @param throttleKey the key, not empty
-   * @param max 0 to 1,000,000, or {@link KeySetting#UNSET} to remove the limit
+   * @param max 0 to 1,000,000, or {@link Setting#UNSET} to remove the limit
    */
   record SetConcurrency(String throttleKey, long max) implements CatalogueChange {
     public SetConcurrency {
       if (throttleKey.isEmpty()) {
         throw new IllegalArgumentException("Expected a throttle key, but got an empty one");
       }
-      KeySetting.CONCURRENCY.checked(max);
+      Setting.CONCURRENCY.checked(max);
     }
   }
 }

@@ -1,15 +1,18 @@
 package dev.vez.domain.codec;
 
 import dev.vez.domain.access.Grant;
-import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.CatalogueRecord;
+import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.Sweep;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,24 +23,60 @@ final class CatalogueCodec {
   private CatalogueCodec() {}
 
   static void write(CatalogueRecord r, FieldWriter out) {
-    out.position(1, r.id().index(), r.id().ordinal());
-    write(r.config(), out);
-  }
-
-  static void write(QueueConfig config, FieldWriter out) {
-    out.text(4, config.onEnqueueScript()).text(5, config.onFailureScript());
-    out.number(6, config.visibilityTimeoutMillis());
-    out.flag(8, config.isRestricted()).text(9, config.clientId());
-    write(10, config.settings(), out);
+    out.position(1, r.id().index(), r.id().ordinal()).text(3, r.clientId());
   }
 
   static CatalogueRecord readEntry(String name, FieldReader in) {
-    return new CatalogueRecord(name, in.position(1, QueueId::new), readConfig(in));
+    return new CatalogueRecord(name, in.position(1, QueueId::new), in.text(3));
   }
 
-  static QueueConfig readConfig(FieldReader in) {
-    return new QueueConfig(
-        in.text(4), in.text(5), in.number(6), in.flag(8), in.text(9), readSettings(10, in));
+  static void write(SettingsRecord r, FieldWriter out) {
+    write(2, r.declared().values(), out);
+    writeNumbers(4, r.declared().restricted(), out);
+    write(6, r.overridden().values(), out);
+    writeNumbers(8, r.overridden().restricted(), out);
+    for (ConfigRecord text : r.texts()) {
+      int start = out.begin(10);
+      out.text(1, text.name()).text(2, text.value()).endElement(start);
+    }
+    out.text(12, r.clientId());
+  }
+
+  static SettingsRecord readLayers(Target target, FieldReader in) {
+    return new SettingsRecord(
+        target,
+        new SettingsRecord.Layer(readSettings(2, in), readNumbers(4, in)),
+        new SettingsRecord.Layer(readSettings(6, in), readNumbers(8, in)),
+        in.messages(10, text -> new ConfigRecord(text.text(1), text.text(2))),
+        in.text(12));
+  }
+
+  static void write(SettingsChange change, FieldWriter out) {
+    out.text(1, change.target().queue()).text(2, change.target().key());
+    write(4, change.settings(), out.number(3, change.mode().number()));
+    writeNumbers(5, change.clear(), out);
+    out.text(6, change.text()).text(7, change.clientId());
+  }
+
+  static SettingsChange readChange(FieldReader in) {
+    return new SettingsChange(
+        new Target(in.text(1), in.text(2)),
+        in.constant(3, SettingsChange.Mode.values(), SettingsChange.Mode::number),
+        readSettings(4, in),
+        readNumbers(5, in),
+        in.text(6),
+        in.text(7));
+  }
+
+  private static void writeNumbers(int field, List<Setting> settings, FieldWriter out) {
+    for (Setting setting : settings) {
+      int start = out.begin(field);
+      out.number(1, setting.number()).endElement(start);
+    }
+  }
+
+  private static List<Setting> readNumbers(int field, FieldReader in) {
+    return in.messages(field, element -> Setting.of(element.integer(1)));
   }
 
   /** Writes each setting as an element with its number and its value. */

@@ -7,9 +7,9 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CatalogueCommand;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.EnqueueMessages;
@@ -33,11 +33,7 @@ import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.command.UpdateQueue;
 import dev.vez.domain.config.ConfigLimits;
-import dev.vez.domain.config.DynamicGroupSetting;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -53,7 +49,6 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.record.QueueRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -218,26 +213,16 @@ public final class CommandCodec {
 
   private static void write(CatalogueCommand command, FieldWriter out) {
     switch (command) {
-      case CreateQueue(var name, var config) -> {
-        int content = out.number(1, 20).text(2, name).begin(3);
-        CatalogueCodec.write(config, out);
-        out.end(content);
-      }
       case DeleteQueue(var name) -> out.number(1, 21).text(2, name);
-      case UpdateQueue c -> {
-        out.number(1, 22).text(2, c.name());
-        out.optional(3, c.onEnqueueScript()).optional(4, c.onFailureScript());
-        out.number(5, c.visibilityTimeoutMillis()).flag(6, c.isRestricted());
-        for (SetConfig entry : c.entries()) {
-          int element = out.begin(7);
-          write(entry, out);
-          out.endElement(element);
-        }
-      }
-      case SetConfig c -> {
-        int content = out.number(1, 23).begin(2);
-        write(c, out);
+      case ChangeSettings(var change, var limits) -> {
+        int content = out.number(1, 22).begin(2);
+        CatalogueCodec.write(change, out);
         out.end(content);
+        out.number(4, limits.entriesMax()).number(5, limits.bytesMax());
+      }
+      case SetConfig(var key, var value, var limits) -> {
+        out.number(1, 23).text(2, key).text(3, value);
+        out.number(4, limits.entriesMax()).number(5, limits.bytesMax());
       }
       case AddMember(var member) -> {
         int content = out.number(1, 24).number(2, member.nodeId()).begin(3);
@@ -321,17 +306,9 @@ public final class CommandCodec {
               in.number(13, EnqueueMessages.UNLIMITED));
       case 18 -> new CancelMessages(queue(in), in.texts(4));
       case 19 -> new StopJob(queue(in), message(in), in.flag(6));
-      case 20 -> new CreateQueue(in.text(2), in.message(3, CatalogueCodec::readConfig));
       case 21 -> new DeleteQueue(in.text(2));
-      case 22 ->
-          new UpdateQueue(
-              in.text(2),
-              in.optional(3),
-              in.optional(4),
-              in.number(5),
-              in.flag(6),
-              in.messages(7, CommandCodec::readConfigEntry));
-      case 23 -> in.message(2, CommandCodec::readConfigEntry);
+      case 22 -> new ChangeSettings(in.message(2, CatalogueCodec::readChange), readLimits(in));
+      case 23 -> new SetConfig(in.text(2), in.text(3), readLimits(in));
       case 24 -> {
         long nodeId = in.number(2);
         yield new AddMember(in.message(3, member -> CatalogueCodec.readMember(nodeId, member)));
@@ -478,57 +455,8 @@ public final class CommandCodec {
         MessageCodec.readAmounts(10, throttleKeys.size(), in));
   }
 
-  private static void write(SetConfig command, FieldWriter out) {
-    int meaning = out.text(1, command.key()).text(2, command.value()).begin(3);
-    write(command.meaning(), out);
-    out.end(meaning);
-    out.number(4, command.limits().entriesMax()).number(5, command.limits().bytesMax());
-  }
-
-  private static SetConfig readConfigEntry(FieldReader in) {
-    return new SetConfig(
-        in.text(1),
-        in.text(2),
-        in.message(3, CommandCodec::readMeaning),
-        new ConfigLimits(in.integer(4), in.number(5)));
-  }
-
-  private static void write(ParsedConfigEntry meaning, FieldWriter out) {
-    switch (meaning) {
-      case ParsedConfigEntry.Text() -> out.number(1, 1);
-      case ParsedConfigEntry.Bucket(var throttleKey, var rateMicros, var burstMicros) ->
-          out.number(1, 2).text(2, throttleKey).number(3, rateMicros).number(4, burstMicros);
-      case ParsedConfigEntry.NoBucket(var throttleKey) -> out.number(1, 3).text(2, throttleKey);
-      case ParsedConfigEntry.Concurrency(var throttleKey, var max) ->
-          out.number(1, 4).text(2, throttleKey).number(3, max, KeySetting.UNSET);
-      case ParsedConfigEntry.MaxAttempts(var queue, var max) ->
-          out.number(1, 5).text(2, queue).number(3, max, QueueRecord.MAX_ATTEMPTS_OF_GROUP);
-      case ParsedConfigEntry.OfKey(var queue, var fairnessKey, var setting, var value) ->
-          out.number(1, 6)
-              .text(2, queue)
-              .text(3, fairnessKey)
-              .number(4, setting.number())
-              .number(5, value, KeySetting.UNSET);
-      case ParsedConfigEntry.OfGroup(var setting, var value) ->
-          out.number(1, 7).number(2, setting.number()).number(3, value);
-    }
-  }
-
-  private static ParsedConfigEntry readMeaning(FieldReader in) {
-    return switch (in.integer(1)) {
-      case 1 -> new ParsedConfigEntry.Text();
-      case 2 -> new ParsedConfigEntry.Bucket(in.text(2), in.number(3), in.number(4));
-      case 3 -> new ParsedConfigEntry.NoBucket(in.text(2));
-      case 4 -> new ParsedConfigEntry.Concurrency(in.text(2), in.number(3, KeySetting.UNSET));
-      case 5 ->
-          new ParsedConfigEntry.MaxAttempts(
-              in.text(2), in.integer(3, QueueRecord.MAX_ATTEMPTS_OF_GROUP));
-      case 6 ->
-          new ParsedConfigEntry.OfKey(
-              in.text(2), in.text(3), KeySetting.of(in.integer(4)), in.number(5, KeySetting.UNSET));
-      case 7 -> new ParsedConfigEntry.OfGroup(DynamicGroupSetting.of(in.integer(2)), in.number(3));
-      default -> throw unknown();
-    };
+  private static ConfigLimits readLimits(FieldReader in) {
+    return new ConfigLimits(in.integer(4), in.number(5));
   }
 
   private static RecordFormatException unknown() {

@@ -1,9 +1,9 @@
 package dev.vez.domain.codec;
 
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.ConsumerId;
@@ -38,6 +38,7 @@ import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TokenBucketRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -175,6 +176,7 @@ public final class RecordCodec {
       case RecordKey.OfKeySettings(var queue, var fairnessKey) ->
           queue(queue, out).text(3, fairnessKey);
       case RecordKey.OfCatalogue(var name) -> out.text(1, name);
+      case RecordKey.OfSettings(var target) -> out.text(1, target.queue()).text(2, target.key());
       case RecordKey.OfConfig(var name) -> out.text(1, name);
       case RecordKey.OfBucket(var throttleKey) -> out.text(1, throttleKey);
       case RecordKey.OfMember(var nodeId) -> out.number(1, nodeId);
@@ -241,7 +243,7 @@ public final class RecordCodec {
         out.number(4, r.remainder()).number(5, r.refilledAtMicros());
         out.position(6, r.turn().index(), r.turn().ordinal()).flag(8, r.hasNoRate());
         out.flag(10, r.isRateInherited()).number(12, r.rateSince());
-        out.number(14, r.concurrency(), KeySetting.UNSET).flag(16, r.isConcurrencyInherited());
+        out.number(14, r.concurrency(), Setting.UNSET).flag(16, r.isConcurrencyInherited());
         out.number(18, r.slotsSince()).number(20, r.pausedUntilMicros());
         out.optional(22, r.adoptedUpTo());
       }
@@ -256,16 +258,15 @@ public final class RecordCodec {
         out.number(6, used.checks()).flag(8, isSuperseded);
       }
       case KeySettingsRecord r -> {
-        out.number(1, r.settings().concurrency(), KeySetting.UNSET);
-        out.number(2, r.settings().backlog(), KeySetting.UNSET);
-        out.number(3, r.settings().weight(), KeySetting.UNSET).flag(4, r.settings().isPaused());
+        out.number(1, r.settings().concurrency(), Setting.UNSET);
+        out.number(2, r.settings().backlog(), Setting.UNSET);
+        out.number(3, r.settings().weight(), Setting.UNSET).flag(4, r.settings().isPaused());
         out.position(5, r.releaseUpTo().index(), r.releaseUpTo().ordinal());
         RateLimit rate = r.settings().rate();
         if (rate != null) {
-          out.number(8, rate.rateMicros(), KeySetting.UNSET).number(9, rate.burstMicros());
+          out.number(8, rate.rateMicros(), Setting.UNSET).number(9, rate.burstMicros());
         }
         out.flag(10, r.settings().isFairByTime());
-        out.number(11, r.settings().retryDelayMaxMillis(), KeySetting.UNSET);
         out.number(12, r.rounds().current()).number(14, r.rounds().sinceIndex());
       }
       case IdempotencyKeyCountRecord r -> out.number(1, r.keys()).number(2, r.nextCheckMicros());
@@ -278,6 +279,7 @@ public final class RecordCodec {
       }
       case QueueRecord r -> CatalogueCodec.write(r, out);
       case CatalogueRecord r -> CatalogueCodec.write(r, out);
+      case SettingsRecord r -> CatalogueCodec.write(r, out);
       case ConfigRecord r -> out.text(1, r.value());
       case MemberRecord r -> CatalogueCodec.write(r, out);
       case ApiKeyRecord r -> CatalogueCodec.write(r, out);
@@ -374,7 +376,7 @@ public final class RecordCodec {
               in.flag(8),
               in.flag(10),
               in.number(12),
-              in.number(14, KeySetting.UNSET),
+              in.number(14, Setting.UNSET),
               in.flag(16),
               in.number(18),
               in.number(20),
@@ -410,6 +412,7 @@ public final class RecordCodec {
       }
       case RecordKey.OfQueue(var queue) -> CatalogueCodec.readQueue(queue, in);
       case RecordKey.OfCatalogue(var name) -> CatalogueCodec.readEntry(name, in);
+      case RecordKey.OfSettings(var target) -> CatalogueCodec.readLayers(target, in);
       case RecordKey.OfConfig(var name) -> new ConfigRecord(name, in.text(1));
       case RecordKey.OfMember(var nodeId) -> CatalogueCodec.readMember(nodeId, in);
       case RecordKey.OfApiKey(var id) -> CatalogueCodec.readApiKey(id, in);
@@ -419,25 +422,17 @@ public final class RecordCodec {
 
   private static KeySettingsRecord readKeySettings(
       QueueId queue, String fairnessKey, FieldReader in) {
-    long concurrency = in.number(1, KeySetting.UNSET);
-    long backlog = in.number(2, KeySetting.UNSET);
-    long weight = in.number(3, KeySetting.UNSET);
+    long concurrency = in.number(1, Setting.UNSET);
+    long backlog = in.number(2, Setting.UNSET);
+    long weight = in.number(3, Setting.UNSET);
     boolean isPaused = in.flag(4);
     RingPosition releaseUpTo = in.position(5, RingPosition::new);
-    long rateMicros = in.number(8, KeySetting.UNSET);
-    RateLimit rate =
-        rateMicros == KeySetting.UNSET ? null : new RateLimit(rateMicros, in.number(9));
+    long rateMicros = in.number(8, Setting.UNSET);
+    RateLimit rate = rateMicros == Setting.UNSET ? null : new RateLimit(rateMicros, in.number(9));
     return new KeySettingsRecord(
         queue,
         fairnessKey,
-        new KeySettings(
-            concurrency,
-            backlog,
-            weight,
-            isPaused,
-            in.flag(10),
-            rate,
-            in.number(11, KeySetting.UNSET)),
+        new KeySettings(concurrency, backlog, weight, isPaused, in.flag(10), rate),
         releaseUpTo,
         new KeySettingsRecord.Rounds(in.number(12), in.number(14)));
   }

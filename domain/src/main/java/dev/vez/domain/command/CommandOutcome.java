@@ -23,9 +23,8 @@ public sealed interface CommandOutcome
         StartSweep.Outcome,
         CancelMessages.Outcome,
         StopJob.Outcome,
-        CreateQueue.Outcome,
         DeleteQueue.Outcome,
-        UpdateQueue.Outcome,
+        ChangeSettings.Outcome,
         SetConfig.Outcome,
         AddMember.Outcome,
         RemoveMember.Outcome,
@@ -61,7 +60,7 @@ public sealed interface CommandOutcome
           AttachConsumer.Outcome,
           StartSweep.Outcome,
           CancelMessages.Outcome,
-          UpdateQueue.Outcome,
+          ChangeSettings.Outcome,
           DeleteQueue.Outcome {}
 
   /** There is no API key with this ID. */

@@ -1,5 +1,8 @@
 package dev.vez.domain.config;
 
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A setting of the group that can be changed at runtime.
  *
@@ -11,29 +14,29 @@ public enum DynamicGroupSetting {
    * Milliseconds of log time during which an idempotency key detects duplicates. A key keeps the
    * window that was set when it was accepted.
    */
-  IDEMPOTENCY_WINDOW_MILLIS(1, 1_000, 86_400_000, 600_000),
+  IDEMPOTENCY_WINDOW_MILLIS("idempotency.window_ms", 1_000, 86_400_000, 600_000),
 
   /**
    * Maximum number of idempotency keys in one group. A lower value does not delete existing keys,
    * but no new ones are accepted until enough have expired.
    */
-  IDEMPOTENCY_KEYS_MAX(2, 0, 10_000_000, 1_000_000);
+  IDEMPOTENCY_KEYS_MAX("idempotency.max_keys", 0, 10_000_000, 1_000_000);
 
-  private final int number;
+  private final String key;
   private final long min;
   private final long max;
   private final long defaultValue;
 
-  DynamicGroupSetting(int number, long min, long max, long defaultValue) {
-    this.number = number;
+  DynamicGroupSetting(String key, long min, long max, long defaultValue) {
+    this.key = key;
     this.min = min;
     this.max = max;
     this.defaultValue = defaultValue;
   }
 
-  /** Number that identifies the setting in logs and stores. Never changes. */
-  public int number() {
-    return number;
+  /** Its key in the runtime configuration. */
+  public String key() {
+    return key;
   }
 
   /** The minimum value. */
@@ -64,18 +67,8 @@ public enum DynamicGroupSetting {
     return value;
   }
 
-  /**
-   * Returns the setting with this number.
-   *
-   * @throws IllegalArgumentException if this version does not know the number
-   */
-  public static DynamicGroupSetting of(int number) {
-    for (DynamicGroupSetting setting : values()) {
-      if (setting.number == number) {
-        return setting;
-      }
-    }
-    throw new IllegalArgumentException(
-        "Expected a group setting that this version knows, but got number " + number);
+  /** Returns the setting with this key, or null. */
+  public static @Nullable DynamicGroupSetting find(String key) {
+    return Stream.of(values()).filter(each -> each.key.equals(key)).findFirst().orElse(null);
   }
 }

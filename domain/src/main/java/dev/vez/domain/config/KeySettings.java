@@ -1,10 +1,11 @@
 package dev.vez.domain.config;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one fairness key, or of each key of a queue. Each is {@link KeySetting#UNSET} if
- * it is not set.
+ * The settings that the scheduler enforces for one fairness key, or for each key of a queue. Each
+ * number is {@link Setting#UNSET} if it is not set.
  *
  * @param concurrency maximum number of messages in flight
  * @param backlog maximum number of pending messages
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param isPaused whether deliveries are stopped
  * @param isFairByTime whether turns are charged by worker time, and not by messages
  * @param rate limits the number of deliveries per second, null if it is not set
- * @param retryDelayMaxMillis longest delay before a failed message is retried, unless a script has
- *     decided
  */
 public record KeySettings(
     long concurrency,
@@ -21,77 +20,76 @@ public record KeySettings(
     long weight,
     boolean isPaused,
     boolean isFairByTime,
-    @Nullable RateLimit rate,
-    long retryDelayMaxMillis) {
+    @Nullable RateLimit rate) {
+
+  /** Stands for each fairness key of a queue. */
+  public static final String EACH_KEY = "*";
+
+  /** A value of {@link Setting#FAIR_BY}: each message costs the same. */
+  public static final long BY_MESSAGES = 0;
+
+  /** A value of {@link Setting#FAIR_BY}: a message costs the worker time that it needs. */
+  public static final long BY_TIME = 1;
+
+  /** The settings that {@link #get} and {@link #with} accept. */
+  public static final List<Setting> SETTINGS =
+      List.of(
+          Setting.CONCURRENCY,
+          Setting.BACKLOG,
+          Setting.WEIGHT,
+          Setting.PAUSED,
+          Setting.RATE,
+          Setting.BURST,
+          Setting.FAIR_BY);
 
   /** Nothing is set. */
   public static final KeySettings NONE =
-      new KeySettings(
-          KeySetting.UNSET,
-          KeySetting.UNSET,
-          KeySetting.UNSET,
-          false,
-          false,
-          null,
-          KeySetting.UNSET);
+      new KeySettings(Setting.UNSET, Setting.UNSET, Setting.UNSET, false);
 
   public KeySettings {
-    KeySetting.CONCURRENCY.checked(concurrency);
-    KeySetting.BACKLOG.checked(backlog);
-    KeySetting.WEIGHT.checked(weight);
-    KeySetting.RETRY_DELAY.checked(retryDelayMaxMillis);
+    Setting.CONCURRENCY.checked(concurrency);
+    Setting.BACKLOG.checked(backlog);
+    Setting.WEIGHT.checked(weight);
   }
 
-  /** Creates settings of keys whose turns are charged by messages. */
+  /** Creates settings without a rate, of keys whose turns are charged by messages. */
   public KeySettings(long concurrency, long backlog, long weight, boolean isPaused) {
-    this(concurrency, backlog, weight, isPaused, false, null, KeySetting.UNSET);
+    this(concurrency, backlog, weight, isPaused, false, null);
   }
 
   /** Returns the maximum number of messages in flight, {@link Long#MAX_VALUE} if it is not set. */
   public long concurrencyMax() {
-    return concurrency == KeySetting.UNSET ? Long.MAX_VALUE : concurrency;
+    return concurrency == Setting.UNSET ? Long.MAX_VALUE : concurrency;
   }
 
-  /**
-   * Returns a copy with another value for one setting.
-   *
-   * @param value a valid value, or {@link KeySetting#UNSET}
-   */
-  public KeySettings with(KeySetting setting, long value) {
+  /** Returns a setting as a number, or {@link Setting#UNSET}. A pause is 1. */
+  public long get(Setting setting) {
     return switch (setting) {
-      case CONCURRENCY -> copy(value, backlog, weight, isPaused, isFairByTime, rate);
-      case BACKLOG -> copy(concurrency, value, weight, isPaused, isFairByTime, rate);
-      case WEIGHT -> copy(concurrency, backlog, value, isPaused, isFairByTime, rate);
-      case PAUSED ->
-          copy(concurrency, backlog, weight, value != KeySetting.UNSET, isFairByTime, rate);
-      case FAIR_BY ->
-          copy(concurrency, backlog, weight, isPaused, value == KeySetting.BY_TIME, rate);
-      case RATE -> withRate(value, rate == null ? 0 : rate.burstMicros());
-      case BURST -> withRate(rate == null ? 0 : rate.rateMicros(), value);
-      case RETRY_DELAY ->
-          new KeySettings(concurrency, backlog, weight, isPaused, isFairByTime, rate, value);
+      case CONCURRENCY -> concurrency;
+      case BACKLOG -> backlog;
+      case WEIGHT -> weight;
+      case PAUSED -> isPaused ? 1 : Setting.UNSET;
+      case RATE -> rate == null ? Setting.UNSET : rate.rateMicros();
+      case BURST -> rate == null ? Setting.UNSET : rate.burstMicros();
+      case FAIR_BY -> isFairByTime ? BY_TIME : BY_MESSAGES;
+      default -> throw new IllegalArgumentException("Expected one of " + SETTINGS);
     };
   }
 
-  private KeySettings copy(
-      long newConcurrency,
-      long newBacklog,
-      long newWeight,
-      boolean pauses,
-      boolean fairByTime,
-      @Nullable RateLimit newRate) {
+  /** Returns a copy with another value for one setting, in the form that {@link #get} returns. */
+  public KeySettings with(Setting setting, long value) {
+    RateLimit nextRate = rate;
+    if (setting == Setting.RATE || setting == Setting.BURST) {
+      long rateMicros = setting == Setting.RATE ? value : Math.max(0, get(Setting.RATE));
+      long burstMicros = setting == Setting.BURST ? value : Math.max(0, get(Setting.BURST));
+      nextRate = value == Setting.UNSET ? null : new RateLimit(rateMicros, burstMicros);
+    }
     return new KeySettings(
-        newConcurrency, newBacklog, newWeight, pauses, fairByTime, newRate, retryDelayMaxMillis);
-  }
-
-  private KeySettings withRate(long rateMicros, long burstMicros) {
-    boolean isSet = rateMicros != KeySetting.UNSET && burstMicros != KeySetting.UNSET;
-    return copy(
-        concurrency,
-        backlog,
-        weight,
-        isPaused,
-        isFairByTime,
-        isSet ? new RateLimit(rateMicros, burstMicros) : null);
+        setting == Setting.CONCURRENCY ? value : concurrency,
+        setting == Setting.BACKLOG ? value : backlog,
+        setting == Setting.WEIGHT ? value : weight,
+        setting == Setting.PAUSED ? value != Setting.UNSET : isPaused,
+        setting == Setting.FAIR_BY ? value == BY_TIME : isFairByTime,
+        nextRate);
   }
 }

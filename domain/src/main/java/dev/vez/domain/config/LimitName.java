@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record LimitName(String text, @Nullable String queue, String key) {
 
-  private static final String EACH = KeySetting.EACH_KEY;
+  private static final String EACH = KeySettings.EACH_KEY;
 
   /** Ends the prefix of a throttle key. */
   public static final char PREFIX_END = ':';
 
   /** Splits a name. Queue names contain no slash, so the first one separates queue and key. */
   public static LimitName parse(String text) {
-    int slash = text.indexOf(KeySetting.SEPARATOR);
+    int slash = text.indexOf("/");
     return slash < 0
         ? new LimitName(text, null, text)
         : new LimitName(text, text.substring(0, slash), text.substring(slash + 1));
@@ -36,11 +36,6 @@ public record LimitName(String text, @Nullable String queue, String key) {
   /** Whether a name without a slash stands for each throttle key with a prefix. */
   public static boolean isPattern(String text) {
     return text.endsWith(PREFIX_END + EACH) && text.indexOf(PREFIX_END) == text.length() - 2;
-  }
-
-  /** Whether it stands for each fairness key of a queue. */
-  public boolean isOfEachFairnessKey() {
-    return queue != null && key.equals(EACH);
   }
 
   /** Whether "*" occurs only alone after the first ":" or "/". */

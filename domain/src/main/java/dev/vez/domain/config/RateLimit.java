@@ -40,6 +40,24 @@ public record RateLimit(long rateMicros, long burstMicros) {
   }
 
   /**
+   * Returns the limit that two settings define, or null if the rate is not set. The default burst
+   * is one second of the rate, but at least one token, unless the rate is 0.
+   */
+  public static @Nullable RateLimit of(Settings values, Setting rate, Setting burst) {
+    if (!values.has(rate)) {
+      return null;
+    }
+    long rateMicros = values.number(rate);
+    long oneSecond = rateMicros == 0 ? 0 : Math.max(rateMicros, TokenBucketRecord.MICROS);
+    return new RateLimit(rateMicros, values.has(burst) ? values.number(burst) : oneSecond);
+  }
+
+  /** Returns the limit in the form that {@link #parse} reads. */
+  public String text() {
+    return SettingType.DECIMAL.format(rateMicros) + "," + SettingType.DECIMAL.format(burstMicros);
+  }
+
+  /**
    * Parses the value of an entry in the runtime configuration: {@code RATE,BURST}, two decimal
    * numbers of tokens. Returns null if it is invalid.
    */

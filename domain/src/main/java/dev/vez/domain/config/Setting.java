@@ -321,6 +321,33 @@ public enum Setting {
     return scope != Scope.QUEUE;
   }
 
+  /** Whether its value is Lua source. */
+  public boolean isScript() {
+    return type.kind() == SettingType.Kind.SCRIPT;
+  }
+
+  /**
+   * Returns a number if it is in the setting's range, or {@link #UNSET}.
+   *
+   * @throws IllegalArgumentException if it is out of range
+   */
+  public long checked(long value) {
+    if (value != UNSET && (value < type.min() || value > type.max())) {
+      throw new IllegalArgumentException(path + ": " + type.problem(value));
+    }
+    return value;
+  }
+
+  /** Returns the burst that belongs to a rate, or null if this is no rate. */
+  public @Nullable Setting burst() {
+    return this == RATE ? BURST : this == PER_TENANT_RATE ? PER_TENANT_BURST : null;
+  }
+
+  /** Returns the form of {@link #configKey}, with {@code %s} for the target, or null. */
+  public @Nullable String configKeyPattern() {
+    return configKey;
+  }
+
   /** Returns the setting of a queue that gives each tenant this setting, or null. */
   public @Nullable Setting perTenant() {
     return switch (this) {

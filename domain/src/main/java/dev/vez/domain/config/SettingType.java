@@ -1,6 +1,7 @@
 package dev.vez.domain.config;
 
 import dev.vez.domain.record.TokenBucketRecord;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,13 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
               + " bytes, without a slash";
       case SCRIPT -> "Lua source, or an empty text for no script";
     };
+  }
+
+  /** Returns a value as users write it. */
+  public String format(Object value) {
+    return kind == Kind.DECIMAL
+        ? BigDecimal.valueOf((Long) value, 6).stripTrailingZeros().toPlainString()
+        : value.toString();
   }
 
   /** Returns what is wrong with a value, or null. Scripts are checked when they are compiled. */

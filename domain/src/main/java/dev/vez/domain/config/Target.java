@@ -37,6 +37,18 @@ public record Target(String queue, String key) implements Comparable<Target> {
     return queue.isEmpty() ? Kind.LIMIT : key.isEmpty() ? Kind.QUEUE : Kind.TENANT;
   }
 
+  /**
+   * Returns the target from which this one inherits limits: the queue of a tenant, or the prefix of
+   * a shared limit. Other targets get a parent that never has settings.
+   */
+  public Target parent() {
+    if (kind() == Kind.TENANT) {
+      return ofQueue(queue);
+    }
+    int end = key.indexOf(LimitName.PREFIX_END);
+    return ofLimit(end < 0 || LimitName.isPattern(key) ? "" : key.substring(0, end + 1) + "*");
+  }
+
   /** Returns {@code QUEUE}, {@code QUEUE/TENANT} or the name of the shared limit. */
   public String name() {
     return kind() == Kind.TENANT ? queue + "/" + key : queue + key;

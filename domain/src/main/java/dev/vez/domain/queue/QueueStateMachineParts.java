@@ -118,6 +118,7 @@ final class QueueStateMachineParts {
       case CatalogueChange.DeleteQueue(var id) -> delete(id);
       case CatalogueChange.SetBucket(var key, var limit) ->
           limitTable.set(key, limit.rateMicros(), limit.burstMicros());
+      case CatalogueChange.EndPause(var key) -> limitTable.endPause(key);
       case CatalogueChange.RemoveBucket(var key) -> limitTable.remove(key);
       case CatalogueChange.SetConcurrency(var key, var max) -> limitTable.setConcurrency(key, max);
       case CatalogueChange.LinkDeadLetters(var id, var deadLetters) ->

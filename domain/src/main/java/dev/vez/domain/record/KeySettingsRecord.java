@@ -1,6 +1,5 @@
 package dev.vez.domain.record;
 
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
@@ -9,11 +8,11 @@ import dev.vez.domain.id.RingPosition;
  * The settings of one fairness key, or of each key of a queue.
  *
  * @param queue the queue
- * @param fairnessKey the key, or {@link KeySetting#EACH_KEY}
+ * @param fairnessKey the key, or {@link KeySettings#EACH_KEY}
  * @param settings at least one is set, unless {@code releaseUpTo} is
- * @param releaseUpTo for {@link KeySetting#EACH_KEY}: the settings have changed, and parked flows
+ * @param releaseUpTo for {@link KeySettings#EACH_KEY}: the settings have changed, and parked flows
  *     up to this position have yet to be checked; otherwise {@link RingPosition#NONE}
- * @param rounds for {@link KeySetting#EACH_KEY}: the rounds of a queue that is fair by time;
+ * @param rounds for {@link KeySettings#EACH_KEY}: the rounds of a queue that is fair by time;
  *     otherwise {@link Rounds#NONE}
  */
 public record KeySettingsRecord(

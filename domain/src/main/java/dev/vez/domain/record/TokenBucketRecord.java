@@ -1,6 +1,6 @@
 package dev.vez.domain.record;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     the limit, or because flows still wait
  * @param isRateInherited whether the rate is that of a pattern
  * @param rateSince index of the log entry since which the rate applies
- * @param concurrency maximum number of messages in flight, 0 to 1,000,000, or {@link
- *     KeySetting#UNSET}
+ * @param concurrency maximum number of messages in flight, 0 to 1,000,000, or {@link Setting#UNSET}
  * @param isConcurrencyInherited whether the concurrency limit is that of a pattern
  * @param slotsSince index of the log entry from which on leases count towards the concurrency limit
  * @param pausedUntilMicros log time until which nothing is delivered, 0 if it is not paused
@@ -81,7 +80,7 @@ public record TokenBucketRecord(
         hasNoRate,
         /* isRateInherited= */ false,
         /* rateSince= */ 0,
-        KeySetting.UNSET,
+        Setting.UNSET,
         /* isConcurrencyInherited= */ false,
         /* slotsSince= */ 0,
         /* pausedUntilMicros= */ 0,
@@ -96,7 +95,7 @@ public record TokenBucketRecord(
     require("burstMicros", burstMicros, 0, BURST_MICROS_MAX);
     require("tokensMicros", tokensMicros, -DEBT_MICROS_MAX, burstMicros);
     require("remainder", remainder, 0, MICROS - 1);
-    KeySetting.CONCURRENCY.checked(concurrency);
+    Setting.CONCURRENCY.checked(concurrency);
   }
 
   @Override

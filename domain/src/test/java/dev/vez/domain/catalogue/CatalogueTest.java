@@ -5,43 +5,52 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.codec.StateDigest;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.command.UpdateQueue;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.MapStore;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.KeySettingsRecord;
+import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.TokenBucketRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CatalogueTest {
 
-  private static final QueueConfig CONFIG = new QueueConfig("script", "", 5_000);
+  private static final Settings CONFIG =
+      Settings.of(Setting.ON_ENQUEUE, "script").with(Setting.VISIBILITY_TIMEOUT, 5_000);
+  private static final Target ORDERS = Target.ofQueue("orders");
+  private static final Target ACME = Target.ofTenant("orders", "acme");
+  private static final long TOKEN = TokenBucketRecord.MICROS;
 
   private final MapStore store = new MapStore();
   private QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
@@ -60,7 +69,7 @@ class CatalogueTest {
     assertThat(store.all(QueueRecord.class))
         .containsExactlyInAnyOrder(
             new QueueRecord(orders, Settings.of(Setting.VISIBILITY_TIMEOUT, 5_000), deadLetters),
-            new QueueRecord(deadLetters, 30_000));
+            new QueueRecord(deadLetters, Settings.NONE, QueueId.NONE));
   }
 
   @Test
@@ -106,10 +115,8 @@ class CatalogueTest {
   @Test
   void shouldRejectANameThatIsTaken() {
     create("orders");
-    assertThat(outcome(new CreateQueue("orders", CONFIG)))
-        .isEqualTo(new CreateQueue.NameTaken("orders"));
-    assertThat(outcome(new CreateQueue("orders.dlq", CONFIG)))
-        .isEqualTo(new CreateQueue.NameTaken("orders.dlq"));
+    assertThat(outcome(creation("orders"))).isEqualTo(new ChangeSettings.NameTaken());
+    assertThat(outcome(creation("orders.dlq"))).isEqualTo(new ChangeSettings.NameTaken());
   }
 
   @Test
@@ -124,104 +131,209 @@ class CatalogueTest {
   @Test
   void shouldReplaceAQueueWithinOneEntry() {
     create("orders");
-    ApplyResult applied = apply(new DeleteQueue("orders"), new CreateQueue("orders", CONFIG));
-    assertThat(applied.outcomes().getLast()).isEqualTo(new CreateQueue.Created(idOf("orders")));
+    ApplyResult applied = apply(new DeleteQueue("orders"), creation("orders"));
+    assertThat(applied.outcomes().getLast()).isInstanceOf(ChangeSettings.Changed.class);
     assertThat(store.all(QueueRecord.class)).hasSize(2);
   }
 
   @Test
   void shouldRejectChangesOfAnUnknownQueue() {
     assertThat(outcome(new DeleteQueue("orders"))).isEqualTo(new CommandOutcome.QueueNotFound());
-    assertThat(outcome(new UpdateQueue("orders", null, null, 0, false, List.of())))
+    assertThat(outcome(command(SettingsChange.override(ORDERS, CONFIG))))
         .isEqualTo(new CommandOutcome.QueueNotFound());
+    assertThat(outcome(command(SettingsChange.declare(ACME, Settings.of(Setting.WEIGHT, 2)))))
+        .isEqualTo(new CommandOutcome.QueueNotFound());
+    assertThat(store.all(SettingsRecord.class)).isEmpty();
   }
 
   @Test
-  void shouldChangeOnlyTheGivenPartsOfAConfiguration() {
+  void shouldWriteNothingForADeclarationThatIsTheSame() {
+    declare(ORDERS, CONFIG.with(Setting.PER_TENANT_RATE, TOKEN));
+    List<Mutation> ofNothing = apply().mutations();
+
+    ApplyResult again =
+        apply(
+            command(
+                SettingsChange.declare(ORDERS, CONFIG.with(Setting.PER_TENANT_RATE, TOKEN))
+                    .restrictedTo("client")));
+
+    assertThat(again.outcomes()).singleElement().isInstanceOf(ChangeSettings.Changed.class);
+    assertThat(again.mutations()).hasSameSizeAs(ofNothing);
+  }
+
+  @Test
+  void shouldReplaceADeclarationExceptForOmittedScripts() {
+    declare(ORDERS, CONFIG.with(Setting.PER_TENANT_CONCURRENCY, 3));
+    change(SettingsChange.of(ORDERS, SettingsChange.Mode.ENSURE, Settings.NONE));
+    assertThat(enforced("*").concurrency()).isEqualTo(3);
+
+    declare(ORDERS, Settings.of(Setting.TTL, 9));
+    assertThat(settings(ORDERS).own())
+        .isEqualTo(Settings.of(Setting.TTL, 9).with(Setting.ON_ENQUEUE, "script"));
+    assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.TTL, 9));
+    assertThat(enforced("*")).isEqualTo(KeySettings.NONE);
+
+    declare(ORDERS, Settings.of(Setting.ON_ENQUEUE, ""));
+    assertThat(store.all(SettingsRecord.class)).isEmpty();
+  }
+
+  @Test
+  void shouldPreferTheTenantsOverrideThenThatOfEachTenantThenTheDeclarations() {
+    declare(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 1));
+    declare(ACME, Settings.of(Setting.CONCURRENCY, 2));
+    assertThat(enforced("acme").concurrency()).isEqualTo(2);
+    override(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 3));
+    assertThat(enforced("acme").concurrency()).isEqualTo(3);
+    override(ACME, Settings.of(Setting.CONCURRENCY, 4));
+    assertThat(enforced("acme").concurrency()).isEqualTo(4);
+
+    override(ACME, Settings.NONE, Setting.CONCURRENCY);
+    assertThat(enforced("acme").concurrency()).isEqualTo(3);
+    override(ORDERS, Settings.NONE, Setting.PER_TENANT_CONCURRENCY);
+    assertThat(enforced("acme").concurrency()).isEqualTo(2);
+    declare(ACME, Settings.NONE);
+    assertThat(enforced("acme")).isEqualTo(KeySettings.NONE);
+    assertThat(enforced("*").concurrency()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldUseTheSameOrderForASharedLimitAndItsPrefix() {
+    Target prefix = Target.ofLimit("customer:*");
+    declare(Target.ofLimit("customer:acme"), Settings.of(Setting.CONCURRENCY, 9));
+    declare(Target.ofLimit("customers"), Settings.of(Setting.CONCURRENCY, 9));
+    declare(prefix, Settings.of(Setting.CONCURRENCY, 5));
+    assertThat(limit("customer:acme").concurrency()).isEqualTo(9);
+
+    override(prefix, Settings.of(Setting.CONCURRENCY, 2));
+    assertThat(limit("customer:acme").concurrency()).isEqualTo(2);
+    override(prefix, Settings.of(Setting.PAUSED, true), Setting.CONCURRENCY);
+    assertThat(limit("customer:acme").concurrency()).isZero();
+    assertThat(limit("customer:*").concurrency()).isZero();
+    assertThat(limit("customers").concurrency()).isEqualTo(9);
+    override(prefix, Settings.NONE, Setting.PAUSED);
+    assertThat(limit("customer:acme").concurrency()).isEqualTo(9);
+    assertThat(limit("customer:*").concurrency()).isEqualTo(5);
+  }
+
+  @Test
+  void shouldGiveARateABurstOfOneSecondButAtLeastOneToken() {
+    declare(ORDERS, Settings.of(Setting.PER_TENANT_RATE, 7 * TOKEN));
+    assertThat(enforced("*").rate()).isEqualTo(new RateLimit(7 * TOKEN, 7 * TOKEN));
+    declare(ACME, Settings.of(Setting.BURST, 20 * TOKEN));
+    assertThat(enforced("acme").rate()).isEqualTo(new RateLimit(7 * TOKEN, 20 * TOKEN));
+
+    override(ORDERS, Settings.of(Setting.PER_TENANT_RATE, TOKEN / 2));
+    assertThat(enforced("*").rate()).isEqualTo(new RateLimit(TOKEN / 2, TOKEN));
+    assertThat(enforced("acme").rate()).isEqualTo(new RateLimit(TOKEN / 2, 20 * TOKEN));
+    override(ORDERS, Settings.of(Setting.PER_TENANT_RATE, 0));
+    assertThat(enforced("*").rate()).isEqualTo(new RateLimit(0, 0));
+  }
+
+  @Test
+  void shouldEndThePauseOfAWorkerWhenPausedIsCleared() {
     QueueId orders = create("orders");
+    NewMessage message =
+        new NewMessage(new MessageId(1, 1), "acme", 1, List.of("llm"), 0, Bytes.EMPTY);
+    Deliver deliver =
+        delivered(
+                apply(
+                    new AttachConsumer(orders, new ConsumerId(1, 1), 10),
+                    new EnqueueMessages(orders, List.of(message))))
+            .getFirst();
 
-    outcome(new UpdateQueue("orders", null, "failure", 0, false, List.of()));
-    assertThat(configOf("orders")).isEqualTo(new QueueConfig("script", "failure", 5_000));
-    assertThat(queue(orders).settings().number(Setting.VISIBILITY_TIMEOUT)).isEqualTo(5_000);
+    for (Target target : List.of(ACME, Target.ofLimit("llm"))) {
+      NackVerdict pause = new NackVerdict.Pause(60_000, target.equals(ACME) ? null : "llm");
+      assertThat(delivered(apply(GroupFixture.nack(deliver, pause)))).isEmpty();
+      assertThat(delivered(declare(target, Settings.NONE))).isEmpty();
 
-    outcome(new UpdateQueue("orders", "", null, 7_000, false, List.of()));
-    assertThat(configOf("orders")).isEqualTo(new QueueConfig("", "failure", 7_000));
-    assertThat(queue(orders).settings().number(Setting.VISIBILITY_TIMEOUT)).isEqualTo(7_000);
+      deliver = delivered(override(target, Settings.NONE, Setting.PAUSED)).getFirst();
+    }
   }
 
   @Test
-  void shouldNeverLiftTheRestrictionOfAScriptThatRemains() {
+  void shouldRestrictWhatAnAdminOfSomeQueuesHasChangedUntilItIsReplaced() {
     create("orders");
+    Settings more =
+        CONFIG.with(Setting.ON_FAILURE, "own").with(Setting.SHARED_LIMITS, List.of("orders"));
 
-    outcome(new UpdateQueue("orders", null, null, 9_000, true, List.of()));
-    assertThat(configOf("orders").isRestricted()).as("no new script").isFalse();
-    outcome(new UpdateQueue("orders", null, "restricted", 0, true, List.of()));
-    assertThat(configOf("orders").isRestricted()).isTrue();
-    outcome(new UpdateQueue("orders", "new", null, 0, false, List.of()));
-    assertThat(configOf("orders").isRestricted()).as("the other script remains").isTrue();
-    outcome(new UpdateQueue("orders", "new", "new", 0, false, List.of()));
-    assertThat(configOf("orders").isRestricted()).isFalse();
+    change(SettingsChange.declare(ORDERS, more).restrictedTo("client"));
+    declare(ORDERS, more.with(Setting.TTL, 1));
+    assertThat(restricted()).containsExactly(Setting.SHARED_LIMITS, Setting.ON_FAILURE);
+    override(ORDERS, Settings.of(Setting.ON_FAILURE, "of the operator"));
+    assertThat(restricted()).containsExactly(Setting.SHARED_LIMITS);
+    override(ORDERS, Settings.NONE, Setting.ON_FAILURE);
+    assertThat(restricted()).containsExactly(Setting.SHARED_LIMITS, Setting.ON_FAILURE);
+    declare(ORDERS, Settings.of(Setting.ON_FAILURE, "new"));
+    assertThat(restricted()).isEmpty();
   }
 
   @Test
-  void shouldUpdateAQueueAndItsLimitsOrNothing() {
-    QueueId orders = create("orders");
+  void shouldChangeNothingIfTheConfigurationIsFull() {
+    create("orders");
     ConfigLimits oneEntry = new ConfigLimits(1, 1_000);
-    SetConfig maxAttempts = maxAttempts("5", 5, oneEntry);
+    Settings two =
+        Settings.of(Setting.MAX_ATTEMPTS, 5).with(Setting.MAX_PER_CONSUMER, 9).with(Setting.TTL, 1);
 
-    assertThat(
-            outcome(
-                new UpdateQueue(
-                    "orders",
-                    "new",
-                    null,
-                    7_000,
-                    false,
-                    List.of(maxAttempts, text("queue.orders.max_per_consumer", "9", oneEntry)))))
+    assertThat(outcome(new ChangeSettings(SettingsChange.override(ORDERS, two), oneEntry)))
         .isEqualTo(new SetConfig.LimitReached(SetConfig.LimitReached.Limit.ENTRIES));
-    assertThat(configOf("orders")).isEqualTo(CONFIG);
-    assertThat(config()).isEmpty();
-    assertThat(queue(orders).maxAttempts()).isEqualTo(QueueRecord.MAX_ATTEMPTS_OF_GROUP);
+    assertThat(settings(ORDERS).own()).isEqualTo(CONFIG);
+    assertThat(queue(idOf("orders")).maxAttempts()).isEqualTo(QueueRecord.MAX_ATTEMPTS_OF_GROUP);
 
-    outcome(new UpdateQueue("orders", "new", null, 7_000, false, List.of(maxAttempts)));
-    assertThat(configOf("orders")).isEqualTo(new QueueConfig("new", "", 7_000));
-    assertThat(config()).containsExactly(new ConfigRecord("queue.orders.max_attempts", "5"));
-    assertThat(queue(orders).maxAttempts()).isEqualTo(5);
+    assertThat(outcome(new ChangeSettings(SettingsChange.declare(ORDERS, two), oneEntry)))
+        .as("the declaration of a queue counts towards the memory for queues")
+        .isInstanceOf(ChangeSettings.Changed.class);
   }
 
-  /** One entry grows and the other one shrinks, so that only their sum is within the limit. */
   @Test
-  void shouldApplyTheWholeUpdateIfTheConfigurationIsFull() {
+  void shouldLetAClientUseAtMostAsManyEntriesAsItLeavesToOthers() {
     create("orders");
-    outcome(limitsOfOrders("5", "10", 1_000));
-    int bytes =
-        config().stream().mapToInt(each -> each.name().length() + each.value().length()).sum();
 
-    assertThat(outcome(limitsOfOrders("12", "9", bytes))).isInstanceOf(UpdateQueue.Updated.class);
+    assertThat(tenantsThatFit("a")).isEqualTo(4);
+    assertThat(tenantsThatFit("b")).isEqualTo(2);
+    outcome(new DeleteQueue("orders"));
+    create("orders");
+    assertThat(tenantsThatFit("b")).isEqualTo(4);
+  }
 
-    assertThat(config()).extracting(ConfigRecord::value).containsExactly("12", "9");
+  private long tenantsThatFit(String client) {
+    return IntStream.range(0, 8)
+        .mapToObj(
+            i ->
+                SettingsChange.declare(
+                    Target.ofTenant("orders", client + i), Settings.of(Setting.WEIGHT, 2)))
+        .map(
+            change ->
+                outcome(
+                    new ChangeSettings(change.restrictedTo(client), new ConfigLimits(8, 1_000))))
+        .filter(ChangeSettings.Changed.class::isInstance)
+        .count();
   }
 
   @Test
-  void shouldRemoveTheLimitsOfADeletedQueueIfItBelongsToAClient() {
-    outcome(new CreateQueue("orders", CONFIG.ofClient("tenant")));
-    outcome(limitsOfOrders("5", "10", 1_000));
-    set("queue.orders.other", "text");
+  void shouldKeepOnlyOverridesWithAConfigurationKeyForTheNextQueue() {
+    create("orders");
+    override(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5).with(Setting.TTL, 1));
+    declare(ACME, Settings.of(Setting.WEIGHT, 2));
+    override(ACME, Settings.of(Setting.CONCURRENCY, 3));
+
+    outcome(new DeleteQueue("orders"));
+    change(SettingsChange.of(ORDERS, SettingsChange.Mode.ENSURE, Settings.NONE));
+
+    assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
+    assertThat(settings(ORDERS).own()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
+    assertThat(enforced("acme")).isEqualTo(KeySettings.NONE.with(Setting.CONCURRENCY, 3));
+  }
+
+  @Test
+  void shouldRemoveWhatAClientCanOverrideWhenItsQueueIsDeleted() {
+    change(SettingsChange.declare(ORDERS, CONFIG).restrictedTo("client"));
+    setConfig(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5), "5");
+    setConfig(ORDERS, Settings.of(Setting.PAUSED, true), "true");
 
     outcome(new DeleteQueue("orders"));
 
-    assertThat(config()).extracting(ConfigRecord::name).containsExactly("queue.orders.other");
-  }
-
-  @Test
-  void shouldKeepTheLimitsOfADeletedQueueForTheNextOne() {
-    create("orders");
-    outcome(limitsOfOrders("5", "10", 1_000));
-
-    outcome(new DeleteQueue("orders"));
-
-    assertThat(config()).extracting(ConfigRecord::value).containsExactly("5", "10");
-    assertThat(queue(create("orders")).maxAttempts()).isEqualTo(5);
+    assertThat(settings(ORDERS).configEntries())
+        .containsExactly(new ConfigRecord("paused.orders", "true"));
   }
 
   @Test
@@ -268,50 +380,49 @@ class CatalogueTest {
 
   @Test
   void shouldSetAndRemoveTheLimitsOfAThrottleKey() {
-    outcome(entry("throttle.k", "3,7", new ParsedConfigEntry.Bucket("k", 3_000_000, 7_000_000)));
-    outcome(entry("concurrency.k", "5", new ParsedConfigEntry.Concurrency("k", 5)));
-    assertThat(store.all(TokenBucketRecord.class))
-        .singleElement()
-        .satisfies(
-            limit -> {
-              assertThat(limit.rateMicros()).isEqualTo(3_000_000);
-              assertThat(limit.burstMicros()).isEqualTo(7_000_000);
-              assertThat(limit.concurrency()).isEqualTo(5);
-            });
+    Target key = Target.ofLimit("k");
+    override(key, Settings.of(Setting.RATE, 3 * TOKEN).with(Setting.BURST, 7 * TOKEN));
+    override(key, Settings.of(Setting.CONCURRENCY, 5));
+    assertThat(limit("k").rateMicros()).isEqualTo(3 * TOKEN);
+    assertThat(limit("k").burstMicros()).isEqualTo(7 * TOKEN);
+    assertThat(limit("k").concurrency()).isEqualTo(5);
 
-    outcome(entry("throttle.k", "", new ParsedConfigEntry.NoBucket("k")));
-    outcome(entry("concurrency.k", "", new ParsedConfigEntry.Concurrency("k", KeySetting.UNSET)));
+    override(key, Settings.NONE, Setting.RATE, Setting.BURST, Setting.CONCURRENCY);
     assertThat(store.all(TokenBucketRecord.class)).isEmpty();
-    assertThat(config()).isEmpty();
+    assertThat(store.all(SettingsRecord.class)).isEmpty();
   }
 
   @Test
-  void shouldLimitTheAttemptsOfAQueueThatIsCreatedLater() {
-    outcome(maxAttempts(" 5 ", 5, ConfigLimits.DEFAULT));
-    QueueId orders = create("orders");
-    assertThat(queue(orders).maxAttempts()).isEqualTo(5);
-    assertThat(queue(idOf("orders.dlq")).maxAttempts())
-        .isEqualTo(QueueRecord.MAX_ATTEMPTS_OF_GROUP);
-  }
+  void shouldAlsoLimitAThrottleKeyWithASlashAsFilaDoes() {
+    setConfig(ACME, Settings.of(Setting.RATE, TOKEN).with(Setting.BURST, TOKEN), "1,1");
+    assertThat(limit("orders/acme").rateMicros()).isEqualTo(TOKEN);
 
-  @Test
-  void shouldChangeTheSettingsOfFairnessKeys() {
     create("orders");
-    outcome(concurrency("8", 8));
-    assertThat(store.all(KeySettingsRecord.class))
-        .extracting(KeySettingsRecord::fairnessKey)
-        .containsExactly("acme");
-    outcome(concurrency("", KeySetting.UNSET));
-    assertThat(store.all(KeySettingsRecord.class)).isEmpty();
+    override(ACME, Settings.of(Setting.RATE, 2 * TOKEN));
+    assertThat(store.all(TokenBucketRecord.class)).isEmpty();
   }
 
   @Test
-  void shouldGiveNewQueuesTheirSettingsOfFairnessKeys() {
-    set("concurrency.orders/acme", " 8 ");
-    set("concurrency.orders/*", "2");
-    set("concurrency.orders2/a", "3");
-    set("paused.orders.dlq/b", "true");
+  void shouldChangeTheSettingsOfTheGroup() {
+    set("idempotency.max_keys", " 7 ");
+    assertThat(machine.queries().settings().orElseThrow().idempotencyKeysMax()).isEqualTo(7);
+    set("idempotency.max_keys", "");
+    assertThat(machine.queries().settings()).contains(GroupSettings.DEFAULT);
+  }
+
+  @Test
+  void shouldGiveNewQueuesTheOverridesThatWereSetBefore() {
+    Settings limit = Settings.of(Setting.CONCURRENCY, 8);
+    setConfig(ORDERS, Settings.of(Setting.MAX_ATTEMPTS, 5), " 5 ");
+    setConfig(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 2), "2");
+    setConfig(ACME, limit, "8");
+    setConfig(Target.ofTenant("orders2", "a"), limit, "8");
+    setConfig(Target.ofTenant("orders.dlq", "b"), limit, "8");
+
     QueueId orders = create("orders");
+
+    assertThat(queue(orders).maxAttempts()).isEqualTo(5);
+    assertThat(queue(idOf("orders.dlq")).settings()).isEqualTo(Settings.NONE);
     assertThat(store.all(KeySettingsRecord.class))
         .extracting(record -> record.queue() + " " + record.fairnessKey())
         .containsExactlyInAnyOrder(orders + " acme", orders + " *", idOf("orders.dlq") + " b");
@@ -319,58 +430,56 @@ class CatalogueTest {
 
   @Test
   void shouldNeverDeliverFromAQueueThatIsPausedWhenItIsCreated() {
-    set("paused.orders", "true");
+    setConfig(ORDERS, Settings.of(Setting.PAUSED, true), "true");
     QueueId orders = new QueueId(index + 1, 0);
     ApplyResult applied =
         apply(
-            new CreateQueue("orders", CONFIG),
+            creation("orders"),
             new AttachConsumer(orders, new ConsumerId(1, 1), 10),
             new EnqueueMessages(
                 orders,
                 List.of(new NewMessage(new MessageId(1, 1), "a", 1, List.of(), 0, Bytes.EMPTY))));
     assertThat(applied.outcomes())
-        .containsExactly(
-            new CreateQueue.Created(orders),
-            new AttachConsumer.Attached(),
-            new EnqueueMessages.Enqueued());
+        .endsWith(new AttachConsumer.Attached(), new EnqueueMessages.Enqueued());
     assertThat(applied.effects()).noneMatch(Deliver.class::isInstance);
   }
 
-  private static UpdateQueue limitsOfOrders(
-      String maxAttempts, String maxPerConsumer, int bytesMax) {
-    ConfigLimits limits = new ConfigLimits(2, bytesMax);
-    return new UpdateQueue(
-        "orders",
-        null,
-        null,
-        0,
-        false,
-        List.of(
-            maxAttempts(maxAttempts, Integer.parseInt(maxAttempts), limits),
-            text("queue.orders.max_per_consumer", maxPerConsumer, limits)));
+  private static ChangeSettings command(SettingsChange change) {
+    return new ChangeSettings(change, ConfigLimits.DEFAULT);
   }
 
-  private static SetConfig maxAttempts(String value, int maxAttempts, ConfigLimits limits) {
-    return new SetConfig(
-        "queue.orders.max_attempts",
-        value,
-        new ParsedConfigEntry.MaxAttempts("orders", maxAttempts),
-        limits);
+  private static ChangeSettings creation(String name) {
+    return command(SettingsChange.of(Target.ofQueue(name), SettingsChange.Mode.CREATE, CONFIG));
   }
 
-  private static SetConfig concurrency(String value, long limit) {
-    return entry(
-        "concurrency.orders/acme",
-        value,
-        new ParsedConfigEntry.OfKey("orders", "acme", KeySetting.CONCURRENCY, limit));
+  private ApplyResult change(SettingsChange change) {
+    ApplyResult applied = apply(command(change));
+    assertThat(applied.outcomes()).singleElement().isInstanceOf(ChangeSettings.Changed.class);
+    return applied;
   }
 
-  private static SetConfig entry(String key, String value, ParsedConfigEntry meaning) {
-    return new SetConfig(key, value, meaning, ConfigLimits.DEFAULT);
+  private ApplyResult declare(Target target, Settings settings) {
+    return change(SettingsChange.declare(target, settings));
+  }
+
+  private ApplyResult override(Target target, Settings settings, Setting... clear) {
+    return change(SettingsChange.override(target, settings, clear));
+  }
+
+  private void setConfig(Target target, Settings settings, String text) {
+    change(
+        new SettingsChange(target, SettingsChange.Mode.SET_CONFIG, settings, List.of(), text, ""));
+  }
+
+  private static List<Deliver> delivered(ApplyResult applied) {
+    return applied.effects().stream()
+        .filter(Deliver.class::isInstance)
+        .map(Deliver.class::cast)
+        .toList();
   }
 
   private static SetConfig text(String key, String value, ConfigLimits limits) {
-    return new SetConfig(key, value, new ParsedConfigEntry.Text(), limits);
+    return new SetConfig(key, value, limits);
   }
 
   private CommandOutcome set(String key, String value) {
@@ -378,7 +487,8 @@ class CatalogueTest {
   }
 
   private QueueId create(String name) {
-    return ((CreateQueue.Created) outcome(new CreateQueue(name, CONFIG))).id();
+    assertThat(outcome(creation(name))).isInstanceOf(ChangeSettings.Changed.class);
+    return idOf(name);
   }
 
   private List<String> names() {
@@ -389,8 +499,31 @@ class CatalogueTest {
     return machine.queries().catalogue().queue(name).orElseThrow().id();
   }
 
-  private QueueConfig configOf(String name) {
-    return machine.queries().catalogue().queue(name).orElseThrow().config();
+  private SettingsRecord settings(Target target) {
+    return store.all(SettingsRecord.class).stream()
+        .filter(each -> each.target().equals(target))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private List<Setting> restricted() {
+    return Setting.all().stream().filter(settings(ORDERS)::isRestricted).toList();
+  }
+
+  /** Returns what the scheduler has stored for a tenant, or for each tenant. */
+  private KeySettings enforced(String key) {
+    return store.all(KeySettingsRecord.class).stream()
+        .filter(each -> each.fairnessKey().equals(key))
+        .map(KeySettingsRecord::settings)
+        .findFirst()
+        .orElse(KeySettings.NONE);
+  }
+
+  private TokenBucketRecord limit(String name) {
+    return store.all(TokenBucketRecord.class).stream()
+        .filter(each -> each.throttleKey().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   private QueueRecord queue(QueueId id) {

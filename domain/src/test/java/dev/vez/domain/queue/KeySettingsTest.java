@@ -16,8 +16,8 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.ConsumerId;
@@ -38,13 +38,13 @@ import org.junit.jupiter.api.Test;
 /** Concurrency and backlog limits, weights and pauses of fairness keys. */
 class KeySettingsTest {
 
-  private static final String EACH = KeySetting.EACH_KEY;
+  private static final String EACH = KeySettings.EACH_KEY;
 
   private final GroupFixture group = GroupFixture.withQueue();
 
   @Test
   void shouldLimitMessagesInFlightOfEachKey() {
-    set(EACH, KeySetting.CONCURRENCY, 2);
+    set(EACH, Setting.CONCURRENCY, 2);
     group.apply(group.enqueue("a", "a", "a", "a", "b", "b", "b"));
     group.attach(100);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "b", "a", "b");
@@ -52,7 +52,7 @@ class KeySettingsTest {
 
   @Test
   void shouldDeliverTheNextMessageOnceOneIsSettled() {
-    set("a", KeySetting.CONCURRENCY, 1);
+    set("a", Setting.CONCURRENCY, 1);
     group.apply(group.enqueue("a", "a", "a"));
     group.attach(100);
     for (int i = 0; i < 3; i++) {
@@ -65,8 +65,8 @@ class KeySettingsTest {
 
   @Test
   void shouldPreferTheLimitOfTheKey() {
-    set(EACH, KeySetting.CONCURRENCY, 1);
-    set("paid", KeySetting.CONCURRENCY, 3);
+    set(EACH, Setting.CONCURRENCY, 1);
+    set("paid", Setting.CONCURRENCY, 3);
     group.apply(group.enqueueMany("paid", 1, 5), group.enqueueMany("free", 1, 5));
     group.attach(100);
     assertThat(group.takeDeliveredKeys()).containsExactly("paid", "free", "paid", "paid");
@@ -77,7 +77,7 @@ class KeySettingsTest {
     group.apply(group.enqueueMany("a", 1, 100));
     ConsumerId consumer = group.attach(10);
     List<Deliver> first = group.takeDelivered();
-    set("a", KeySetting.CONCURRENCY, 8);
+    set("a", Setting.CONCURRENCY, 8);
     group.apply(group.grant(consumer, 100, LeaseId.NONE));
     group.apply(ack(first.get(0)), ack(first.get(1)));
     assertThat(group.takeDelivered()).isEmpty();
@@ -88,7 +88,7 @@ class KeySettingsTest {
 
   @Test
   void shouldFreeTheSlotHoweverALeaseEnds() {
-    set("a", KeySetting.CONCURRENCY, 1);
+    set("a", Setting.CONCURRENCY, 1);
     group.apply(group.enqueue("a", "a", "a", "a", "a"));
     ConsumerId consumer = group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(1_000)));
@@ -102,24 +102,24 @@ class KeySettingsTest {
 
   @Test
   void shouldPauseAndResumeAKeyWithoutChangingItsLimit() {
-    set("a", KeySetting.CONCURRENCY, 2);
-    set("a", KeySetting.PAUSED, 1);
+    set("a", Setting.CONCURRENCY, 2);
+    set("a", Setting.PAUSED, 1);
     group.apply(group.enqueue("a", "a", "a", "b"));
     group.attach(100);
     assertThat(group.takeDeliveredKeys()).containsExactly("b");
-    set("a", KeySetting.PAUSED, KeySetting.UNSET);
+    set("a", Setting.PAUSED, Setting.UNSET);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a");
   }
 
   @Test
   void shouldPauseAndResumeAQueue() {
-    set(EACH, KeySetting.PAUSED, 1);
+    set(EACH, Setting.PAUSED, 1);
     group.apply(group.enqueue("a", "b"));
     group.attach(100);
     group.reopen();
     group.apply(group.enqueue("c"));
     assertThat(group.takeDelivered()).isEmpty();
-    set(EACH, KeySetting.PAUSED, KeySetting.UNSET);
+    set(EACH, Setting.PAUSED, Setting.UNSET);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "b", "c");
   }
 
@@ -127,7 +127,7 @@ class KeySettingsTest {
   void shouldUseANewWeightFromTheNextTurnOn() {
     group.apply(group.enqueueMany("a", 1, 20), group.enqueueMany("b", 1, 20));
     ConsumerId consumer = group.attach(2);
-    set("a", KeySetting.WEIGHT, 3);
+    set("a", Setting.WEIGHT, 3);
     group.apply(group.enqueueMany("a", 1, 1));
     group.apply(group.grant(consumer, 10, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys())
@@ -137,11 +137,11 @@ class KeySettingsTest {
   /** Otherwise, others would wait until the whole backlog of the key is delivered. */
   @Test
   void shouldEndALongTurnWhenTheWeightIsLowered() {
-    set("a", KeySetting.WEIGHT, Integer.MAX_VALUE);
+    set("a", Setting.WEIGHT, Integer.MAX_VALUE);
     group.apply(group.enqueueMany("a", 1, 20), group.enqueueMany("b", 1, 5));
     ConsumerId consumer = group.attach(3);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a", "a");
-    set("a", KeySetting.WEIGHT, 2);
+    set("a", Setting.WEIGHT, 2);
     group.reopen();
     group.apply(group.grant(consumer, 9, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a", "b", "a", "a", "b");
@@ -149,21 +149,21 @@ class KeySettingsTest {
 
   @Test
   void shouldRejectMessagesOfAKeyWithAFullBacklog() {
-    set(EACH, KeySetting.BACKLOG, 2);
-    set("big", KeySetting.BACKLOG, 3);
+    set(EACH, Setting.BACKLOG, 2);
+    set("big", Setting.BACKLOG, 3);
     assertThat(group.outcome(group.enqueue("a", "b", "a", "a", "b")))
         .isEqualTo(judged(accepted(), accepted(), accepted(), full(2), accepted()));
     assertThat(group.outcome(group.enqueueMany("big", 1, 4)))
         .isEqualTo(judged(accepted(), accepted(), accepted(), full(3)));
     assertThat(group.outcome(group.enqueue("c", "c"))).isEqualTo(new EnqueueMessages.Enqueued());
-    set(EACH, KeySetting.BACKLOG, KeySetting.UNSET);
-    set("big", KeySetting.BACKLOG, KeySetting.UNSET);
+    set(EACH, Setting.BACKLOG, Setting.UNSET);
+    set("big", Setting.BACKLOG, Setting.UNSET);
     assertThat(group.outcome(group.enqueue("a", "big"))).isEqualTo(new EnqueueMessages.Enqueued());
   }
 
   @Test
   void shouldRecogniseDuplicatesAtAFullBacklogAndNotUseUpTheKeysOfRejectedMessages() {
-    set("a", KeySetting.BACKLOG, 1);
+    set("a", Setting.BACKLOG, 1);
     NewMessage first = group.keyed("1");
     NewMessage second = group.keyed("2");
     assertThat(group.outcome(new EnqueueMessages(QUEUE, List.of(first, group.keyed("1"), second))))
@@ -176,7 +176,7 @@ class KeySettingsTest {
   @Test
   void shouldNeverRejectRetriesAndRedrives() {
     GroupFixture own = GroupFixture.withDeadLetters();
-    set(own, QUEUE, "a", KeySetting.BACKLOG, 1);
+    set(own, QUEUE, "a", Setting.BACKLOG, 1);
     own.apply(own.enqueue("a"));
     own.attach(1);
     Deliver delivered = own.takeDelivered().getFirst();
@@ -200,7 +200,7 @@ class KeySettingsTest {
     int keys = 1_000;
     GroupFixture own =
         GroupFixture.withQueue(new GroupSettings(1, 100_000, 100_000, 1_000, 1_000, moves, 0));
-    set(own, QUEUE, EACH, KeySetting.CONCURRENCY, 0);
+    set(own, QUEUE, EACH, Setting.CONCURRENCY, 0);
     own.apply(own.enqueue(IntStream.range(0, keys).mapToObj(i -> "k" + i).toArray(String[]::new)));
     own.attach(keys);
     for (int i = 0; i < keys / moves; i++) {
@@ -208,7 +208,7 @@ class KeySettingsTest {
     }
     assertThat(own.takeDelivered()).isEmpty();
     List<Integer> steps = new ArrayList<>();
-    ApplyResult applied = set(own, QUEUE, EACH, KeySetting.CONCURRENCY, 1);
+    ApplyResult applied = set(own, QUEUE, EACH, Setting.CONCURRENCY, 1);
     steps.add(own.takeDelivered().size());
     while (isWorkLeft(own, applied)) {
       own.reopen();
@@ -222,25 +222,25 @@ class KeySettingsTest {
   /** A lower limit releases nobody, so it costs nothing. */
   @Test
   void shouldNotCheckParkedFlowsWhenTheLimitOfEachKeyIsLowered() {
-    set(EACH, KeySetting.CONCURRENCY, 2);
+    set(EACH, Setting.CONCURRENCY, 2);
     group.apply(group.enqueue("a", "a", "a", "b", "b", "b"));
     group.attach(100);
     List<FlowRecord> parked = group.store.all(FlowRecord.class);
     assertThat(parked).hasSize(2).allMatch(FlowRecord::isParked);
-    set(EACH, KeySetting.CONCURRENCY, 1);
+    set(EACH, Setting.CONCURRENCY, 1);
     assertThat(group.store.all(FlowRecord.class)).isEqualTo(parked);
     group.takeDelivered();
-    set(EACH, KeySetting.CONCURRENCY, KeySetting.UNSET);
+    set(EACH, Setting.CONCURRENCY, Setting.UNSET);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "b");
   }
 
   @Test
   void shouldForgetTheSettingsOfADeletedQueue() {
-    set(EACH, KeySetting.CONCURRENCY, 0);
-    set("a", KeySetting.WEIGHT, 5);
+    set(EACH, Setting.CONCURRENCY, 0);
+    set("a", Setting.WEIGHT, 5);
     group.apply(group.enqueue("a", "b"));
     group.attach(10);
-    set(EACH, KeySetting.CONCURRENCY, 1);
+    set(EACH, Setting.CONCURRENCY, 1);
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
     assertThat(group.store.all(KeySettingsRecord.class)).isEmpty();
     group.reopen();
@@ -248,11 +248,11 @@ class KeySettingsTest {
 
   @Test
   void shouldKeepNoRecordOfRemovedSettings() {
-    set(EACH, KeySetting.BACKLOG, 5);
-    set("a", KeySetting.WEIGHT, 5);
+    set(EACH, Setting.BACKLOG, 5);
+    set("a", Setting.WEIGHT, 5);
     assertThat(group.store.all(KeySettingsRecord.class)).hasSize(2);
-    set(EACH, KeySetting.BACKLOG, KeySetting.UNSET);
-    set("a", KeySetting.WEIGHT, KeySetting.UNSET);
+    set(EACH, Setting.BACKLOG, Setting.UNSET);
+    set("a", Setting.WEIGHT, Setting.UNSET);
     assertThat(group.store.all(KeySettingsRecord.class)).isEmpty();
   }
 
@@ -261,7 +261,7 @@ class KeySettingsTest {
    */
   @Test
   void shouldKeepLimitsThroughLeaderChangesAndExpiry() {
-    set("a", KeySetting.CONCURRENCY, 1);
+    set("a", Setting.CONCURRENCY, 1);
     group.apply(group.enqueue("a", "a", "a"));
     group.attach(10);
     assertThat(group.takeDelivered()).hasSize(1);
@@ -279,10 +279,8 @@ class KeySettingsTest {
   static boolean isAtLimit(MapStore store, FlowRecord flow) {
     KeySettings each = settings(store, flow.queue(), EACH);
     KeySettings own = settings(store, flow.queue(), flow.fairnessKey());
-    long limit = own.concurrency() == KeySetting.UNSET ? each.concurrency() : own.concurrency();
-    return each.isPaused()
-        || own.isPaused()
-        || (limit != KeySetting.UNSET && flow.leased() >= limit);
+    long limit = own.concurrency() == Setting.UNSET ? each.concurrency() : own.concurrency();
+    return each.isPaused() || own.isPaused() || (limit != Setting.UNSET && flow.leased() >= limit);
   }
 
   private static KeySettings settings(MapStore store, QueueId queue, String fairnessKey) {
@@ -297,12 +295,12 @@ class KeySettingsTest {
     return found[0];
   }
 
-  private void set(String key, KeySetting setting, long value) {
+  private void set(String key, Setting setting, long value) {
     set(group, QUEUE, key, setting, value);
   }
 
   private static ApplyResult set(
-      GroupFixture group, QueueId queue, String key, KeySetting setting, long value) {
+      GroupFixture group, QueueId queue, String key, Setting setting, long value) {
     return group.applyChange(
         new CatalogueChange.SetKeySettings(
             queue, List.of(new CatalogueChange.KeyValue(key, setting, value))));

@@ -250,6 +250,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfKeySettings k -> k.queue();
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
+          RecordKey.OfSettings _,
           RecordKey.OfConfig _,
           RecordKey.OfBucket _,
           RecordKey.OfApiKey _,
@@ -267,6 +268,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfDelayed k -> k.fairnessKey();
       case RecordKey.OfName k -> k.name();
       case RecordKey.OfCatalogue k -> k.name();
+      case RecordKey.OfSettings k -> k.target().queue() + "\0" + k.target().key();
       case RecordKey.OfConfig k -> k.name();
       case RecordKey.OfApiKey k -> k.id();
       case RecordKey.OfBucket k -> k.throttleKey();
@@ -307,6 +309,7 @@ public final class MapStore implements StateReader {
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
+          RecordKey.OfSettings _,
           RecordKey.OfConfig _,
           RecordKey.OfBucket _,
           RecordKey.OfApiKey _,
@@ -335,6 +338,7 @@ public final class MapStore implements StateReader {
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
+          RecordKey.OfSettings _,
           RecordKey.OfConfig _,
           RecordKey.OfBucket _,
           RecordKey.OfApiKey _,

@@ -12,7 +12,7 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.queue.stats.QueueLoad;
@@ -32,8 +32,8 @@ class QueueLoadTest {
 
   @Test
   void shouldPredictWhatUnlimitedWorkersGet() {
-    set("*", KeySetting.CONCURRENCY, 8);
-    set("paused", KeySetting.PAUSED, 1);
+    set("*", Setting.CONCURRENCY, 8);
+    set("paused", Setting.PAUSED, 1);
     group.applyChange(
         new CatalogueChange.SetConcurrency("db", 5),
         new CatalogueChange.SetConcurrency("customer:*", 2));
@@ -63,7 +63,7 @@ class QueueLoadTest {
     group.attach(1);
     group.apply(group.enqueue("a", "a", "b"));
 
-    set("*", KeySetting.PAUSED, 1);
+    set("*", Setting.PAUSED, 1);
 
     assertThat(wanted()).isEqualTo(1);
   }
@@ -163,7 +163,7 @@ class QueueLoadTest {
             .toList());
   }
 
-  private void set(String tenant, KeySetting setting, long value) {
+  private void set(String tenant, Setting setting, long value) {
     group.applyChange(
         new CatalogueChange.SetKeySettings(
             QUEUE, List.of(new CatalogueChange.KeyValue(tenant, setting, value))));

@@ -21,7 +21,7 @@ import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
@@ -355,16 +355,20 @@ final class RandomWorkload {
   private CatalogueChange keySettings() {
     List<CatalogueChange.KeyValue> values = new ArrayList<>();
     for (int i = random.nextInt(3); i >= 0; i--) {
-      List<KeySetting> all = List.of(KeySetting.values());
-      KeySetting setting = all.get(random.nextInt(all.size()));
+      Setting setting = KeySettings.SETTINGS.get(random.nextInt(KeySettings.SETTINGS.size()));
       String key =
-          setting == KeySetting.FAIR_BY || (setting != KeySetting.WEIGHT && random.nextBoolean())
-              ? KeySetting.EACH_KEY
+          setting == Setting.FAIR_BY || (setting != Setting.WEIGHT && random.nextBoolean())
+              ? KeySettings.EACH_KEY
               : "key" + random.nextInt(keys);
-      long value = Math.min(setting.max(), setting.min() + random.nextInt(6));
+      long value =
+          switch (setting) {
+            case PAUSED -> 1;
+            case FAIR_BY -> random.nextInt(2);
+            default -> setting.type().min() + random.nextInt(6);
+          };
       values.add(
           new CatalogueChange.KeyValue(
-              key, setting, random.nextInt(3) == 0 ? KeySetting.UNSET : value));
+              key, setting, random.nextInt(3) == 0 ? Setting.UNSET : value));
     }
     return new CatalogueChange.SetKeySettings(anyQueue(), values);
   }

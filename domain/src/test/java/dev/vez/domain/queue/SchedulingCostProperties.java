@@ -7,7 +7,8 @@ import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.catalogue.CatalogueChange.KeyValue;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,15 +69,15 @@ class SchedulingCostProperties {
       case CONCURRENCY ->
           set(
               group,
-              new KeyValue(KeySetting.EACH_KEY, KeySetting.CONCURRENCY, 1),
-              new KeyValue("free", KeySetting.CONCURRENCY, 1_000));
+              new KeyValue(KeySettings.EACH_KEY, Setting.CONCURRENCY, 1),
+              new KeyValue("free", Setting.CONCURRENCY, 1_000));
       case RATE ->
           set(
               group,
-              new KeyValue(KeySetting.EACH_KEY, KeySetting.RATE, 0),
-              new KeyValue(KeySetting.EACH_KEY, KeySetting.BURST, TOKEN),
-              new KeyValue("free", KeySetting.RATE, 1_000 * TOKEN),
-              new KeyValue("free", KeySetting.BURST, 1_000 * TOKEN));
+              new KeyValue(KeySettings.EACH_KEY, Setting.RATE, 0),
+              new KeyValue(KeySettings.EACH_KEY, Setting.BURST, TOKEN),
+              new KeyValue("free", Setting.RATE, 1_000 * TOKEN),
+              new KeyValue("free", Setting.BURST, 1_000 * TOKEN));
       case SHARED_RATE -> group.setBucket("a", 0, TOKEN);
       case SHARED_CONCURRENCY -> group.applyChange(new CatalogueChange.SetConcurrency("a", 1));
       case SEVERAL_LIMITS -> {

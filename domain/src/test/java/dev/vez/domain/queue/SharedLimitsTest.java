@@ -16,7 +16,8 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.QueueId;
@@ -124,7 +125,7 @@ class SharedLimitsTest {
     assertThat(group.takeDelivered()).isEmpty();
     concurrency("llm", 2);
     assertThat(group.takeDelivered()).hasSize(2);
-    concurrency("llm", KeySetting.UNSET);
+    concurrency("llm", Setting.UNSET);
     assertThat(group.takeDelivered()).hasSize(3);
     assertThat(group.store.all(TokenBucketRecord.class)).isEmpty();
   }
@@ -264,7 +265,7 @@ class SharedLimitsTest {
 
   @Test
   void shouldLimitTheRateOfEachFairnessKey() {
-    rate(KeySetting.EACH_KEY, TOKEN, 2 * TOKEN);
+    rate(KeySettings.EACH_KEY, TOKEN, 2 * TOKEN);
     rate("vip", 10 * TOKEN, 3 * TOKEN);
     group.attach(100);
     group.apply(group.enqueueMany("a", 1, 9), group.enqueueMany("vip", 1, 9));
@@ -279,7 +280,7 @@ class SharedLimitsTest {
 
   @Test
   void shouldRememberTheRateOfAFairnessKeyWithoutMessages() {
-    rate(KeySetting.EACH_KEY, TOKEN, 2 * TOKEN);
+    rate(KeySettings.EACH_KEY, TOKEN, 2 * TOKEN);
     group.attach(100);
     for (int i = 0; i < 2; i++) {
       group.apply(group.enqueue("a"));
@@ -389,7 +390,7 @@ class SharedLimitsTest {
       if (i == 0) {
         group.applyChange(new CatalogueChange.RemoveBucket("llm"));
       } else {
-        concurrency("llm", KeySetting.UNSET);
+        concurrency("llm", Setting.UNSET);
       }
 
       Deliver again = group.takeDelivered().getFirst();
@@ -441,7 +442,7 @@ class SharedLimitsTest {
     small.applyChange(
         new CatalogueChange.SetKeySettings(
             OTHER,
-            List.of(new KeyValue(KeySetting.EACH_KEY, KeySetting.FAIR_BY, KeySetting.BY_TIME))));
+            List.of(new KeyValue(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME))));
     small.applyChange(new CatalogueChange.SetConcurrency("llm", 1));
     small.attach(QUEUE, 100);
     small.attach(OTHER, 100);
@@ -520,8 +521,8 @@ class SharedLimitsTest {
         new CatalogueChange.SetKeySettings(
             QUEUE,
             List.of(
-                new KeyValue(fairnessKey, KeySetting.RATE, rateMicros),
-                new KeyValue(fairnessKey, KeySetting.BURST, burstMicros))));
+                new KeyValue(fairnessKey, Setting.RATE, rateMicros),
+                new KeyValue(fairnessKey, Setting.BURST, burstMicros))));
   }
 
   /** A message that takes this amount from each of its limits. */

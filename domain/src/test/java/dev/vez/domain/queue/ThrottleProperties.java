@@ -7,7 +7,8 @@ import dev.vez.domain.catalogue.CatalogueChange.SetBucket;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.QueueId;
@@ -97,9 +98,8 @@ class ThrottleProperties {
         new CatalogueChange.SetKeySettings(
             GroupFixture.QUEUE,
             List.of(
-                new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.RATE, rate * TOKEN),
-                new CatalogueChange.KeyValue(
-                    KeySetting.EACH_KEY, KeySetting.BURST, burst * TOKEN))));
+                new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.RATE, rate * TOKEN),
+                new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.BURST, burst * TOKEN))));
     group.attach(100_000);
     long full = burst * TOKEN * TOKEN;
     Map<String, Long> levels = new TreeMap<>();
@@ -130,7 +130,7 @@ class ThrottleProperties {
           Set<String> served = new LinkedHashSet<>();
           run.deliveries(applied).forEach(each -> served.addAll(each.message().throttleKeys()));
           for (TokenBucketRecord limit : run.store.all(TokenBucketRecord.class)) {
-            if (limit.concurrency() != KeySetting.UNSET && served.contains(limit.throttleKey())) {
+            if (limit.concurrency() != Setting.UNSET && served.contains(limit.throttleKey())) {
               assertThat(run.occupied(limit))
                   .as("messages of %s in flight", limit)
                   .isLessThanOrEqualTo(limit.concurrency());

@@ -18,7 +18,8 @@ import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.MessagesDropped.Reason;
@@ -307,7 +308,7 @@ class TimedMessagesTest {
     group.applyChange(
         new CatalogueChange.SetKeySettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.BACKLOG, 2))));
+            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.BACKLOG, 2))));
     group.apply(enqueue("a", new Timing(9_000, 0, "n", 0)), enqueue("a", Timing.NONE));
 
     assertThat(group.outcome(enqueue("a", Timing.NONE)))

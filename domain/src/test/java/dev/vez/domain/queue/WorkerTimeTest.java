@@ -12,7 +12,8 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -44,7 +45,7 @@ class WorkerTimeTest {
     group.applyChange(
         new CatalogueChange.SetKeySettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.FAIR_BY, unit))));
+            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.FAIR_BY, unit))));
   }
 
   private FlowRecord flow(String key) {
@@ -65,7 +66,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldChargeARunningMessageTwiceAsMuchEachTime() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "a"));
     group.attach(1);
     assertThat(lease().chargedMicros()).isEqualTo(10 * MILLI);
@@ -82,7 +83,7 @@ class WorkerTimeTest {
   /** A leader change or a pause of the whole node is charged once. */
   @Test
   void shouldChargeNothingBeyondTheDeadline() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "a"));
     ConsumerId consumer = group.attach(1);
     tickAfter(29 * SECOND);
@@ -99,7 +100,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldCorrectTheChargeByTheReportedWorkingTime() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
@@ -110,7 +111,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldCorrectTheChargeForAFailedAttempt() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
@@ -122,7 +123,7 @@ class WorkerTimeTest {
   /** The consumer may claim anything. */
   @Test
   void shouldCountAReportUpToTheDurationOfTheLease() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
@@ -140,7 +141,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldChargeNothingForAMessageThatWasNeverSent() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueueMany("a", 1, 5), group.enqueueMany("b", 1, 5));
     ConsumerId consumer = group.attach(1);
     Deliver unsent = group.takeDelivered().getFirst();
@@ -155,7 +156,7 @@ class WorkerTimeTest {
   /** Otherwise, a key could avoid its debt by sending one message at a time. */
   @Test
   void shouldRememberTheDebtOfAKeyWithoutMessages() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("slow"), group.enqueueMany("other", 1, 50));
     ConsumerId consumer = group.attach(1);
     Deliver slow = group.takeDelivered().getFirst();
@@ -171,7 +172,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldForgetDebtsOnceAWorkerIsFree() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     for (int i = 0; i < 300; i++) {
       group.apply(group.enqueue("key-" + i));
     }
@@ -188,12 +189,12 @@ class WorkerTimeTest {
   /** Returning to the ring takes several entries, and no key waits for its old debt. */
   @Test
   void shouldReturnToTurnsByMessages() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     IntStream.range(0, 300).forEach(i -> group.apply(group.enqueueMany("key-" + i, 1, 3)));
     ConsumerId consumer = group.attach(300);
     tickAfter(20 * SECOND);
     assertThat(group.takeDelivered()).hasSize(300);
-    fairBy(KeySetting.BY_MESSAGES);
+    fairBy(KeySettings.BY_MESSAGES);
     for (int i = 0; i < 3; i++) {
       group.apply(new Tick());
     }
@@ -224,7 +225,7 @@ class WorkerTimeTest {
 
   @Test
   void shouldDeleteAQueueWithRunningMessages() {
-    fairBy(KeySetting.BY_TIME);
+    fairBy(KeySettings.BY_TIME);
     group.apply(group.enqueue("a", "b", "c"));
     group.attach(2);
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));

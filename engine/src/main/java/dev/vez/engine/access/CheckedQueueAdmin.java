@@ -1,21 +1,16 @@
 package dev.vez.engine.access;
 
 import dev.vez.domain.access.Grant;
-import dev.vez.domain.access.Permissions;
-import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.engine.catalogue.CatalogueView;
-import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueAdmin;
-import dev.vez.ports.api.QueueDetails;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.result.Done;
-import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +25,9 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
   public CompletionStage<Result<String>> createQueue(NewQueue queue) {
     return access.run(
         caller,
-        access.withScript(queue.hasScript(), permissions -> administer(permissions, queue.name())),
+        access.withScript(
+            queue.toChange().hasScript(),
+            permissions -> QueuePermission.withDeadLetters(permissions, queues, queue.name())),
         () ->
             admin.createQueue(
                 caller.permissions().isGlobalAdmin()
@@ -41,24 +38,9 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
   @Override
   public CompletionStage<Result<Done>> deleteQueue(String queue) {
     return access.run(
-        caller, permissions -> administer(permissions, queue), () -> admin.deleteQueue(queue));
-  }
-
-  /**
-   * Creating a queue adopts an existing dead-letter queue, and deleting a queue deletes it. If the
-   * dead-letter queue was created separately, it needs its own permission.
-   */
-  private @Nullable Rejection administer(Permissions permissions, String name) {
-    Rejection refusal = QueuePermission.check(permissions, Grant.Kind.ADMIN, name);
-    QueueDescriptor deadLetters = queues.find(name + Catalogue.DEAD_LETTER_SUFFIX);
-    if (refusal != null || deadLetters == null) {
-      return refusal;
-    }
-    QueueDescriptor queue = queues.find(name);
-    boolean isCreatedTogether = queue != null && queue.id().index() == deadLetters.id().index();
-    return isCreatedTogether
-        ? null
-        : QueuePermission.check(permissions, Grant.Kind.ADMIN, deadLetters.name());
+        caller,
+        permissions -> QueuePermission.withDeadLetters(permissions, queues, queue),
+        () -> admin.deleteQueue(queue));
   }
 
   @Override
@@ -105,11 +87,6 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
   @Override
   public CompletionStage<Result<Explanation>> explainLongestWaits(String queue) {
     return viewing(queue, () -> admin.explainLongestWaits(queue));
-  }
-
-  @Override
-  public CompletionStage<Result<QueueDetails>> queueDetails(String queue) {
-    return viewing(queue, () -> admin.queueDetails(queue));
   }
 
   private <T> CompletionStage<Result<T>> viewing(

@@ -7,14 +7,12 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** Repairs of queues by one caller, who needs admin permission for the queue. */
 record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenance maintenance)
@@ -67,27 +65,6 @@ record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenan
         caller,
         permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, queue),
         () -> maintenance.stopJob(queue, message, isDropped));
-  }
-
-  /** Scripts of callers who may not read the whole runtime configuration cannot read it either. */
-  @Override
-  public CompletionStage<Result<Done>> updateQueue(QueueUpdate update) {
-    return ifPermitted(update, maintenance::updateQueue);
-  }
-
-  @Override
-  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
-    return ifPermitted(update, maintenance::checkUpdate);
-  }
-
-  private CompletionStage<Result<Done>> ifPermitted(
-      QueueUpdate update, Function<QueueUpdate, CompletionStage<Result<Done>>> call) {
-    return access.run(
-        caller,
-        access.withScript(
-            update.hasScript(),
-            permissions -> QueuePermission.check(permissions, Grant.Kind.ADMIN, update.queue())),
-        () -> call.apply(caller.permissions().isGlobalAdmin() ? update : update.restricted()));
   }
 
   @Override

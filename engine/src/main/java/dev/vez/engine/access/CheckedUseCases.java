@@ -10,6 +10,7 @@ import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.runtime.Clock;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class CheckedUseCases implements UseCases {
       Messaging messaging,
       QueueAdmin queues,
       QueueMaintenance maintenance,
+      SettingsAdmin settings,
       ConfigAdmin config,
       Checkpoints checkpoints,
       Optional<ClusterAdmin> cluster,
@@ -60,6 +62,11 @@ public final class CheckedUseCases implements UseCases {
   @Override
   public QueueMaintenance maintenance(Caller caller) {
     return new CheckedQueueMaintenance(adminAccess, caller, unchecked.maintenance());
+  }
+
+  @Override
+  public SettingsAdmin settings(Caller caller) {
+    return new CheckedSettingsAdmin(adminAccess, caller, queues, unchecked.settings());
   }
 
   @Override

@@ -18,12 +18,14 @@ import java.util.function.IntSupplier;
  *
  * @param queues manages queues
  * @param maintenance repairs queues
+ * @param settings declares and overrides settings
  * @param config changes the runtime configuration
  * @param checkpoints copies the state, for backups
  */
 public record AdminServices(
     QueueAdminService queues,
     QueueMaintenanceService maintenance,
+    SettingsService settings,
     ConfigService config,
     CheckpointService checkpoints) {
 
@@ -48,30 +50,16 @@ public record AdminServices(
       IntSupplier replicas,
       SerialExecutor executor) {
     AdminCalls calls = new AdminCalls(admission);
-    ConfigService configService = new ConfigService(calls, group, options.config());
+    SettingsService settings =
+        new SettingsService(
+            calls, group, limits, options.config(), compiler, messaging.scripts(), executor);
     return new AdminServices(
         new QueueAdminService(
-            calls,
-            group,
-            limits,
-            options,
-            replicas,
-            compiler,
-            messaging.scripts(),
-            diskReserve,
-            clock,
-            executor),
+            calls, group, limits, options, replicas, settings, diskReserve, clock, executor),
         new QueueMaintenanceService(
-            calls,
-            group,
-            configService,
-            limits,
-            compiler,
-            messaging.scripts(),
-            messaging::rekeyFailures,
-            clock,
-            executor),
-        configService,
+            calls, group, limits, compiler, messaging::rekeyFailures, clock, executor),
+        settings,
+        new ConfigService(calls, group, settings, options.config()),
         new CheckpointService(calls, group, stores, clock, timers, executor));
   }
 }

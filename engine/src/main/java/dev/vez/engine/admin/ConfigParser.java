@@ -1,15 +1,12 @@
 package dev.vez.engine.admin;
 
 import dev.vez.domain.config.DynamicGroupSetting;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.LimitName;
-import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Suggestions;
-import dev.vez.domain.record.QueueRecord;
-import dev.vez.domain.record.TokenBucketRecord;
-import dev.vez.engine.admin.ConfigParseResult.Invalid;
-import dev.vez.engine.admin.ConfigParseResult.Valid;
+import dev.vez.domain.config.Target;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -18,70 +15,68 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses entries of the runtime configuration. */
+/** Parses entries of the runtime configuration, some of which are Fila's names for settings. */
 final class ConfigParser {
 
-  /** Problem of a name with a "*" in another place. */
-  static final String PATTERN_EXPECTED = "Expected \"*\" alone after the first \"/\" or \":\"";
+  /** What an entry means. */
+  sealed interface Entry {}
 
-  /** Prefix of the keys of token buckets. */
-  private static final String THROTTLE_PREFIX = "throttle.";
+  /** A valid entry that is stored as it is. */
+  record Text() implements Entry {}
 
-  /** Suffix of the key of a queue's attempt limit, after the queue's name. */
-  static final String MAX_ATTEMPTS_SUFFIX = ".max_attempts";
+  /** A valid entry that sets or removes an override. */
+  record OfSetting(SettingsChange change) implements Entry {}
 
-  /** Prefix of the settings of idempotency keys. */
+  /** An invalid entry. */
+  record Invalid(InvalidArgument problem) implements Entry {}
+
+  private static final String QUEUE_PREFIX = "queue.";
   private static final String IDEMPOTENCY_PREFIX = "idempotency.";
-
-  /** How long an idempotency key is remembered, in milliseconds. */
-  private static final String IDEMPOTENCY_WINDOW = "idempotency.window_ms";
-
-  /** How many idempotency keys the broker may remember. */
-  private static final String IDEMPOTENCY_KEYS_MAX = "idempotency.max_keys";
+  private static final String OR_EMPTY = ", or an empty value to remove the entry";
 
   /** First words of the keys that the broker uses. */
   private static final List<String> FIRST_WORDS =
-      List.of("throttle", "concurrency", "backlog", "weight", "paused", "queue", "idempotency");
-
-  /** Last words of the keys of queue settings. */
-  private static final List<String> LAST_WORDS =
-      Stream.of(
-              MAX_ATTEMPTS_SUFFIX,
-              ConfigView.MAX_PER_CONSUMER_SUFFIX,
-              KeySetting.RETRY_DELAY_SUFFIX,
-              KeySetting.FAIR_BY_SUFFIX)
-          .map(suffix -> suffix.substring(1))
+      Stream.concat(patterns(), Stream.of(IDEMPOTENCY_PREFIX))
+          .map(pattern -> pattern.substring(0, pattern.indexOf('.')))
+          .distinct()
           .toList();
 
-  /** Value of a group setting, which has its own range, or a time. */
-  private static final Pattern SETTING = Pattern.compile("[0-9]{1,12}");
+  /** Last words of the keys that start with {@link #QUEUE_PREFIX}. */
+  private static final List<String> LAST_WORDS =
+      patterns()
+          .filter(pattern -> pattern.startsWith(QUEUE_PREFIX))
+          .map(pattern -> pattern.substring(pattern.lastIndexOf('.') + 1))
+          .toList();
 
-  /** Value of an attempt limit. */
-  private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,6}");
+  private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,18}");
+  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
 
   private ConfigParser() {}
+
+  private static Stream<String> patterns() {
+    return Setting.all().stream().flatMap(setting -> Stream.ofNullable(setting.configKeyPattern()));
+  }
 
   /**
    * Parses an entry whose sizes have been checked. Keys that the broker does not use are for
    * scripts. But a key that is probably a misspelt setting is invalid.
    */
-  static ConfigParseResult parse(String key, String value) {
-    ConfigParseResult setting = setting(key, value);
-    if (setting != null) {
-      return setting;
+  static Entry parse(String key, String value) {
+    Entry known = known(key, value);
+    if (known != null) {
+      return known;
     }
     String meant = value.isEmpty() ? key : corrected(key);
-    ConfigParseResult ofMeant = meant.equals(key) ? null : setting(meant, value);
+    Entry ofMeant = meant.equals(key) ? null : known(meant, value);
     boolean isMistake =
-        ofMeant instanceof Valid
-            // Nobody names an entry for scripts like this, whatever its value.
-            || (ofMeant != null
-                && meant.startsWith(ConfigView.QUEUE_PREFIX)
-                && key.chars().filter(each -> each == '.').count() > 1);
+        ofMeant != null
+            && (!(ofMeant instanceof Invalid)
+                // Nobody names an entry for scripts like this, whatever its value.
+                || (meant.startsWith(QUEUE_PREFIX)
+                    && key.chars().filter(each -> each == '.').count() > 1));
     return isMistake
-        ? new Invalid(
-            new InvalidArgument("key", "Unknown setting; did you mean \"" + meant + "\"?"))
-        : new Valid(new ParsedConfigEntry.Text());
+        ? invalid("key", "Unknown setting; did you mean \"" + meant + "\"?")
+        : new Text();
   }
 
   /** Replaces the first word of a key, and the last one of a queue setting, by similar ones. */
@@ -92,7 +87,7 @@ final class ConfigParser {
     }
     String first = nearest(key.substring(0, dot), FIRST_WORDS);
     String rest = key.substring(dot + 1);
-    if (!ConfigView.QUEUE_PREFIX.equals(first + ".")) {
+    if (!QUEUE_PREFIX.equals(first + ".")) {
       return first + "." + rest;
     }
     int lastDot = rest.lastIndexOf('.');
@@ -104,162 +99,136 @@ final class ConfigParser {
     return Suggestions.nearest(word, words).orElse(word);
   }
 
-  /** Parses a setting of the broker. Returns null for other keys. */
-  private static @Nullable ConfigParseResult setting(String key, String value) {
-    if (key.startsWith(THROTTLE_PREFIX)) {
-      return throttle(key.substring(THROTTLE_PREFIX.length()), value);
-    }
+  /** Parses an entry that the broker uses. Returns null for other keys. */
+  private static @Nullable Entry known(String key, String value) {
     if (key.startsWith(IDEMPOTENCY_PREFIX)) {
-      return idempotency(key, value);
+      return ofGroup(key, value);
     }
     if (key.equals(ConfigView.LATEST_BACKUP)) {
-      return value.isEmpty() || SETTING.matcher(value).matches()
-          ? new Valid(new ParsedConfigEntry.Text())
-          : new Invalid(
-              new InvalidArgument(
-                  "value", "Expected seconds since 1970, or an empty value to remove it"));
+      return text(value, SECONDS, "Expected seconds since 1970" + OR_EMPTY);
     }
     if (key.equals(ConfigView.BACKUP_BROKER)) {
-      return value.isEmpty() || ConfigView.BROKER_NAME.matcher(value).matches()
-          ? new Valid(new ParsedConfigEntry.Text())
-          : new Invalid(
-              new InvalidArgument(
-                  "value", "Expected up to 64 letters, digits, dots, hyphens and underscores"));
-    }
-    ConfigParseResult ofKey = KeySettingParser.parse(key, value);
-    if (ofKey != null) {
-      return ofKey;
-    }
-    String queue = queueOf(key, KeySetting.FAIR_BY_SUFFIX);
-    if (queue != null) {
-      return ofQueue(queue, KeySetting.FAIR_BY, value, "\"messages\" or \"time\"");
-    }
-    queue = queueOf(key, KeySetting.RETRY_DELAY_SUFFIX);
-    if (queue != null) {
-      return ofQueue(
-          queue,
-          KeySetting.RETRY_DELAY,
+      return text(
           value,
-          "a number of milliseconds from 0 to " + KeySetting.RETRY_DELAY.max());
+          ConfigView.BROKER_NAME,
+          "Expected up to 64 letters, digits, dots, hyphens and underscores");
     }
-    queue = queueOf(key, MAX_ATTEMPTS_SUFFIX);
-    if (queue != null) {
-      return maxAttempts(queue, value);
+    // The table has "concurrency.%s/*" before "concurrency.%s", and each rate before its burst.
+    for (Setting setting : Setting.all()) {
+      String name = nameIn(key, setting.configKeyPattern());
+      if (name != null) {
+        return override(setting, name, value);
+      }
     }
-    queue = queueOf(key, ConfigView.MAX_PER_CONSUMER_SUFFIX);
-    return queue == null ? null : maxPerConsumer(queue, value);
+    return null;
   }
 
-  /** Name of the queue in the key of a queue setting, null for other keys. */
-  private static @Nullable String queueOf(String key, String suffix) {
-    int nameEnd = key.length() - suffix.length();
-    return key.startsWith(ConfigView.QUEUE_PREFIX)
-            && key.endsWith(suffix)
-            && nameEnd >= ConfigView.QUEUE_PREFIX.length()
-        ? key.substring(ConfigView.QUEUE_PREFIX.length(), nameEnd)
+  /** Returns the part of a key that stands for {@code %s}, or null if the key has another form. */
+  private static @Nullable String nameIn(String key, @Nullable String pattern) {
+    if (pattern == null) {
+      return null;
+    }
+    String[] parts = pattern.split("%s", -1);
+    int end = key.length() - parts[1].length();
+    return key.startsWith(parts[0]) && key.endsWith(parts[1]) && end >= parts[0].length()
+        ? key.substring(parts[0].length(), end)
         : null;
   }
 
-  /**
-   * The leader reads this limit from the configuration, so the state machine treats it as plain
-   * text.
-   */
-  private static ConfigParseResult maxPerConsumer(String queue, String value) {
-    InvalidArgument problem = RequestValidator.queueName("key", queue);
+  private static @Nullable Entry override(Setting setting, String name, String value) {
+    boolean hasSlash = name.contains("/");
+    if (setting == Setting.WEIGHT && !hasSlash) {
+      return null; // Scripts may use weight.NAME.
+    }
+    boolean isOfQueue =
+        setting.appliesTo(Target.Kind.QUEUE)
+            && !(hasSlash && setting.appliesTo(Target.Kind.TENANT));
+    Target target = isOfQueue ? Target.ofQueue(name) : SettingsValidator.ofName(name);
+    InvalidArgument problem =
+        isOfQueue ? RequestValidator.queueName("key", name) : SettingsValidator.key("key", target);
     if (problem != null) {
       return new Invalid(problem);
     }
-    return value.isEmpty() || ConfigView.MAX_PER_CONSUMER.matcher(value.strip()).matches()
-        ? new Valid(new ParsedConfigEntry.Text())
-        : new Invalid(
-            new InvalidArgument(
-                "value",
-                "Expected a whole number from 1 to 999999, or an empty value to remove it"));
-  }
-
-  private static ConfigParseResult ofQueue(
-      String queue, KeySetting setting, String value, String expected) {
-    InvalidArgument problem = RequestValidator.queueName("key", queue);
-    if (problem != null) {
-      return new Invalid(problem);
+    // Only Fila's throttle keys may contain a slash.
+    if (target.kind() == Target.Kind.LIMIT
+        && setting != Setting.RATE
+        && (hasSlash || setting.configKey(target) == null)) {
+      return invalid("key", "Expected QUEUE/TENANT after \"" + setting.path() + ".\"");
     }
-    long parsed = setting.parse(value);
-    return parsed == KeySetting.UNSET && !value.isEmpty()
-        ? new Invalid(
-            new InvalidArgument(
-                "value", "Expected " + expected + ", or an empty value to remove the entry"))
-        : new Valid(new ParsedConfigEntry.OfKey(queue, KeySetting.EACH_KEY, setting, parsed));
+    Setting burst = setting.burst();
+    Settings values = value.isEmpty() ? Settings.NONE : values(setting, value.strip());
+    if (values == null) {
+      return invalid("value", "Expected " + expected(setting) + OR_EMPTY);
+    }
+    List<Setting> named = burst == null ? List.of(setting) : List.of(setting, burst);
+    return new OfSetting(
+        new SettingsChange(
+            target,
+            SettingsChange.Mode.SET_CONFIG,
+            values,
+            value.isEmpty() ? named : List.of(),
+            value,
+            ""));
   }
 
-  private static ConfigParseResult idempotency(String key, String value) {
-    return switch (key) {
-      case IDEMPOTENCY_WINDOW -> ofGroup(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, value);
-      case IDEMPOTENCY_KEYS_MAX -> ofGroup(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, value);
-      default ->
-          new Invalid(
-              new InvalidArgument(
-                  "key",
-                  "Expected "
-                      + IDEMPOTENCY_WINDOW
-                      + " or "
-                      + IDEMPOTENCY_KEYS_MAX
-                      + ", the only keys that start with \""
-                      + IDEMPOTENCY_PREFIX
-                      + "\""));
+  /** Parses the value of a setting, or a rate with its burst. Returns null if it is invalid. */
+  private static @Nullable Settings values(Setting setting, String text) {
+    Setting burst = setting.burst();
+    if (burst != null) {
+      RateLimit limit = RateLimit.parse(text);
+      return limit == null
+          ? null
+          : Settings.of(setting, limit.rateMicros()).with(burst, limit.burstMicros());
+    }
+    Object value =
+        switch (setting.type().kind()) {
+          case BOOLEAN -> text.equals("true") ? Boolean.TRUE : null;
+          case CHOICE -> text;
+          default -> WHOLE_NUMBER.matcher(text).matches() ? Long.valueOf(text) : null;
+        };
+    return value == null || setting.type().problem(value) != null
+        ? null
+        : Settings.of(setting, value);
+  }
+
+  private static String expected(Setting setting) {
+    return switch (setting.type().kind()) {
+      case BOOLEAN -> "\"true\"";
+      case DECIMAL ->
+          "<rate>,<burst> of a token bucket: two decimal numbers from 0 to "
+              + setting.type().format(setting.type().max())
+              + ", in tokens per second and in tokens";
+      default -> setting.type().expected();
     };
   }
 
-  private static ConfigParseResult ofGroup(DynamicGroupSetting setting, String value) {
-    if (value.isEmpty()) {
-      return new Valid(new ParsedConfigEntry.OfGroup(setting, setting.defaultValue()));
+  private static Entry ofGroup(String key, String value) {
+    DynamicGroupSetting setting = DynamicGroupSetting.find(key);
+    if (setting == null) {
+      List<String> keys =
+          Stream.of(DynamicGroupSetting.values()).map(DynamicGroupSetting::key).toList();
+      return invalid(
+          "key",
+          "Expected %s, the only keys that start with \"%s\""
+              .formatted(String.join(" or ", keys), IDEMPOTENCY_PREFIX));
     }
-    String trimmed = value.strip();
-    long number = SETTING.matcher(trimmed).matches() ? Long.parseLong(trimmed) : -1;
-    return number >= setting.min() && number <= setting.max()
-        ? new Valid(new ParsedConfigEntry.OfGroup(setting, number))
-        : new Invalid(
-            new InvalidArgument(
-                "value",
-                "Expected a whole number from %d to %d, or an empty value for the default of %d"
-                    .formatted(setting.min(), setting.max(), setting.defaultValue())));
+    long number =
+        WHOLE_NUMBER.matcher(value.strip()).matches() ? Long.parseLong(value.strip()) : -1;
+    return value.isEmpty() || (number >= setting.min() && number <= setting.max())
+        ? new Text()
+        : invalid(
+            "value",
+            "Expected a whole number from %d to %d, or an empty value for the default of %d"
+                .formatted(setting.min(), setting.max(), setting.defaultValue()));
   }
 
-  private static ConfigParseResult maxAttempts(String queue, String value) {
-    InvalidArgument problem = RequestValidator.queueName("key", queue);
-    if (problem != null) {
-      return new Invalid(problem);
-    }
-    if (value.isEmpty()) {
-      return new Valid(new ParsedConfigEntry.MaxAttempts(queue, QueueRecord.MAX_ATTEMPTS_OF_GROUP));
-    }
-    return WHOLE_NUMBER.matcher(value.strip()).matches()
-        ? new Valid(new ParsedConfigEntry.MaxAttempts(queue, Integer.parseInt(value.strip())))
-        : new Invalid(
-            new InvalidArgument(
-                "value",
-                "Expected a whole number from 0 (no limit) to 999999, or an empty value to remove"
-                    + " it"));
+  private static Entry text(String value, Pattern valid, String problem) {
+    return value.isEmpty() || valid.matcher(value).matches()
+        ? new Text()
+        : invalid("value", problem);
   }
 
-  private static ConfigParseResult throttle(String name, String value) {
-    if (name.isEmpty()) {
-      return new Invalid(
-          new InvalidArgument("key", "Expected a throttle key after \"throttle.\", but got none"));
-    }
-    if (value.isEmpty()) {
-      return new Valid(new ParsedConfigEntry.NoBucket(name));
-    }
-    if (!LimitName.parse(name).isValid()) {
-      return new Invalid(new InvalidArgument("key", PATTERN_EXPECTED));
-    }
-    RateLimit limit = RateLimit.parse(value);
-    return limit == null
-        ? new Invalid(
-            new InvalidArgument(
-                "value",
-                "Expected <rate>,<burst> of a token bucket: two decimal numbers from 0 to "
-                    + TokenBucketRecord.RATE_MICROS_MAX / TokenBucketRecord.MICROS
-                    + ", in tokens per second and in tokens, or an empty value to remove it"))
-        : new Valid(new ParsedConfigEntry.Bucket(name, limit.rateMicros(), limit.burstMicros()));
+  private static Entry invalid(String field, String problem) {
+    return new Invalid(new InvalidArgument(field, problem));
   }
 }

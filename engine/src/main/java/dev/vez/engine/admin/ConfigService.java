@@ -2,7 +2,6 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
-import dev.vez.domain.config.ParsedConfigEntry;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
@@ -10,7 +9,6 @@ import dev.vez.engine.catalogue.PendingCatalogueCommand;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.ConfigEntry;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -29,12 +27,16 @@ public final class ConfigService implements ConfigAdmin {
 
   private final AdminCalls calls;
   private final QueueGroup group;
+  private final SettingsService settings;
   private final ConfigLimits limits;
 
   /**
+   * @param settings commits the entries that are settings
    * @param limits limits of the runtime configuration
    */
-  public ConfigService(AdminCalls calls, QueueGroup group, ConfigLimits limits) {
+  public ConfigService(
+      AdminCalls calls, QueueGroup group, SettingsService settings, ConfigLimits limits) {
+    this.settings = settings;
     this.calls = calls;
     this.group = group;
     this.limits = limits;
@@ -43,28 +45,31 @@ public final class ConfigService implements ConfigAdmin {
   @Override
   public CompletionStage<Result<Done>> setConfig(String key, String value) {
     return switch (parse(key, value)) {
-      case ConfigParseResult.Valid(var entry) ->
-          calls.admit(null, answer -> set(key, value, entry, answer));
-      case ConfigParseResult.Invalid(var invalid) -> calls.admit(invalid, answer -> {});
+      case ConfigParser.Text() -> calls.admit(null, answer -> set(key, value, answer));
+      case ConfigParser.OfSetting(var change) ->
+          calls.admit(
+              null,
+              answer ->
+                  settings.commit(
+                      change, answer, _ -> answer.complete(Result.accepted(Done.INSTANCE))));
+      case ConfigParser.Invalid(var invalid) -> calls.admit(invalid, answer -> {});
     };
   }
 
   /** Returns why {@link #setConfig} rejects an entry whatever the state is, or null. */
   public static Rejection.@Nullable InvalidArgument check(String key, String value) {
-    return parse(key, value) instanceof ConfigParseResult.Invalid(var invalid) ? invalid : null;
+    return parse(key, value) instanceof ConfigParser.Invalid(var invalid) ? invalid : null;
   }
 
-  private static ConfigParseResult parse(String key, String value) {
+  private static ConfigParser.Entry parse(String key, String value) {
     Rejection.InvalidArgument problem = checkKey(key);
     if (problem == null) {
       problem = RequestValidator.size("value", value, VALUE_BYTES_MAX);
     }
-    return problem == null
-        ? ConfigParser.parse(key, value)
-        : new ConfigParseResult.Invalid(problem);
+    return problem == null ? ConfigParser.parse(key, value) : new ConfigParser.Invalid(problem);
   }
 
-  static Rejection.@Nullable InvalidArgument checkKey(String key) {
+  private static Rejection.@Nullable InvalidArgument checkKey(String key) {
     return key.isEmpty()
         ? new Rejection.InvalidArgument("key", "Expected a key, but got none")
         : RequestValidator.size("key", key, ScriptConfig.KEY_BYTES_MAX);
@@ -100,63 +105,33 @@ public final class ConfigService implements ConfigAdmin {
     return List.copyOf(list);
   }
 
-  private void set(
-      String key, String value, ParsedConfigEntry meaning, CompletableFuture<Result<Done>> answer) {
+  private void set(String key, String value, CompletableFuture<Result<Done>> answer) {
     PendingCatalogueCommand<Done> call =
         new PendingCatalogueCommand<>(
-            new SetConfig(key, value, meaning, limits),
+            new SetConfig(key, value, limits),
             key.length() + value.length(),
             (answered, outcome) -> {
               switch ((SetConfig.Outcome) outcome) {
                 case SetConfig.Changed() -> answered.accept(Done.INSTANCE);
-                case SetConfig.LimitReached(var limit) -> answered.refused(full(limit, false));
+                case SetConfig.LimitReached(var limit) ->
+                    answered.refused(full(limit, limits, false));
               }
             });
     group.submit(call);
     CompletionStage<Void> _ = call.thenAccept(answer::complete);
   }
 
-  /** Returns the command that sets a limit of a queue, for use in the update of the queue. */
-  SetConfig command(String key, long value, ParsedConfigEntry meaning, QueueUpdate update) {
-    return new SetConfig(key, String.valueOf(value), meaning, limitsOf(update));
-  }
-
-  /** Returns the rejection of an update that would exceed a limit of the configuration. */
-  Rejection full(SetConfig.LimitReached.Limit limit, QueueUpdate update) {
-    return full(limit, update.isRestricted());
-  }
-
-  /** Admins of some queues cannot remove entries, and must not use up those of everybody else. */
-  private ConfigLimits limitsOf(QueueUpdate update) {
-    return update.isRestricted() ? limits.half() : limits;
-  }
-
-  private Rejection full(SetConfig.LimitReached.Limit limit, boolean isRestricted) {
-    return switch (limit) {
-      case ENTRIES ->
-          full(
-              "config_entries",
-              isRestricted
-                  ? onlyHalf(limits.entriesMax() + " entries")
-                  : "there are already " + limits.entriesMax() + " entries; remove some first");
-      case BYTES ->
-          full(
-              "config_bytes",
-              isRestricted
-                  ? onlyHalf(limits.bytesMax() + " bytes for keys and values")
-                  : "keys and values would exceed "
-                      + limits.bytesMax()
-                      + " bytes; remove some first");
-    };
-  }
-
-  private static String onlyHalf(String all) {
-    return "admins of some queues may use only half of the "
-        + all
-        + "; ask an admin of all queues to do it";
-  }
-
-  private static Rejection full(String limit, String problem) {
-    return new Rejection.ResourceExhausted(limit, problem, RETRY_AFTER_MILLIS);
+  /** Returns the rejection of a change that would exceed a limit of the configuration. */
+  static Rejection full(
+      SetConfig.LimitReached.Limit limit, ConfigLimits limits, boolean isRestricted) {
+    boolean isEntries = limit == SetConfig.LimitReached.Limit.ENTRIES;
+    String all = isEntries ? limits.entriesMax() + " entries" : limits.bytesMax() + " bytes";
+    return new Rejection.ResourceExhausted(
+        isEntries ? "config_entries" : "config_bytes",
+        isRestricted
+            ? "an admin of some queues may use at most as much of the %s for settings as it leaves to others; remove some settings, or ask an admin of all queues to do it"
+                .formatted(all)
+            : "settings and runtime configuration would exceed " + all + "; remove some first",
+        RETRY_AFTER_MILLIS);
   }
 }

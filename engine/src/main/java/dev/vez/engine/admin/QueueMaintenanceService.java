@@ -9,12 +9,10 @@ import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.delivery.QueueGroup;
-import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.HookCompiler;
@@ -41,22 +39,17 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   private final RequestValidator checks;
   private final MessagePeeker peeker;
   private final PurgeService purging;
-  private final QueueUpdateService updating;
   private final RekeyService rekeying;
-  private final ScriptCheck scriptCheck;
 
   /**
-   * @param config creates the commands that set limits of queues
    * @param rekeyFailures returns the first failures of a rekey
    * @param executor may run scripts
    */
   public QueueMaintenanceService(
       AdminCalls calls,
       QueueGroup group,
-      ConfigService config,
       RequestLimits limits,
       HookCompiler compiler,
-      ScriptRunner scripts,
       BiFunction<QueueId, SweepId, List<RekeyProgress.Failure>> rekeyFailures,
       Clock clock,
       Executor executor) {
@@ -65,15 +58,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
     this.checks = new RequestValidator(limits);
     this.peeker = new MessagePeeker(group);
     this.purging = new PurgeService(group, clock);
-    this.scriptCheck = new ScriptCheck(checks, compiler, scripts);
     this.rekeying = new RekeyService(group, rekeyFailures, compiler, executor);
-    this.updating =
-        new QueueUpdateService(
-            group,
-            config,
-            scriptCheck,
-            new QueueMemoryLimit(group.catalogue().queues(), limits.queueBytesMax()),
-            executor);
   }
 
   @Override
@@ -104,18 +89,6 @@ public final class QueueMaintenanceService implements QueueMaintenance {
   }
 
   @Override
-  public CompletionStage<Result<Done>> updateQueue(QueueUpdate update) {
-    return calls.admit(
-        updating.check(update), answer -> updating.run(update, /* isDryRun= */ false, answer));
-  }
-
-  @Override
-  public CompletionStage<Result<Done>> checkUpdate(QueueUpdate update) {
-    return calls.admit(
-        updating.check(update), answer -> updating.run(update, /* isDryRun= */ true, answer));
-  }
-
-  @Override
   public CompletionStage<Result<RekeyProgress>> startRekey(String queue) {
     return calls.admit(
         RequestValidator.existingQueue("queue", queue), answer -> rekeying.start(queue, answer));
@@ -132,7 +105,7 @@ public final class QueueMaintenanceService implements QueueMaintenance {
       String queue, String onEnqueueScript, boolean isRestricted) {
     Rejection problem = RequestValidator.existingQueue("queue", queue);
     return calls.admit(
-        problem == null ? scriptCheck.sizes(onEnqueueScript, "") : problem,
+        problem == null ? checks.script("on_enqueue_script", onEnqueueScript) : problem,
         answer ->
             read(answer, () -> rekeying.preview(queue, onEnqueueScript, isRestricted, answer)));
   }

@@ -1,10 +1,9 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.engine.hooks.QueueScript;
-import dev.vez.ports.api.NewQueue;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
@@ -28,33 +27,24 @@ final class QueueMemoryLimit {
     this.bytesMax = bytesMax;
   }
 
-  /** Returns the rejection of a new queue, null if there is room or the queue exists. */
-  @Nullable Rejection check(NewQueue queue) {
-    return queues.find(queue.name()) == null
-        ? check(
-            CatalogueView.bytesOf(queue.onEnqueueScript(), queue.onFailureScript()),
-            queue.isRestricted(),
-            queue.clientId())
-        : null;
-  }
-
-  /** Returns the rejection of an update, null if there is room or the queue does not grow. */
-  @Nullable Rejection check(QueueUpdate update) {
-    QueueDescriptor queue = queues.find(update.queue());
-    return queue == null
+  /**
+   * Returns the rejection of a change of a queue, null if there is room or the queue does not grow.
+   *
+   * @param next the settings after the change
+   */
+  @Nullable Rejection check(SettingsChange change, SettingsRecord next) {
+    QueueDescriptor queue = queues.find(change.target().queue());
+    long bytes = CatalogueView.bytesOf(next);
+    if (queue == null) {
+      long withDeadLetters = bytes + CatalogueView.QUEUE_BYTES;
+      return change.createsQueue()
+          ? check(withDeadLetters, change.isRestricted(), change.clientId())
+          : null;
+    }
+    return change.mode() == SettingsChange.Mode.CREATE
         ? null
         : check(
-            growth(queue.onEnqueue(), update.onEnqueueScript())
-                + growth(queue.onFailure(), update.onFailureScript()),
-            update.isRestricted(),
-            queue.config().clientId());
-  }
-
-  private static long growth(@Nullable QueueScript<?> before, @Nullable String after) {
-    return after == null
-        ? 0
-        : CatalogueView.bytesOf(after)
-            - (before == null ? 0 : CatalogueView.bytesOf(before.source()));
+            bytes - CatalogueView.bytesOf(queue.layers()), change.isRestricted(), queue.clientId());
   }
 
   private @Nullable Rejection check(long growth, boolean isRestricted, String clientId) {

@@ -1,6 +1,7 @@
 package dev.vez.engine.admin;
 
-import dev.vez.engine.admission.RequestValidator;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
@@ -10,45 +11,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Checks the scripts of a queue before they are accepted. Each check returns the problem, or null.
- */
+/** Checks the scripts of a queue before they are accepted. */
 final class ScriptCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScriptCheck.class);
 
-  private final RequestValidator checks;
   private final HookCompiler compiler;
   private final ScriptRunner scripts;
 
-  ScriptCheck(RequestValidator checks, HookCompiler compiler, ScriptRunner scripts) {
-    this.checks = checks;
+  ScriptCheck(HookCompiler compiler, ScriptRunner scripts) {
     this.compiler = compiler;
     this.scripts = scripts;
   }
 
-  @Nullable InvalidArgument sizes(String onEnqueue, String onFailure) {
-    InvalidArgument problem = checks.script("config.on_enqueue_script", onEnqueue);
-    return problem == null ? checks.script("config.on_failure_script", onFailure) : problem;
-  }
-
   /**
-   * Compiles the scripts and runs their top level. Must be called on a thread that may run scripts.
-   *
-   * @param isRestricted whether they can read only some keys of the runtime configuration
+   * Compiles a script of a change and runs its top level. Returns the problem, or null. Must be
+   * called on a thread that may run scripts.
    */
-  @Nullable InvalidArgument compile(
-      String queue, boolean isRestricted, String onEnqueue, String onFailure) {
-    HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue) : compiler;
-    InvalidArgument problem =
-        compile("config.on_enqueue_script", onEnqueue, permitted::compileOnEnqueue);
-    return problem == null
-        ? compile("config.on_failure_script", onFailure, permitted::compileOnFailure)
-        : problem;
+  @Nullable InvalidArgument compile(SettingsChange change, Setting script) {
+    HookCompiler permitted =
+        change.isRestricted() ? compiler.restrictedTo(change.target().queue()) : compiler;
+    return compile(
+        SettingsValidator.fieldOf(change, script),
+        change.settings().text(script),
+        script == Setting.ON_ENQUEUE ? permitted::compileOnEnqueue : permitted::compileOnFailure);
   }
 
   private @Nullable InvalidArgument compile(
-      String field, String source, Function<String, ? extends Compiled<?>> compile) {
+      String field, String source, Function<String, Compiled<?>> compile) {
     if (source.isEmpty()) {
       return null;
     }

@@ -2,7 +2,7 @@ package dev.vez.engine.admission;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.ApiKeyAdmin;
@@ -246,32 +246,14 @@ public final class RequestValidator {
         : null;
   }
 
-  /** Checks a visibility timeout; 0 means the default. */
-  public static @Nullable InvalidArgument visibilityTimeout(String field, long millis) {
-    boolean isValid =
-        millis == 0
-            || (millis >= QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MIN
-                && millis <= QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX);
-    return isValid
-        ? null
-        : new InvalidArgument(
-            field,
-            "Expected 0 or "
-                + QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MIN
-                + " to "
-                + QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX
-                + " milliseconds, but got "
-                + millis);
-  }
-
   /** Checks the duration of a lease extension. */
   public static @Nullable InvalidArgument extension(String field, long millis) {
-    return millis >= 1 && millis <= QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX
+    return millis >= 1 && millis <= Setting.VISIBILITY_TIMEOUT.type().max()
         ? null
         : new InvalidArgument(
             field,
             "Expected 1 to "
-                + QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX
+                + Setting.VISIBILITY_TIMEOUT.type().max()
                 + " milliseconds, but got "
                 + millis);
   }

@@ -1,9 +1,13 @@
 package dev.vez.engine.catalogue;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.limit.Client;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogueView {
 
   /** Approximate heap for a queue without scripts. */
-  private static final int QUEUE_BYTES = 1_024;
+  public static final int QUEUE_BYTES = 1_024;
 
   /** Greatest heap for an empty script once it runs, with a compiler for restricted scripts. */
   private static final int SCRIPT_BYTES = 2_048;
+
+  /** Approximate heap for an entry of {@link Setting#SHARED_LIMITS}, with its copies. */
+  private static final int LIMIT_BYTES = 512;
 
   /**
    * Greatest heap for a character of a script and for the code compiled from it. Many empty
@@ -34,15 +42,16 @@ public final class CatalogueView {
 
   private final Map<String, QueueDescriptor> byName = new ConcurrentHashMap<>();
   private final Map<QueueId, String> names = new ConcurrentHashMap<>();
-
-  /** Queues whose scripts are restricted. */
-  private final Set<QueueId> restricted = ConcurrentHashMap.newKeySet();
-
   private final AtomicLong bytes = new AtomicLong();
   private final Map<Client, Long> bytesByClient = new ConcurrentHashMap<>();
   private final HookCompiler compiler;
+  private final ConfigView config;
 
-  CatalogueView(HookCompiler compiler) {
+  /**
+   * @param config has the settings of queues, and must be updated before this view
+   */
+  CatalogueView(HookCompiler compiler, ConfigView config) {
+    this.config = config;
     this.compiler = compiler;
   }
 
@@ -77,22 +86,19 @@ public final class CatalogueView {
     return bytesByClient.getOrDefault(client, 0L);
   }
 
-  /** Greatest heap for a new queue and its dead-letter queue. */
-  public static long bytesOf(String onEnqueueScript, String onFailureScript) {
-    return 2L * QUEUE_BYTES + bytesOf(onEnqueueScript) + bytesOf(onFailureScript);
+  /** Greatest heap for a queue with these settings, without its dead-letter queue. */
+  public static long bytesOf(SettingsRecord queue) {
+    return QUEUE_BYTES + bytesOf(queue.declared().values()) + bytesOf(queue.overridden().values());
   }
 
-  /** Greatest heap for a script, 0 if it is empty. */
-  public static long bytesOf(String script) {
+  private static long bytesOf(Settings layer) {
+    return bytesOf(layer.text(Setting.ON_ENQUEUE))
+        + bytesOf(layer.text(Setting.ON_FAILURE))
+        + (long) LIMIT_BYTES * layer.list(Setting.SHARED_LIMITS).size();
+  }
+
+  private static long bytesOf(String script) {
     return script.isEmpty() ? 0 : SCRIPT_BYTES + (long) CHARACTER_BYTES * script.length();
-  }
-
-  private static long bytesOf(QueueDescriptor queue) {
-    return QUEUE_BYTES + bytesOf(queue.onEnqueue()) + bytesOf(queue.onFailure());
-  }
-
-  private static long bytesOf(@Nullable QueueScript<?> script) {
-    return script == null ? 0 : bytesOf(script.source());
   }
 
   /** Replaces the whole content. Like {@link #publish}, must not be called concurrently. */
@@ -110,8 +116,17 @@ public final class CatalogueView {
       switch (mutation) {
         case Mutation.Put(CatalogueRecord record, _) -> publish(record);
         case Mutation.Remove(RecordKey.OfCatalogue(var name)) -> remove(name);
+        case Mutation.Put(SettingsRecord record, _) -> refresh(record.target());
+        case Mutation.Remove(RecordKey.OfSettings(var target)) -> refresh(target);
         case Mutation.Put _, Mutation.Remove _, Mutation.RemoveQueue _ -> {}
       }
+    }
+  }
+
+  private void refresh(Target target) {
+    QueueDescriptor queue = target.kind() == Target.Kind.QUEUE ? byName.get(target.queue()) : null;
+    if (queue != null) {
+      publish(new CatalogueRecord(queue.name(), queue.id(), queue.clientId()));
     }
   }
 
@@ -123,10 +138,7 @@ public final class CatalogueView {
       names.remove(before.id());
     }
     names.put(record.id(), record.name());
-    boolean isRestricted = record.config().isRestricted();
-    boolean hasSameRights =
-        isRestricted ? !restricted.add(record.id()) : !restricted.remove(record.id());
-    QueueDescriptor added = entry(record, isKnown && hasSameRights ? before : null);
+    QueueDescriptor added = entry(record, isKnown ? before : null);
     byName.put(record.name(), added);
     count(added, 1);
     count(before, -1);
@@ -136,14 +148,13 @@ public final class CatalogueView {
     QueueDescriptor removed = byName.remove(name);
     if (removed != null) {
       names.remove(removed.id());
-      restricted.remove(removed.id());
       count(removed, -1);
     }
   }
 
   private void count(@Nullable QueueDescriptor queue, int sign) {
     if (queue != null) {
-      long change = sign * bytesOf(queue);
+      long change = sign * bytesOf(queue.layers());
       bytes.addAndGet(change);
       bytesByClient.merge(
           queue.client(), change, (used, more) -> used + more == 0 ? null : used + more);
@@ -151,42 +162,44 @@ public final class CatalogueView {
   }
 
   private QueueDescriptor entry(CatalogueRecord record, @Nullable QueueDescriptor before) {
-    HookCompiler permitted =
-        record.config().isRestricted() ? compiler.restrictedTo(record.name()) : compiler;
+    SettingsRecord layers = config.settings(Target.ofQueue(record.name()));
     return new QueueDescriptor(
         record.name(),
         record.id(),
-        record.config(),
+        record.clientId(),
+        layers,
+        layers.own(),
         script(
-            record.name(),
-            record.config().onEnqueueScript(),
-            before == null ? null : before.onEnqueue(),
-            QueueScript::onEnqueue,
-            permitted),
+            layers, Setting.ON_ENQUEUE, before, QueueDescriptor::onEnqueue, QueueScript::onEnqueue),
         script(
-            record.name(),
-            record.config().onFailureScript(),
-            before == null ? null : before.onFailure(),
-            QueueScript::onFailure,
-            permitted));
+            layers,
+            Setting.ON_FAILURE,
+            before,
+            QueueDescriptor::onFailure,
+            QueueScript::onFailure));
   }
 
   /**
-   * Keeps the existing script if the source is the same, else creates a new one. Does not compile
-   * it.
+   * Keeps the existing script if its source and restriction are the same, else creates a new one.
+   * Does not compile it.
    */
   private <H> @Nullable QueueScript<H> script(
-      String queue,
-      String source,
-      @Nullable QueueScript<H> before,
-      NewScript<H> newScript,
-      HookCompiler permitted) {
+      SettingsRecord layers,
+      Setting setting,
+      @Nullable QueueDescriptor before,
+      Function<QueueDescriptor, @Nullable QueueScript<H>> existing,
+      NewScript<H> newScript) {
+    String queue = layers.target().queue();
+    String source = layers.own().text(setting);
+    boolean isRestricted = layers.isRestricted(setting);
     if (source.isEmpty()) {
       return null;
     }
-    return before != null && before.source().equals(source)
-        ? before
-        : newScript.of(queue, source, permitted);
+    return before != null
+            && before.settings().text(setting).equals(source)
+            && before.layers().isRestricted(setting) == isRestricted
+        ? existing.apply(before)
+        : newScript.of(queue, source, isRestricted ? compiler.restrictedTo(queue) : compiler);
   }
 
   private interface NewScript<H> {

@@ -1,33 +1,29 @@
 package dev.vez.engine.catalogue;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.hooks.ScriptConfig;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The runtime configuration, readable by any thread. It contains only durable entries. It is
- * created outside the engine, because the script compiler, which is passed to the engine, reads it
- * too.
+ * The settings and the runtime configuration, readable by any thread. It contains only durable
+ * entries. It is created outside the engine, because the script compiler, which is passed to the
+ * engine, reads it too.
  */
 public final class ConfigView implements ScriptConfig {
-
-  /** Prefix of the keys of queue settings, before the queue's name. */
-  public static final String QUEUE_PREFIX = "queue.";
-
-  /** Suffix of the key that limits the messages in flight to one consumer. */
-  public static final String MAX_PER_CONSUMER_SUFFIX = ".max_per_consumer";
-
-  /** Valid values of this limit. */
-  public static final Pattern MAX_PER_CONSUMER = Pattern.compile("[1-9][0-9]{0,5}");
 
   /**
    * Key of the time when the latest complete backup was created, in seconds since 1970. Set by the
@@ -42,6 +38,9 @@ public final class ConfigView implements ScriptConfig {
   public static final Pattern BROKER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private final ConcurrentNavigableMap<String, String> entries = new ConcurrentSkipListMap<>();
+
+  private final ConcurrentNavigableMap<Target, SettingsRecord> settings =
+      new ConcurrentSkipListMap<>();
 
   public ConfigView() {}
 
@@ -60,10 +59,19 @@ public final class ConfigView implements ScriptConfig {
    * apply to consumers that grant their own credit.
    */
   public int maxPerConsumer(String queue) {
-    String value = entries.get(QUEUE_PREFIX + queue + MAX_PER_CONSUMER_SUFFIX);
-    return value != null && MAX_PER_CONSUMER.matcher(value.strip()).matches()
-        ? Integer.parseInt(value.strip())
-        : 0;
+    return (int)
+        Math.max(0, settings(Target.ofQueue(queue)).own().number(Setting.MAX_PER_CONSUMER));
+  }
+
+  /** Returns the settings of a target, which are empty if nothing is set. */
+  public SettingsRecord settings(Target target) {
+    SettingsRecord record = settings.get(target);
+    return record == null ? SettingsRecord.empty(target) : record;
+  }
+
+  /** The targets that have settings, from one target on and in order. A live view. */
+  public Collection<Target> targetsFrom(Target first) {
+    return settings.tailMap(first, true).keySet();
   }
 
   /** Applies the changes of a log entry. Must be called in log order, and not concurrently. */
@@ -72,16 +80,47 @@ public final class ConfigView implements ScriptConfig {
       switch (mutation) {
         case Mutation.Put(ConfigRecord(var name, var value), _) -> entries.put(name, value);
         case Mutation.Remove(RecordKey.OfConfig(var name)) -> entries.remove(name);
+        case Mutation.Put(SettingsRecord record, _) -> publish(record);
+        case Mutation.Remove(RecordKey.OfSettings(var target)) ->
+            publish(SettingsRecord.empty(target));
         case Mutation.Put _, Mutation.Remove _, Mutation.RemoveQueue _ -> {}
       }
     }
   }
 
-  /** Replaces the whole content with the recovered entries. */
-  void replace(Collection<ConfigRecord> recovered) {
-    Set<String> names =
-        recovered.stream().map(ConfigRecord::name).collect(Collectors.toUnmodifiableSet());
-    entries.keySet().retainAll(names);
-    recovered.forEach(record -> entries.put(record.name(), record.value()));
+  /** Scripts never miss a key that exists both before and after a change. */
+  private void publish(SettingsRecord record) {
+    Map<String, String> next = entriesOf(record);
+    entries.putAll(next);
+    entriesOf(settings(record.target())).keySet().stream()
+        .filter(key -> !next.containsKey(key))
+        .forEach(entries::remove);
+    if (record.isEmpty()) {
+      settings.remove(record.target());
+    } else {
+      settings.put(record.target(), record);
+    }
+  }
+
+  /** Settings of targets with very long names have no key. */
+  private static Map<String, String> entriesOf(SettingsRecord record) {
+    return record.configEntries().stream()
+        .filter(entry -> entry.name().getBytes(StandardCharsets.UTF_8).length <= KEY_BYTES_MAX)
+        .collect(Collectors.toMap(ConfigRecord::name, ConfigRecord::value));
+  }
+
+  /** Replaces the whole content with that of a recovered catalogue. */
+  void replace(Collection<ConfigRecord> texts, Collection<SettingsRecord> records) {
+    Map<String, String> nextEntries = new HashMap<>();
+    Map<Target, SettingsRecord> nextSettings = new HashMap<>();
+    texts.forEach(text -> nextEntries.put(text.name(), text.value()));
+    for (SettingsRecord record : records) {
+      nextEntries.putAll(entriesOf(record));
+      nextSettings.put(record.target(), record);
+    }
+    entries.keySet().retainAll(nextEntries.keySet());
+    entries.putAll(nextEntries);
+    settings.keySet().retainAll(nextSettings.keySet());
+    settings.putAll(nextSettings);
   }
 }

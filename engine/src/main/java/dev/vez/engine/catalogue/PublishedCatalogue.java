@@ -1,6 +1,8 @@
 package dev.vez.engine.catalogue;
 
+import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.ports.hooks.HookCompiler;
 import java.util.List;
@@ -17,12 +19,13 @@ public final class PublishedCatalogue {
   private final MemberView members = new MemberView();
   private final ApiKeyView apiKeys = new ApiKeyView();
   private final VisibleIndex shown = new VisibleIndex();
+  private volatile int defaultMaxAttempts = GroupSettings.DEFAULT.maxAttempts();
 
   /**
    * @param config view to update with the runtime configuration
    */
   public PublishedCatalogue(HookCompiler compiler, ConfigView config) {
-    this.queues = new CatalogueView(compiler);
+    this.queues = new CatalogueView(compiler, config);
     this.config = config;
   }
 
@@ -34,6 +37,11 @@ public final class PublishedCatalogue {
   /** The runtime configuration. */
   public ConfigView config() {
     return config;
+  }
+
+  /** The limit on attempts of queues that set none, which the group was created with. */
+  public int defaultMaxAttempts() {
+    return defaultMaxAttempts;
   }
 
   /** The nodes of the cluster. */
@@ -63,7 +71,9 @@ public final class PublishedCatalogue {
    * @param appliedIndex the last entry that the state machine has applied
    */
   public void replace(QueueStateMachine machine, long appliedIndex) {
-    config.replace(machine.queries().catalogue().config());
+    config.replace(
+        machine.queries().catalogue().config(), machine.queries().catalogue().settings());
+    machine.queries().settings().ifPresent(group -> defaultMaxAttempts = group.maxAttempts());
     queues.replace(machine.queries().catalogue().queues());
     members.replace(machine.queries().catalogue().members());
     apiKeys.replace(
@@ -75,10 +85,15 @@ public final class PublishedCatalogue {
 
   /** Applies the changes of a log entry. Must be called in log order, and not concurrently. */
   public void publish(long index, List<Mutation> mutations) {
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Mutation.Put(GroupRecord group, _)) {
+        defaultMaxAttempts = group.settings().maxAttempts();
+      }
+    }
+    config.publish(mutations);
     queues.publish(mutations);
     members.publish(mutations);
     apiKeys.publish(mutations);
-    config.publish(mutations);
     shown.reach(index);
   }
 }

@@ -1,8 +1,9 @@
 package dev.vez.engine.catalogue;
 
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.FailureHook;
@@ -14,31 +15,30 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name
  * @param id its id
- * @param config its configuration
+ * @param clientId ID of the client whose limits it uses; empty for none
+ * @param layers its declared and overridden settings
+ * @param settings its effective settings
  * @param onEnqueue its {@code on_enqueue} script, null if it has none
  * @param onFailure its {@code on_failure} script, null if it has none
  */
 public record QueueDescriptor(
     String name,
     QueueId id,
-    QueueConfig config,
+    String clientId,
+    SettingsRecord layers,
+    Settings settings,
     @Nullable QueueScript<EnqueueHook> onEnqueue,
     @Nullable QueueScript<FailureHook> onFailure) {
 
-  /** Returns its effective settings. */
-  public Settings settings() {
-    return config.settings();
-  }
-
   /** Whether an admin of only some queues chose its scripts or shared limits. */
   public boolean isRestricted() {
-    return config.isRestricted();
+    return layers.isRestricted(Setting.ON_ENQUEUE)
+        || layers.isRestricted(Setting.ON_FAILURE)
+        || layers.isRestricted(Setting.SHARED_LIMITS);
   }
 
   /** Identifies the client. A queue without one counts as a client of its own. */
   public Client client() {
-    return config.clientId().isEmpty()
-        ? new Client.OfQueue(id)
-        : new Client.Named(config.clientId());
+    return clientId.isEmpty() ? new Client.OfQueue(id) : new Client.Named(clientId);
   }
 }

@@ -3,7 +3,13 @@ package dev.vez.engine.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.access.Grant;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Caller;
@@ -15,8 +21,8 @@ import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.QueueSummary;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RequiredRole;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.result.Rejection;
@@ -70,7 +76,13 @@ class CheckedQueueAdminTest {
     node.accepted(queues.createQueue(orders()));
     Rejection ofUpdate =
         node.rejected(
-            maintenance.updateQueue(new QueueUpdate("orders", null, script, 0, null, null, false)));
+            strict
+                .useCases()
+                .settings(admin)
+                .change(
+                    SettingsChange.override(
+                        Target.ofQueue("orders"), Settings.of(Setting.ON_FAILURE, script)),
+                    false));
     Rejection ofPreview = node.rejected(maintenance.previewScript("orders", script, false));
 
     assertThat(List.of(ofCreation, ofUpdate, ofPreview))
@@ -87,7 +99,75 @@ class CheckedQueueAdminTest {
             .createQueue(new NewQueue("invoices", script, "", 0)));
     node.accepted(maintenance.previewScript("orders", "", false));
     node.accepted(
-        maintenance.updateQueue(new QueueUpdate("invoices", "", null, 0, null, null, false)));
+        strict
+            .useCases()
+            .settings(admin)
+            .change(
+                SettingsChange.override(
+                    Target.ofQueue("invoices"), Settings.of(Setting.ON_ENQUEUE, "")),
+                false));
+  }
+
+  @Test
+  void shouldLetTheAdminOfAQueueDeclareButNotUndoAnOperatorsLimits() {
+    SettingsAdmin own = clients.useCases().settings(adminOf("orders"));
+    Target orders = Target.ofQueue("orders");
+    Settings limit = Settings.of(Setting.PER_TENANT_CONCURRENCY, 3);
+
+    node.accepted(own.change(SettingsChange.declare(orders, limit), false));
+    node.accepted(own.change(SettingsChange.override(orders, Settings.of(Setting.TTL, 1)), false));
+
+    assertThat(
+            List.of(
+                SettingsChange.override(orders, limit),
+                SettingsChange.override(orders, Settings.NONE, Setting.PAUSED),
+                SettingsChange.override(
+                    Target.ofTenant("orders", "a"), Settings.of(Setting.WEIGHT, 2)),
+                SettingsChange.declare(Target.ofQueue("other"), Settings.NONE),
+                SettingsChange.declare(Target.ofLimit("orders"), Settings.NONE)))
+        .allSatisfy(
+            change ->
+                assertThat(node.rejected(own.change(change, false)))
+                    .isInstanceOf(Rejection.PermissionDenied.class));
+  }
+
+  @Test
+  void shouldKeepAnAdminOfSomeQueuesFromTheSharedLimitsOfOthers() {
+    SettingsAdmin own = clients.useCases().settings(adminOf("acme.*"));
+
+    node.accepted(own.change(withLimits("acme.llm", "acme.api:*", "acme.user:{tenant}"), false));
+
+    for (String foreign : List.of("llm:tokens", "{tenant}", "{tenant}:acme.x", "endpoint:*")) {
+      assertThat(node.rejected(own.change(withLimits("acme.llm", foreign), false)))
+          .isInstanceOf(Rejection.PermissionDenied.class);
+    }
+    assertThat(node.store().image().all(RecordKey.Type.SETTINGS))
+        .singleElement()
+        .matches(record -> ((SettingsRecord) record).isRestricted(Setting.SHARED_LIMITS));
+  }
+
+  private static SettingsChange withLimits(String... limits) {
+    return SettingsChange.declare(
+        Target.ofQueue("acme.jobs"), Settings.of(Setting.SHARED_LIMITS, List.of(limits)));
+  }
+
+  @Test
+  void shouldShowOnlySettingsThatTheCallerMayView() {
+    SettingsAdmin own = clients.useCases().settings(adminOf("orders"));
+    Target limit = Target.ofLimit("orders");
+    node.createQueue("orders");
+    node.createQueue("other");
+    node.accepted(node.change(SettingsChange.declare(limit, Settings.of(Setting.RATE, 1))));
+
+    assertThat(node.accepted(own.list("", _ -> true, "")).targets())
+        .extracting(SettingsAdmin.View::target)
+        .containsExactly(Target.ofQueue("orders"));
+    assertThat(
+            List.of(
+                node.rejected(own.get(limit)),
+                node.rejected(own.get(Target.ofTenant("other", "a"))),
+                node.rejected(own.list("other", _ -> true, ""))))
+        .hasOnlyElementsOfType(Rejection.PermissionDenied.class);
   }
 
   @Test

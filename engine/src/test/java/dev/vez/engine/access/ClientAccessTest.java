@@ -15,6 +15,7 @@ import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -123,6 +124,11 @@ class ClientAccessTest {
 
     @Override
     public QueueMaintenance maintenance(Caller caller) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public SettingsAdmin settings(Caller caller) {
       throw new UnsupportedOperationException();
     }
 

@@ -2,9 +2,11 @@ package dev.vez.engine.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.config.DynamicGroupSetting;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,15 +18,11 @@ class ConfigParserTest {
   @ValueSource(strings = {"llm", "llm:tokens", "tenant:*"})
   void shouldReadTheLimitsOfThrottleKeys(String throttleKey) {
     assertThat(ConfigParser.parse("concurrency." + throttleKey, " 20 "))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Concurrency(throttleKey, 20)));
+        .isEqualTo(set(Target.ofLimit(throttleKey), " 20 ", Settings.of(Setting.CONCURRENCY, 20)));
     assertThat(ConfigParser.parse("concurrency." + throttleKey, ""))
-        .isEqualTo(
-            new ConfigParseResult.Valid(
-                new ParsedConfigEntry.Concurrency(throttleKey, KeySetting.UNSET)));
+        .isEqualTo(clear(Target.ofLimit(throttleKey), Setting.CONCURRENCY));
     assertThat(ConfigParser.parse("throttle." + throttleKey, "8,20"))
-        .isEqualTo(
-            new ConfigParseResult.Valid(
-                new ParsedConfigEntry.Bucket(throttleKey, 8_000_000, 20_000_000)));
+        .isEqualTo(set(Target.ofLimit(throttleKey), "8,20", rate(8_000_000, 20_000_000)));
   }
 
   @ParameterizedTest
@@ -42,9 +40,7 @@ class ConfigParserTest {
       })
   void shouldReadRateAndBurstInMicroTokens(String value, long rateMicros, long burstMicros) {
     assertThat(ConfigParser.parse("throttle.a.b", value))
-        .isEqualTo(
-            new ConfigParseResult.Valid(
-                new ParsedConfigEntry.Bucket("a.b", rateMicros, burstMicros)));
+        .isEqualTo(set(Target.ofLimit("a.b"), value, rate(rateMicros, burstMicros)));
   }
 
   @ParameterizedTest
@@ -76,7 +72,7 @@ class ConfigParserTest {
   void shouldSayWhatItExpectsWhereAValueIsNone(String value) {
     assertThat(ConfigParser.parse("throttle.a", value))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
+            ConfigParser.Invalid.class,
             it -> {
               assertThat(it.problem().field()).isEqualTo("value");
               assertThat(it.problem().problem())
@@ -88,7 +84,7 @@ class ConfigParserTest {
   @Test
   void shouldTakeNothingForNoBucket() {
     assertThat(ConfigParser.parse("throttle.a", ""))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.NoBucket("a")));
+        .isEqualTo(clear(Target.ofLimit("a"), Setting.RATE, Setting.BURST));
   }
 
   @ParameterizedTest
@@ -96,8 +92,7 @@ class ConfigParserTest {
   void shouldExpectAKeyAfterThePrefix(String value) {
     assertThat(ConfigParser.parse("throttle.", value))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
-            it -> assertThat(it.problem().field()).isEqualTo("key"));
+            ConfigParser.Invalid.class, it -> assertThat(it.problem().field()).isEqualTo("key"));
   }
 
   @ParameterizedTest
@@ -107,11 +102,11 @@ class ConfigParserTest {
   })
   void shouldReadTheLimitOnAttemptsOfAQueue(String key, String queue) {
     assertThat(ConfigParser.parse(key, " 5 "))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.MaxAttempts(queue, 5)));
+        .isEqualTo(set(Target.ofQueue(queue), " 5 ", Settings.of(Setting.MAX_ATTEMPTS, 5)));
     assertThat(ConfigParser.parse(key, "0"))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.MaxAttempts(queue, 0)));
+        .isEqualTo(set(Target.ofQueue(queue), "0", Settings.of(Setting.MAX_ATTEMPTS, 0)));
     assertThat(ConfigParser.parse(key, ""))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.MaxAttempts(queue, -1)));
+        .isEqualTo(clear(Target.ofQueue(queue), Setting.MAX_ATTEMPTS));
   }
 
   @ParameterizedTest
@@ -119,36 +114,36 @@ class ConfigParserTest {
   void shouldExpectAWholeNumberOfAttempts(String value) {
     assertThat(ConfigParser.parse("queue.orders.max_attempts", value))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
+            ConfigParser.Invalid.class,
             it -> {
               assertThat(it.problem().field()).isEqualTo("value");
               assertThat(it.problem().problem()).startsWith("Expected a whole number from 0");
             });
   }
 
-  @Test
-  void shouldLeaveTheLimitOfConsumersToTheLeaderOfTheQueue() {
-    for (String value : new String[] {"1", " 999999 ", ""}) {
-      assertThat(ConfigParser.parse("queue.orders.max_per_consumer", value))
-          .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Text()));
-    }
+  /** Fila's throttle keys may contain anything. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a b/c", "a/", "/a"})
+  void shouldAcceptThrottleKeysWithASlashThatNameNoTenant(String name) {
+    assertThat(ConfigParser.parse("throttle." + name, "1,2"))
+        .isEqualTo(set(Target.ofLimit(name), "1,2", rate(1_000_000, 2_000_000)));
   }
 
   @Test
   void shouldExpectANameForTheBrokerOfBackups() {
     assertThat(ConfigParser.parse("backup.broker", "prod-eu.1"))
-        .isInstanceOf(ConfigParseResult.Valid.class);
+        .isInstanceOf(ConfigParser.Text.class);
     assertThat(ConfigParser.parse("backup.broker", "two\nlines"))
-        .isInstanceOf(ConfigParseResult.Invalid.class);
+        .isInstanceOf(ConfigParser.Invalid.class);
   }
 
   @Test
   void shouldExpectATimeForTheLatestBackup() {
     assertThat(ConfigParser.parse("backup.latest", "1798000000"))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Text()));
+        .isEqualTo(new ConfigParser.Text());
     assertThat(ConfigParser.parse("backup.latest", "yesterday"))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
+            ConfigParser.Invalid.class,
             it -> assertThat(it.problem().problem()).startsWith("Expected seconds since 1970"));
   }
 
@@ -163,8 +158,7 @@ class ConfigParserTest {
   void shouldExpectTheNameOfAQueueBetweenPrefixAndSuffix(String key) {
     assertThat(ConfigParser.parse(key, "5"))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
-            it -> assertThat(it.problem().field()).isEqualTo("key"));
+            ConfigParser.Invalid.class, it -> assertThat(it.problem().field()).isEqualTo("key"));
   }
 
   @ParameterizedTest
@@ -178,22 +172,18 @@ class ConfigParserTest {
         "anything"
       })
   void shouldLeaveOtherKeysToScripts(String key) {
-    assertThat(ConfigParser.parse(key, "x,y"))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Text()));
+    assertThat(ConfigParser.parse(key, "x,y")).isEqualTo(new ConfigParser.Text());
   }
 
   @Test
   void shouldReadTheSettingsOfIdempotencyKeys() {
     assertThat(ConfigParser.parse("idempotency.window_ms", " 1000 "))
-        .isEqualTo(meaning(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 1_000));
+        .isEqualTo(new ConfigParser.Text());
     assertThat(ConfigParser.parse("idempotency.window_ms", "86400000"))
-        .isEqualTo(meaning(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 86_400_000));
-    assertThat(ConfigParser.parse("idempotency.window_ms", ""))
-        .isEqualTo(meaning(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 600_000));
-    assertThat(ConfigParser.parse("idempotency.max_keys", "0"))
-        .isEqualTo(meaning(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, 0));
-    assertThat(ConfigParser.parse("idempotency.max_keys", ""))
-        .isEqualTo(meaning(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, 1_000_000));
+        .isEqualTo(new ConfigParser.Text());
+    assertThat(ConfigParser.parse("idempotency.window_ms", "")).isEqualTo(new ConfigParser.Text());
+    assertThat(ConfigParser.parse("idempotency.max_keys", "0")).isEqualTo(new ConfigParser.Text());
+    assertThat(ConfigParser.parse("idempotency.max_keys", "")).isEqualTo(new ConfigParser.Text());
   }
 
   @ParameterizedTest
@@ -209,7 +199,7 @@ class ConfigParserTest {
       String key, String value, String field, String expected) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
+            ConfigParser.Invalid.class,
             it -> {
               assertThat(it.problem().field()).isEqualTo(field);
               assertThat(it.problem().problem()).contains(expected);
@@ -218,26 +208,29 @@ class ConfigParserTest {
 
   @ParameterizedTest
   @CsvSource({
-    "concurrency.jobs/acme, 20, jobs, acme, CONCURRENCY, 20",
-    "concurrency.jobs/*, 0, jobs, *, CONCURRENCY, 0",
-    "concurrency.jobs/a/b:c, ' 1000000 ', jobs, a/b:c, CONCURRENCY, 1000000",
-    "concurrency.jobs.dlq/a, '', jobs.dlq, a, CONCURRENCY, -1",
-    "backlog.jobs/*, 1000000000000, jobs, *, BACKLOG, 1000000000000",
-    "weight.jobs/acme, 2147483647, jobs, acme, WEIGHT, 2147483647",
-    "paused.jobs, true, jobs, *, PAUSED, 1",
-    "paused.jobs/acme, true, jobs, acme, PAUSED, 1",
-    "paused.jobs, '', jobs, *, PAUSED, -1",
-    "queue.jobs.fair_by, time, jobs, *, FAIR_BY, 1",
-    "queue.jobs.fair_by, ' messages ', jobs, *, FAIR_BY, 0",
-    "queue.jobs.fair_by, '', jobs, *, FAIR_BY, -1",
-    "queue.a.b.fair_by, time, a.b, *, FAIR_BY, 1"
+    "concurrency.jobs/acme, 20, jobs, acme, concurrency=20",
+    "concurrency.jobs/*, 0, jobs, '', per_tenant.concurrency=0",
+    "concurrency.jobs/a/b:c, ' 1000000 ', jobs, a/b:c, concurrency=1000000",
+    "concurrency.jobs.dlq/a, '', jobs.dlq, a, ''",
+    "backlog.jobs/*, 1000000000000, jobs, '', per_tenant.backlog=1000000000000",
+    "weight.jobs/acme, 2147483647, jobs, acme, weight=2147483647",
+    "throttle.jobs/*, '1,2', jobs, '', 'per_tenant.rate=1000000, per_tenant.burst=2000000'",
+    "throttle.jobs/acme, '1,2', jobs, acme, 'rate=1000000, burst=2000000'",
+    "paused.jobs, true, jobs, '', paused=true",
+    "paused.jobs/acme, true, jobs, acme, paused=true",
+    "paused.jobs, '', jobs, '', ''",
+    "queue.jobs.fair_by, ' messages ', jobs, '', fair_by=messages",
+    "queue.jobs.max_per_consumer, ' 999999 ', jobs, '', max_per_consumer=999999",
+    "queue.jobs.max_retry_delay_ms, 0, jobs, '', max_retry_delay_ms=0",
+    "queue.a.b.fair_by, time, a.b, '', fair_by=time"
   })
-  void shouldReadTheSettingsOfFairnessKeys(
-      String key, String value, String queue, String fairnessKey, KeySetting setting, long number) {
-    assertThat(ConfigParser.parse(key, value))
-        .isEqualTo(
-            new ConfigParseResult.Valid(
-                new ParsedConfigEntry.OfKey(queue, fairnessKey, setting, number)));
+  void shouldReadTheSettingsOfQueuesAndTenants(
+      String key, String value, String queue, String tenant, String settings) {
+    SettingsChange change = ((ConfigParser.OfSetting) ConfigParser.parse(key, value)).change();
+
+    assertThat(change.target()).isEqualTo(new Target(queue, tenant));
+    assertThat(change.settings()).hasToString("[" + settings + "]");
+    assertThat(change.clear()).hasSize(value.isEmpty() ? 1 : 0);
   }
 
   @ParameterizedTest
@@ -255,19 +248,19 @@ class ConfigParserTest {
         "paused.jobs | yes | value | Expected \"true\"",
         "paused.jobs/a | 1 | value | Expected \"true\"",
         "concurrency.llm | many | value | Expected a whole number from 0 to 1000000,",
-        "concurrency. | 20 | key | Expected a throttle key, QUEUE/KEY or QUEUE/*",
-        "concurrency.jobs/ | 20 | key | Expected QUEUE/KEY",
+        "concurrency. | 20 | key | Expected the name of a shared limit",
+        "concurrency.jobs/ | 20 | key | Expected QUEUE/TENANT",
         "concurrency./a | 20 | key | xpected",
         "concurrency.a b/a | 20 | key | xpected",
-        "concurrency.jobs/acme* | 20 | key | Expected \"*\" alone after the first \"/\" or \":\"",
+        "concurrency.jobs/acme* | 20 | key | Expected one tenant",
         "concurrency.tenant:a* | 20 | key | Expected \"*\" alone",
         "concurrency.* | 20 | key | Expected \"*\" alone",
         "concurrency.a:b:* | 20 | key | Expected \"*\" alone",
         "throttle.tenant* | 1,1 | key | Expected \"*\" alone",
-        "throttle.jobs/*/a | 1,1 | key | Expected \"*\" alone",
-        "backlog.jobs | 20 | key | Expected QUEUE/KEY",
-        "weight.jobs/* | 20 | key | Expected QUEUE/KEY after \"weight.\"",
-        "paused.jobs/* | true | key | Expected QUEUE for the whole queue",
+        "throttle.jobs/*/a | 1,1 | key | Expected one tenant",
+        "backlog.jobs | 20 | key | Expected QUEUE/TENANT",
+        "weight.jobs/* | 20 | key | Expected one tenant",
+        "paused.jobs/* | true | key | Expected one tenant",
         "queue.jobs.fair_by | seconds | value | Expected \"messages\" or \"time\"",
         "queue.jobs.fair_by | TIME | value | or an empty value to remove the entry",
         "queue.jobs.fair_by | ' ' | value | Expected \"messages\"",
@@ -277,7 +270,7 @@ class ConfigParserTest {
       String key, String value, String field, String expected) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(
-            ConfigParseResult.Invalid.class,
+            ConfigParser.Invalid.class,
             it -> {
               assertThat(it.problem().field()).isEqualTo(field);
               assertThat(it.problem().problem()).contains(expected);
@@ -286,11 +279,21 @@ class ConfigParserTest {
 
   @Test
   void shouldLeaveWeightsWithoutAQueueToScripts() {
-    assertThat(ConfigParser.parse("weight.acme", "5"))
-        .isEqualTo(new ConfigParseResult.Valid(new ParsedConfigEntry.Text()));
+    assertThat(ConfigParser.parse("weight.acme", "5")).isEqualTo(new ConfigParser.Text());
   }
 
-  private static ConfigParseResult meaning(DynamicGroupSetting setting, long value) {
-    return new ConfigParseResult.Valid(new ParsedConfigEntry.OfGroup(setting, value));
+  private static ConfigParser.Entry set(Target target, String text, Settings settings) {
+    return new ConfigParser.OfSetting(
+        new SettingsChange(target, SettingsChange.Mode.SET_CONFIG, settings, List.of(), text, ""));
+  }
+
+  private static ConfigParser.Entry clear(Target target, Setting... settings) {
+    return new ConfigParser.OfSetting(
+        new SettingsChange(
+            target, SettingsChange.Mode.SET_CONFIG, Settings.NONE, List.of(settings), "", ""));
+  }
+
+  private static Settings rate(long rateMicros, long burstMicros) {
+    return Settings.of(Setting.RATE, rateMicros).with(Setting.BURST, burstMicros);
   }
 }

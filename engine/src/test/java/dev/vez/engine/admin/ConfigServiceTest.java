@@ -91,6 +91,7 @@ class ConfigServiceTest {
     assertThat(fieldOf(config().listConfig("k".repeat(257)))).isEqualTo("prefix");
 
     assertThat(node.store().image().all(RecordKey.Type.CONFIG)).isEmpty();
+    assertThat(node.store().image().all(RecordKey.Type.SETTINGS)).isEmpty();
   }
 
   @Test
@@ -165,7 +166,7 @@ class ConfigServiceTest {
   void shouldCarryOutAfterACrashWhatTheCatalogueHolds() {
     node.createQueue("orders");
     CompletableFuture<Result<Done>> unused = set("throttle.t", "1,1");
-    node.scheduler.runUntil(() -> !node.store().image().all(RecordKey.Type.CONFIG).isEmpty());
+    node.scheduler.runUntil(() -> !node.store().image().all(RecordKey.Type.SETTINGS).isEmpty());
     node.store().sync();
 
     node.crashAndRestart();

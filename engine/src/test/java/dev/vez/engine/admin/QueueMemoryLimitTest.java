@@ -2,13 +2,16 @@ package dev.vez.engine.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.ports.api.NewQueue;
-import dev.vez.ports.api.QueueUpdate;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.VirtualScheduler;
@@ -68,9 +71,10 @@ class QueueMemoryLimitTest {
     assertTooMany(update(longer));
     // An admin of some queues must leave more to others.
     node.accepted(
-        node.engine()
-            .maintenance()
-            .updateQueue(new QueueUpdate("orders", script(199), null, 0, null, null, true)));
+        node.change(
+            SettingsChange.declare(
+                    Target.ofQueue("orders"), Settings.of(Setting.ON_ENQUEUE, script(199)))
+                .restrictedTo("a")));
   }
 
   /** Otherwise, an admin of many such queues could use up the memory, because each has a share. */
@@ -82,14 +86,15 @@ class QueueMemoryLimitTest {
     for (int i = 0; i < 7; i++) {
       larger.createQueue("q" + i);
     }
-    QueueUpdate update = new QueueUpdate("q0", "x", null, 0, null, null, false);
+    SettingsChange update =
+        SettingsChange.declare(Target.ofQueue("q0"), Settings.of(Setting.ON_ENQUEUE, "x"));
 
-    assertThat(larger.rejected(larger.engine().maintenance().updateQueue(update.restricted())))
+    assertThat(larger.rejected(larger.change(update.restrictedTo("a"))))
         .isInstanceOfSatisfying(
             Rejection.ResourceExhausted.class,
             it -> assertThat(it.problem()).contains("up to half of 32768"));
     larger.accepted(larger.engine().admin().deleteQueue("q6"));
-    larger.accepted(larger.engine().maintenance().updateQueue(update.restricted()));
+    larger.accepted(larger.change(update.restrictedTo("a")));
   }
 
   private String script(int length) {
@@ -102,10 +107,9 @@ class QueueMemoryLimitTest {
     return node.engine().admin().createQueue(queue);
   }
 
-  private CompletionStage<Result<Done>> update(String script) {
-    return node.engine()
-        .maintenance()
-        .updateQueue(new QueueUpdate("orders", script, null, 0, null, null, false));
+  private CompletionStage<Result<SettingsAdmin.View>> update(String script) {
+    return node.change(
+        SettingsChange.declare(Target.ofQueue("orders"), Settings.of(Setting.ON_ENQUEUE, script)));
   }
 
   private <T> void assertTooMany(CompletionStage<Result<T>> call) {

@@ -2,7 +2,6 @@ package dev.vez.engine.catalogue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
@@ -160,9 +159,7 @@ class CatalogueCrashProperties {
                       each ->
                           new QueueRecord(
                               each.id(),
-                              Settings.of(
-                                  Setting.VISIBILITY_TIMEOUT,
-                                  each.config().visibilityTimeoutMillis()),
+                              Settings.NONE,
                               catalogue.stream()
                                   .filter(other -> other.name().equals(each.name() + ".dlq"))
                                   .map(CatalogueRecord::id)

@@ -7,9 +7,9 @@ import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.EnqueueMessages;
@@ -32,14 +32,12 @@ import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.command.UpdateQueue;
 import dev.vez.domain.config.ConfigLimits;
-import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -58,7 +56,6 @@ import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.MemberRecord;
-import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SweepTask;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -186,27 +183,24 @@ public final class SampleCommands {
             "key-2",
             "key-3",
             "");
-    List<SetConfig> entries =
-        Stream.of(
-                new ParsedConfigEntry.Text(),
-                new ParsedConfigEntry.Bucket("llm", 63, 64),
-                new ParsedConfigEntry.NoBucket("llm"),
-                new ParsedConfigEntry.Concurrency("llm", 65),
-                new ParsedConfigEntry.Concurrency("llm", KeySetting.UNSET),
-                new ParsedConfigEntry.MaxAttempts("orders", 66),
-                new ParsedConfigEntry.MaxAttempts("orders", QueueRecord.MAX_ATTEMPTS_OF_GROUP),
-                new ParsedConfigEntry.OfKey("orders", "tenant", KeySetting.WEIGHT, 67),
-                new ParsedConfigEntry.OfKey("orders", "*", KeySetting.BACKLOG, KeySetting.UNSET),
-                new ParsedConfigEntry.OfGroup(DynamicGroupSetting.IDEMPOTENCY_KEYS_MAX, 68))
-            .map(meaning -> new SetConfig("key", "value", meaning, new ConfigLimits(69, 70)))
-            .toList();
+    ConfigLimits limits = new ConfigLimits(69, 70);
+    Settings settings =
+        Settings.of(Setting.RATE, 63)
+            .with(Setting.ON_ENQUEUE, "")
+            .with(Setting.SHARED_LIMITS, List.of("a", "b"));
     return List.of(
-        new CreateQueue(
-            "orders", new QueueConfig("return 1", "return 2", 1_071, true, "key-1", Settings.NONE)),
+        new ChangeSettings(SettingsChange.declare(Target.ofQueue("orders"), Settings.NONE), limits),
+        new ChangeSettings(
+            new SettingsChange(
+                Target.ofTenant("orders", "tenant"),
+                SettingsChange.Mode.SET_CONFIG,
+                settings,
+                List.of(Setting.WEIGHT),
+                "64",
+                "key-1"),
+            limits),
         new DeleteQueue("orders"),
-        new UpdateQueue("orders", "return 3", "", 72, true, entries),
-        new UpdateQueue("orders", null, null, 0, false, List.of()),
-        entries.getFirst(),
+        new SetConfig("key", "value", limits),
         new AddMember(new MemberRecord(73, "f-1", "n3:5556", "n3:5555", MemberRecord.Role.LEARNER)),
         new RemoveMember(74, true),
         new CreateApiKey(key, 75),

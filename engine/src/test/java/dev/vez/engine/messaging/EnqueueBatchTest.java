@@ -2,6 +2,10 @@ package dev.vez.engine.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.EngineOptions;
@@ -12,11 +16,9 @@ import dev.vez.engine.hooks.OnScriptError;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.EnqueuedMessage;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -227,8 +229,9 @@ class EnqueueBatchTest {
     node.scheduler.runUntil(() -> node.hooks.runs("old") > 0);
     List<String> hookThreads = List.of("hooks-0", "hooks-1");
     hookThreads.forEach(node.process()::pause);
-    QueueUpdate update = new QueueUpdate("scripted", "new", null, 0, null, null, false);
-    Done _ = node.accepted(node.engine().maintenance().updateQueue(update));
+    SettingsChange update =
+        SettingsChange.override(Target.ofQueue("scripted"), Settings.of(Setting.ON_ENQUEUE, "new"));
+    var _ = node.accepted(node.change(update));
     hookThreads.forEach(node.process()::resume);
 
     List<Result<MessageId>> results = node.accepted(batch);

@@ -3,11 +3,12 @@ package dev.vez.engine.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.EnqueueMessages;
-import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -79,7 +80,14 @@ class PendingEnqueueTest {
   private PendingEnqueue call() {
     EnqueueBatch.Message message = TestNode.message(Map.of(), Bytes.wrap(new byte[10]));
     return new PendingEnqueue(
-        new QueueDescriptor("orders", new QueueId(1, 1), QueueConfig.DEFAULT, null, null),
+        new QueueDescriptor(
+            "orders",
+            new QueueId(1, 1),
+            "",
+            SettingsRecord.empty(Target.ofQueue("orders")),
+            Settings.NONE,
+            null,
+            null),
         new EnqueueBatch("orders", Collections.nCopies(600, message), 1, stream),
         RequestLimits.DEFAULT,
         new SharedLimit<>("script_key_bytes", "bytes", 0, 1));

@@ -2,6 +2,10 @@ package dev.vez.engine.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.Sweep;
@@ -12,11 +16,9 @@ import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.QueueStats;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.EnqueueVerdict;
-import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Collections;
@@ -153,10 +155,9 @@ class RekeyTest {
         small.enqueued(queue, "message");
       }
       small.accepted(
-          small
-              .engine()
-              .maintenance()
-              .updateQueue(new QueueUpdate(queue, "long", null, 0, null, null, false)));
+          small.change(
+              SettingsChange.override(
+                  Target.ofQueue(queue), Settings.of(Setting.ON_ENQUEUE, "long"))));
     }
 
     queues.forEach(queue -> small.accepted(small.engine().maintenance().startRekey(queue)));
@@ -289,7 +290,7 @@ class RekeyTest {
         node.engine().maintenance().previewScript(QUEUE, "slow", false).toCompletableFuture();
     node.scheduler.runUntil(() -> runs.get() > 0);
 
-    node.accepted(node.engine().admin().queueDetails(QUEUE));
+    node.accepted(node.engine().settings().get(Target.ofQueue(QUEUE)));
 
     assertThat(preview).isNotDone();
     assertThat(node.accepted(preview).previews()).hasSize(50);
@@ -308,11 +309,11 @@ class RekeyTest {
   }
 
   private void update(String queue, String onEnqueueScript) {
-    Done _ =
+    var _ =
         node.accepted(
-            node.engine()
-                .maintenance()
-                .updateQueue(new QueueUpdate(queue, onEnqueueScript, null, 0, null, null, false)));
+            node.change(
+                SettingsChange.override(
+                    Target.ofQueue(queue), Settings.of(Setting.ON_ENQUEUE, onEnqueueScript))));
   }
 
   private RekeyProgress progress() {

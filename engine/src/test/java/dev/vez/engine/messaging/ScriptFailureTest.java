@@ -3,6 +3,7 @@ package dev.vez.engine.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.config.Target;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -180,7 +181,7 @@ class ScriptFailureTest {
   }
 
   private static List<ScriptStatus> scripts(TestNode node, String queue) {
-    return node.accepted(node.engine().admin().queueDetails(queue)).scripts();
+    return node.accepted(node.engine().settings().get(Target.ofQueue(queue))).scripts();
   }
 
   private static List<String> keys(TestNode node) {

@@ -2,13 +2,12 @@ package dev.vez.ports.storage;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
-import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -48,6 +47,7 @@ import dev.vez.domain.record.Mutation.RemoveQueue;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TokenBucketRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -164,16 +164,9 @@ public final class RandomRecords {
               new RingPosition(natural(), random.nextInt(3)));
       case 7 -> new DigestRecord(queue(), new Digest(number(), number()));
       case 8 ->
-          new CatalogueRecord(
-              oneOf(FAIRNESS_KEYS),
-              queue(),
-              new QueueConfig(
-                  oneOf(FAIRNESS_KEYS),
-                  oneOf(FAIRNESS_KEYS),
-                  visibilityTimeout(),
-                  random.nextBoolean(),
-                  oneOf(FAIRNESS_KEYS),
-                  settings()));
+          random.nextBoolean()
+              ? new CatalogueRecord(oneOf(FAIRNESS_KEYS), queue(), oneOf(FAIRNESS_KEYS))
+              : settingsRecord();
       case 9 -> bucket();
       case 10 -> new ConfigRecord(oneOf(FAIRNESS_KEYS), "v" + oneOf(FAIRNESS_KEYS));
       case 11 ->
@@ -203,13 +196,12 @@ public final class RandomRecords {
               queue(),
               oneOf(FAIRNESS_KEYS),
               new KeySettings(
-                  value(KeySetting.CONCURRENCY),
-                  value(KeySetting.BACKLOG),
-                  value(KeySetting.WEIGHT),
+                  value(Setting.CONCURRENCY),
+                  value(Setting.BACKLOG),
+                  value(Setting.WEIGHT),
                   random.nextBoolean(),
                   random.nextBoolean(),
-                  random.nextBoolean() ? null : limits(),
-                  value(KeySetting.RETRY_DELAY)),
+                  random.nextBoolean() ? null : limits()),
               new RingPosition(natural(), random.nextInt(3)),
               new KeySettingsRecord.Rounds(natural(), natural()));
       case 17 ->
@@ -249,10 +241,10 @@ public final class RandomRecords {
     return new MessageId(number(), number());
   }
 
-  private long value(KeySetting setting) {
+  private long value(Setting setting) {
     return random.nextBoolean()
-        ? KeySetting.UNSET
-        : random.nextLong(setting.min(), setting.max() + 1);
+        ? Setting.UNSET
+        : random.nextLong(setting.type().min(), setting.type().max() + 1);
   }
 
   private RateLimit limits() {
@@ -272,7 +264,7 @@ public final class RandomRecords {
         random.nextBoolean(),
         random.nextBoolean(),
         natural(),
-        value(KeySetting.CONCURRENCY),
+        value(Setting.CONCURRENCY),
         random.nextBoolean(),
         natural(),
         natural(),
@@ -304,6 +296,15 @@ public final class RandomRecords {
 
   private QueueRecord queueRecord() {
     return new QueueRecord(queue(), settings(), queue(), throttleKey(), List.of());
+  }
+
+  private SettingsRecord settingsRecord() {
+    return new SettingsRecord(
+        new Target(oneOf(FAIRNESS_KEYS), oneOf(FAIRNESS_KEYS)),
+        new SettingsRecord.Layer(settings(), settings().present()),
+        new SettingsRecord.Layer(settings(), settings().present()),
+        random.nextBoolean() ? List.of() : List.of(new ConfigRecord(oneOf(FAIRNESS_KEYS), "v")),
+        oneOf(FAIRNESS_KEYS));
   }
 
   private Settings settings() {
@@ -371,11 +372,6 @@ public final class RandomRecords {
 
   private MessagePosition anyPlace() {
     return random.nextBoolean() ? oneOf(PLACES) : new MessagePosition(natural(), random.nextInt(3));
-  }
-
-  private long visibilityTimeout() {
-    return random.nextLong(
-        QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MIN, QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX);
   }
 
   private int positive() {

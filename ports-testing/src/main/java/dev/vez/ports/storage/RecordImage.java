@@ -37,6 +37,7 @@ import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
+import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -243,6 +244,7 @@ public final class RecordImage {
       case OfKeySettings(var owner, var _) -> owner.equals(queue);
       case OfGroup(),
           OfCatalogue(_),
+          OfSettings(_),
           OfConfig(_),
           OfBucket(_),
           OfApiKey(_),

@@ -1,5 +1,6 @@
 package dev.vez.ports.storage;
 
+import dev.vez.domain.config.Target;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfApiKey;
 import dev.vez.domain.record.RecordKey.OfAuthentication;
@@ -22,6 +23,7 @@ import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
+import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -63,6 +65,11 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfKeySettings settings -> compareKeySettings(settings, (OfKeySettings) right);
       case OfCatalogue(var name) -> compareText(name, ((OfCatalogue) right).name());
       case OfBucket(var throttleKey) -> compareText(throttleKey, ((OfBucket) right).throttleKey());
+      case OfSettings(var target) -> {
+        Target other = ((OfSettings) right).target();
+        int byQueue = compareText(target.queue(), other.queue());
+        yield byQueue == 0 ? compareText(target.key(), other.key()) : byQueue;
+      }
       case OfConfig(var name) -> compareText(name, ((OfConfig) right).name());
       case OfApiKey(var id) -> compareText(id, ((OfApiKey) right).id());
       case OfAuthentication() -> 0;

@@ -2,12 +2,11 @@ package dev.vez.ports.storage;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
-import dev.vez.domain.config.QueueConfig;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -45,6 +44,7 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
@@ -86,6 +86,7 @@ public final class SampleRecords {
         consumer(queue, new ConsumerId(4, 5)),
         digest(queue),
         catalogue("orders"),
+        settings("orders"),
         config("throttle.acme"),
         bucket("provider:slow"),
         new MemberRecord(3, "f-1", "n3:5556", "n3:5555", MemberRecord.Role.LEARNER),
@@ -150,7 +151,7 @@ public final class SampleRecords {
     records.addAll(ofSharedLimits(queue));
     records.add(apiKeySharingLimits());
     records.add(new MemberRecord(1, "", "", "", MemberRecord.Role.VOTER, /* isAway= */ true));
-    records.add(new CatalogueRecord("a", queue, QueueConfig.DEFAULT.ofClient("key-1")));
+    records.add(new CatalogueRecord("a", queue, "key-1"));
     records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "key-1", List.of()));
     return records;
   }
@@ -236,7 +237,7 @@ public final class SampleRecords {
             last, new ConsumerId(1, Long.MAX_VALUE), 0, 0, LeaseId.NONE, RingPosition.NONE),
         new DigestRecord(QueueId.NONE, Digest.ZERO),
         new DigestRecord(last, new Digest(-1, Long.MIN_VALUE)),
-        new CatalogueRecord("", last, QueueConfig.DEFAULT),
+        new CatalogueRecord("", last, ""),
         new ConfigRecord("", "\0"),
         new ConfigRecord("k".repeat(256), "\u20ac".repeat(341)),
         new TokenBucketRecord("\0", 0, 0, 0, 0, 0, QueueId.NONE, false),
@@ -298,13 +299,12 @@ public final class SampleRecords {
             last,
             "k".repeat(256),
             new KeySettings(
-                KeySetting.CONCURRENCY.max(),
-                KeySetting.BACKLOG.max(),
-                KeySetting.WEIGHT.max(),
+                Setting.CONCURRENCY.type().max(),
+                Setting.BACKLOG.type().max(),
+                Setting.WEIGHT.type().max(),
                 true,
                 true,
-                GREATEST,
-                KeySetting.RETRY_DELAY.max()),
+                GREATEST),
             new RingPosition(Long.MAX_VALUE, Integer.MAX_VALUE)));
   }
 
@@ -338,8 +338,8 @@ public final class SampleRecords {
     return List.of(
         new KeySettingsRecord(
             queue,
-            KeySetting.EACH_KEY,
-            KeySettings.NONE.with(KeySetting.FAIR_BY, KeySetting.BY_TIME),
+            KeySettings.EACH_KEY,
+            KeySettings.NONE.with(Setting.FAIR_BY, KeySettings.BY_TIME),
             RingPosition.NONE,
             new KeySettingsRecord.Rounds(104, 105)),
         new FlowRecord(
@@ -398,7 +398,7 @@ public final class SampleRecords {
         new KeySettingsRecord(
             queue,
             "tenant-7",
-            KeySettings.NONE.with(KeySetting.RATE, 123).with(KeySetting.BURST, 124),
+            KeySettings.NONE.with(Setting.RATE, 123).with(Setting.BURST, 124),
             RingPosition.NONE),
         new FlowRecord(
             queue,
@@ -464,8 +464,17 @@ public final class SampleRecords {
   }
 
   public static CatalogueRecord catalogue(String name) {
-    return new CatalogueRecord(
-        name, new QueueId(37, 38), new QueueConfig("return 40", "return 41", 42_000));
+    return new CatalogueRecord(name, new QueueId(37, 38), "");
+  }
+
+  public static SettingsRecord settings(String queue) {
+    return new SettingsRecord(
+        Target.ofTenant(queue, "tenant-1"),
+        new SettingsRecord.Layer(SETTINGS, List.of(Setting.SHARED_LIMITS)),
+        new SettingsRecord.Layer(
+            Settings.of(Setting.ON_ENQUEUE, "return 40"), List.of(Setting.ON_ENQUEUE)),
+        List.of(new ConfigRecord("key", "41")),
+        "key-1");
   }
 
   public static ConfigRecord config(String key) {

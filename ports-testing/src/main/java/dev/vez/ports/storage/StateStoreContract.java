@@ -210,6 +210,7 @@ public abstract class StateStoreContract extends StoreFixture {
         .containsExactly(
             RecordKey.Type.GROUP,
             RecordKey.Type.CATALOGUE,
+            RecordKey.Type.SETTINGS,
             RecordKey.Type.CONFIG,
             RecordKey.Type.BUCKET,
             RecordKey.Type.MEMBER,
@@ -327,6 +328,7 @@ public abstract class StateStoreContract extends StoreFixture {
         mutations.add(new Put(SampleRecords.flow(queue, key)));
         mutations.add(new Put(SampleRecords.message(queue, key, at(1))));
         mutations.add(new Put(SampleRecords.catalogue(key)));
+        mutations.add(new Put(SampleRecords.settings(key)));
         mutations.add(new Put(SampleRecords.config(key)));
         mutations.add(new Put(SampleRecords.bucket("k" + key)));
       }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The runtime configuration: keys with values, which scripts can read. The broker itself uses the
- * keys {@code throttle.<key>}, {@code queue.<name>.max_attempts} and {@code
- * queue.<name>.max_per_consumer}. Lengths are measured in bytes of UTF-8. The threading rules of
- * {@link Messaging} apply.
+ * The runtime configuration: keys with values, which scripts can read. Keys such as {@code
+ * throttle.<key>} are Fila's names for overrides: see {@link
+ * dev.vez.domain.config.Setting#configKey}. Lengths are measured in bytes of UTF-8. The threading
+ * rules of {@link Messaging} apply.
  */
 public interface ConfigAdmin {
 

@@ -1,49 +1,48 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 
 /**
- * A queue to create.
+ * A queue to create with Fila's {@code CreateQueue}.
  *
  * @param name 1 to 255 characters of {@code A-Z a-z 0-9 . _ - :}, the first a letter, digit or
  *     underscore
  * @param onEnqueueScript Lua source, or empty
  * @param onFailureScript Lua source, or empty
  * @param visibilityTimeoutMillis 1,000 to 43,200,000 milliseconds, or 0 for the default of 30,000
- * @param isRestricted whether the scripts can read only the keys that {@link
- *     dev.vez.ports.hooks.ScriptConfig#restrictedTo} allows
- * @param clientId ID of the client whose limits the queue uses, empty for none
- * @param settings its other settings
+ * @param clientId the caller's client if the caller administers only some queues; otherwise empty
  */
 public record NewQueue(
     String name,
     String onEnqueueScript,
     String onFailureScript,
     long visibilityTimeoutMillis,
-    boolean isRestricted,
-    String clientId,
-    Settings settings) {
+    String clientId) {
 
-  /** A queue whose scripts can read the whole runtime configuration. */
+  /** A queue that an admin of all queues creates. */
   public NewQueue(
       String name, String onEnqueueScript, String onFailureScript, long visibilityTimeoutMillis) {
-    this(name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, false, "", Settings.NONE);
-  }
-
-  /** Whether the queue has a script, which takes time to compile. */
-  public boolean hasScript() {
-    return !onEnqueueScript.isEmpty() || !onFailureScript.isEmpty();
+    this(name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, "");
   }
 
   /** Returns the same queue with restricted scripts, and with the limits of a client. */
   public NewQueue restrictedTo(String newClientId) {
     return new NewQueue(
-        name,
-        onEnqueueScript,
-        onFailureScript,
-        visibilityTimeoutMillis,
-        true,
-        newClientId,
-        settings);
+        name, onEnqueueScript, onFailureScript, visibilityTimeoutMillis, newClientId);
+  }
+
+  /** Returns the declaration that creates the queue. */
+  public SettingsChange toChange() {
+    Settings settings =
+        Settings.of(Setting.ON_ENQUEUE, onEnqueueScript).with(Setting.ON_FAILURE, onFailureScript);
+    if (visibilityTimeoutMillis != 0) {
+      settings = settings.with(Setting.VISIBILITY_TIMEOUT, visibilityTimeoutMillis);
+    }
+    SettingsChange change =
+        SettingsChange.of(Target.ofQueue(name), SettingsChange.Mode.CREATE, settings);
+    return clientId.isEmpty() ? change : change.restrictedTo(clientId);
   }
 }

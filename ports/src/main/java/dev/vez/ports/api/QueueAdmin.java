@@ -52,10 +52,4 @@ public interface QueueAdmin {
    * second old, so that any number of callers cost no more than one.
    */
   CompletionStage<Result<Explanation>> explainLongestWaits(String queue);
-
-  /**
-   * Returns the configuration of a queue, and whether its scripts work. A script that has not run
-   * since the node started is tested without a message.
-   */
-  CompletionStage<Result<QueueDetails>> queueDetails(String queue);
 }

@@ -39,19 +39,6 @@ public interface QueueMaintenance {
   CompletionStage<Result<Done>> stopJob(String queue, MessageId message, boolean isDropped);
 
   /**
-   * Changes the configuration of a queue. Its messages, leases and consumers remain. Completes once
-   * the queue uses the new configuration. Messages that are already in the queue keep the fairness
-   * keys that they have.
-   */
-  CompletionStage<Result<Done>> updateQueue(QueueUpdate update);
-
-  /**
-   * Checks the values and scripts of an update as {@link #updateQueue} does, and changes nothing.
-   * The queue need not exist.
-   */
-  CompletionStage<Result<Done>> checkUpdate(QueueUpdate update);
-
-  /**
    * Starts to give the messages of a queue the keys that its present {@code on_enqueue} script
    * chooses. Replaces a rekey that is in progress. Works in small steps, and continues after
    * restarts and leader changes. Leased and delayed messages get their keys when they return to the

@@ -17,6 +17,9 @@ public interface UseCases {
   /** Repairing live queues. */
   QueueMaintenance maintenance(Caller caller);
 
+  /** Settings of queues, tenants and shared limits. */
+  SettingsAdmin settings(Caller caller);
+
   /** Runtime configuration. */
   ConfigAdmin config(Caller caller);
 

@@ -1,7 +1,7 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.simulation.audit.Event.LimitStep;
 import dev.vez.simulation.audit.Event.Scheduled;
 import dev.vez.simulation.audit.Event.SetConfigCalled;
@@ -46,8 +46,8 @@ final class ConfigAudit {
       }
     }
     for (CatalogueChange.SetConcurrency change : event.slots()) {
-      String key = KeySetting.CONCURRENCY.prefix() + change.throttleKey();
-      String value = change.max() == KeySetting.UNSET ? "" : Long.toString(change.max());
+      String key = "concurrency." + change.throttleKey();
+      String value = change.max() == Setting.UNSET ? "" : Long.toString(change.max());
       Set<String> expected = stories.values(key);
       if (!expected.contains(value)) {
         breach(value, key, expected);
@@ -70,7 +70,7 @@ final class ConfigAudit {
 
   private void checkRates(String key) {
     // The rates of fairness keys are settings of their queues.
-    if (key.startsWith(THROTTLE_PREFIX) && !key.contains(KeySetting.SEPARATOR)) {
+    if (key.startsWith(THROTTLE_PREFIX) && !key.contains("/")) {
       checkRate(key, throttles.limits(key.substring(THROTTLE_PREFIX.length())));
     }
   }

@@ -1,6 +1,6 @@
 package dev.vez.simulation.audit;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,6 +34,6 @@ final class ConfiguredLimits<L> {
   /** Returns the only pattern that can apply to a throttle key. */
   static String patternOf(String throttleKey) {
     return throttleKey.substring(0, throttleKey.indexOf(LimitName.PREFIX_END) + 1)
-        + KeySetting.EACH_KEY;
+        + KeySettings.EACH_KEY;
   }
 }

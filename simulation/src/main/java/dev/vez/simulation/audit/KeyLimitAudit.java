@@ -1,8 +1,8 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
 import dev.vez.simulation.audit.Event.Backlog;
 import dev.vez.simulation.audit.Event.LeaseBegun;
@@ -40,7 +40,7 @@ final class KeyLimitAudit extends EntryAudit {
               new KeyOf(change.queue(), each.fairnessKey()),
               KeySettings.NONE.with(each.setting(), each.value()),
               (earlier, _) -> earlier.with(each.setting(), each.value()));
-          if (each.setting() == KeySetting.RATE) {
+          if (each.setting() == Setting.RATE) {
             // The new rate applies from the last delivery on, so nothing is known about its tokens.
             allowances
                 .keySet()
@@ -48,7 +48,7 @@ final class KeyLimitAudit extends EntryAudit {
                     key ->
                         key.queue.equals(change.queue())
                             && (each.fairnessKey().equals(key.key)
-                                || each.fairnessKey().equals(KeySetting.EACH_KEY)));
+                                || each.fairnessKey().equals(KeySettings.EACH_KEY)));
           }
         }
       }
@@ -86,8 +86,8 @@ final class KeyLimitAudit extends EntryAudit {
     if (own.isPaused() || each.isPaused()) {
       return 0;
     }
-    long limit = own.concurrency() == KeySetting.UNSET ? each.concurrency() : own.concurrency();
-    return limit == KeySetting.UNSET ? Long.MAX_VALUE : limit;
+    long limit = own.concurrency() == Setting.UNSET ? each.concurrency() : own.concurrency();
+    return limit == Setting.UNSET ? Long.MAX_VALUE : limit;
   }
 
   private static @Nullable RateLimit rate(KeyOf key, Map<KeyOf, KeySettings> settings) {
@@ -97,6 +97,6 @@ final class KeyLimitAudit extends EntryAudit {
   }
 
   private static KeySettings ofEach(KeyOf key, Map<KeyOf, KeySettings> settings) {
-    return settings.getOrDefault(new KeyOf(key.queue(), KeySetting.EACH_KEY), KeySettings.NONE);
+    return settings.getOrDefault(new KeyOf(key.queue(), KeySettings.EACH_KEY), KeySettings.NONE);
   }
 }

@@ -1,7 +1,7 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.simulation.audit.Event.LeaseBegun;
@@ -15,7 +15,8 @@ import java.util.Map;
 
 /**
  * Checks that keys which scripts have paused deliver nothing until the pause has ended. A later
- * failure never shortens a pause, but removing a limit of a throttle key ends it.
+ * failure never shortens a pause, but removing a limit of a throttle key ends it, and so does
+ * resuming a tenant.
  */
 final class PauseAudit extends EntryAudit {
 
@@ -35,6 +36,11 @@ final class PauseAudit extends EntryAudit {
         ends.merge(new KeyOf(pause.queue(), pause.key()), pause.untilMicros(), Math::max);
       }
       removedLimits(event).forEach(key -> ends.remove(new KeyOf(QueueId.NONE, key)));
+      for (CatalogueChange.SetKeySettings change : event.keySettings()) {
+        change.values().stream()
+            .filter(each -> each.setting() == Setting.PAUSED && each.value() == Setting.UNSET)
+            .forEach(each -> ends.remove(new KeyOf(change.queue(), each.fairnessKey())));
+      }
       if (ends.isEmpty()) {
         continue;
       }
@@ -56,7 +62,7 @@ final class PauseAudit extends EntryAudit {
       }
     }
     for (CatalogueChange.SetConcurrency change : event.slots()) {
-      if (change.max() == KeySetting.UNSET) {
+      if (change.max() == Setting.UNSET) {
         keys.add(change.throttleKey());
       }
     }

@@ -1,7 +1,7 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.simulation.audit.Event.LeaseBegun;
@@ -32,7 +32,7 @@ final class SlotAudit extends EntryAudit {
     Map<LeaseId, LeaseBegun> leases = new HashMap<>();
     for (Scheduled event : events) {
       for (CatalogueChange.SetConcurrency change : event.slots()) {
-        limits.set(change.throttleKey(), change.max() == KeySetting.UNSET ? null : change.max());
+        limits.set(change.throttleKey(), change.max() == Setting.UNSET ? null : change.max());
         occupied.keySet().removeIf(key -> limits.of(key) == null);
       }
       leases.keySet().removeAll(event.endedLeases());

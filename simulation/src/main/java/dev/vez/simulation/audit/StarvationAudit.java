@@ -1,7 +1,7 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.simulation.audit.Event.Backlog;
@@ -99,7 +99,7 @@ final class StarvationAudit extends EntryAudit {
 
     void follow(Scheduled event) {
       for (CatalogueChange.SetConcurrency change : event.slots()) {
-        if (change.max() == KeySetting.UNSET) {
+        if (change.max() == Setting.UNSET) {
           withConcurrency.remove(change.throttleKey());
         } else {
           withConcurrency.add(change.throttleKey());

@@ -2,13 +2,14 @@ package dev.vez.simulation.mutant;
 
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackMessage;
-import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.config.ParsedConfigEntry;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
@@ -181,9 +182,25 @@ final class EntryMutants {
                         proposal.commands()))));
   }
 
-  /** Returns the command with another meaning of its value. */
-  static SetConfig meaning(SetConfig command, ParsedConfigEntry meaning) {
-    return new SetConfig(command.key(), command.value(), meaning, command.limits());
+  /** Returns a broker in which changes of settings that set one setting become other changes. */
+  static NodeFactory changing(Setting setting, UnaryOperator<SettingsChange> other) {
+    return Patches.commands(
+        command ->
+            command instanceof ChangeSettings(var change, var limits)
+                    && change.settings().has(setting)
+                ? new ChangeSettings(other.apply(change), limits)
+                : command);
+  }
+
+  /** Returns a change with another value for one setting. */
+  static SettingsChange with(SettingsChange change, Setting setting, long value) {
+    return new SettingsChange(
+        change.target(),
+        change.mode(),
+        change.settings().with(setting, value),
+        change.clear(),
+        change.text(),
+        change.clientId());
   }
 
   static NodeFactory enqueuing(UnaryOperator<NewMessage> patch) {

@@ -10,8 +10,7 @@ import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
-import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.config.ParsedConfigEntry;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.simulation.audit.Invariant;
 import java.lang.constant.ClassDesc;
@@ -74,13 +73,9 @@ final class FailureMutants {
                 "attempt-limit-not-carried-out",
                 "Changes of the limit on attempts have no effect.",
                 "",
-                Patches.commands(
-                    command ->
-                        command instanceof SetConfig set
-                                && set.meaning() instanceof ParsedConfigEntry.MaxAttempts limit
-                            ? EntryMutants.meaning(
-                                set, new ParsedConfigEntry.MaxAttempts(limit.queue(), 0))
-                            : command))
+                EntryMutants.changing(
+                    Setting.MAX_ATTEMPTS,
+                    change -> EntryMutants.with(change, Setting.MAX_ATTEMPTS, 0)))
             .foundBy(Invariant.DEAD_LETTERS_MOVE),
         new Mutant(
                 "broken-connection-not-counted",

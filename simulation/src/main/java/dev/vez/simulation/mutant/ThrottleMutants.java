@@ -3,8 +3,9 @@ package dev.vez.simulation.mutant;
 import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
-import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.config.ParsedConfigEntry;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.StateRecord;
@@ -130,19 +131,13 @@ final class ThrottleMutants {
                 "concurrency-limit-too-high",
                 "A throttle key gets a greater concurrency limit than was set.",
                 "",
-                new PatchedBroker(
-                    ClassPatch.body(
-                        "config.ParsedConfigEntry$Concurrency",
-                        "max",
-                        code ->
-                            code.aload(0)
-                                .getfield(
-                                    ClassPatch.domain("config.ParsedConfigEntry$Concurrency"),
-                                    "max",
-                                    CD_long)
-                                .lconst_1()
-                                .ladd()
-                                .lreturn())))
+                EntryMutants.changing(
+                    Setting.CONCURRENCY,
+                    change ->
+                        EntryMutants.with(
+                            change,
+                            Setting.CONCURRENCY,
+                            change.settings().number(Setting.CONCURRENCY) + 1)))
             .foundBy(Invariant.ACCEPTED_CONFIG_STAYS),
         new Mutant(
                 "slot-never-freed",
@@ -155,13 +150,11 @@ final class ThrottleMutants {
             "rate-not-carried-out",
             "A new rate removes the token bucket.",
             "",
-            Patches.commands(
-                command ->
-                    command instanceof SetConfig set
-                            && set.meaning() instanceof ParsedConfigEntry.Bucket bucket
-                        ? EntryMutants.meaning(
-                            set, new ParsedConfigEntry.NoBucket(bucket.throttleKey()))
-                        : command)),
+            EntryMutants.changing(
+                Setting.RATE,
+                change ->
+                    SettingsChange.override(
+                        change.target(), Settings.NONE, Setting.RATE, Setting.BURST))),
         new Mutant(
             "throttle-keys-lost",
             "The throttle keys that a script chose are not stored.",

@@ -1,5 +1,7 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.BatchStream;
@@ -7,7 +9,6 @@ import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
@@ -162,12 +163,15 @@ final class Gateway {
     Called called =
         new Event.CreateCalled(
             world.nextNumber(), connection.incarnation(), queue.name(), queue.visibilityMillis());
+    SettingsChange creation =
+        SettingsChange.of(
+            Target.ofQueue(queue.name()), SettingsChange.Mode.CREATE, queue.settings());
     connection.toNode(
         () ->
             call(
                 connection,
                 called,
-                () -> connection.node().admin().createQueue(queue.toCreate()),
+                () -> connection.node().settings().change(creation, false),
                 onAnswer));
   }
 
@@ -195,15 +199,16 @@ final class Gateway {
                 _ -> {}));
   }
 
-  void update(Connection connection, QueueUpdate update) {
+  void update(Connection connection, SettingsChange update) {
     Called called =
-        new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), update.queue());
+        new Event.UpdateCalled(
+            world.nextNumber(), connection.incarnation(), update.target().queue());
     connection.toNode(
         () ->
             call(
                 connection,
                 called,
-                () -> connection.node().maintenance().updateQueue(update),
+                () -> connection.node().settings().change(update, false),
                 _ -> {}));
   }
 

@@ -1,8 +1,10 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.ports.api.NewQueue;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.ports.api.Purge;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.simulation.audit.Event.Verb;
 import dev.vez.simulation.cluster.SimulatedCluster;
 import dev.vez.simulation.world.Connection;
@@ -80,17 +82,15 @@ final class Janitor {
     SimulatedNode node = cluster.nodeToCall();
     SeededRandom chance = world.chance();
     if (node != null) {
-      NewQueue plan = queue.toCreate();
+      Settings all =
+          queue
+              .settings()
+              .only(Setting::isScript)
+              .with(
+                  Setting.VISIBILITY_TIMEOUT, queue.visibilityMillis() + chance.skewed(0L, 5_000L));
       gateway.update(
           new Connection(world, node),
-          new QueueUpdate(
-              queue.name(),
-              chance.percent(50) ? null : plan.onEnqueueScript(),
-              chance.percent(50) ? null : plan.onFailureScript(),
-              chance.percent(50) ? 0 : queue.visibilityMillis() + chance.skewed(0L, 5_000L),
-              null,
-              null,
-              false));
+          SettingsChange.override(Target.ofQueue(queue.name()), all.only(_ -> chance.percent(50))));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.RateLimit;
 import dev.vez.simulation.cluster.SimulatedCluster;
@@ -42,7 +42,7 @@ final class KeySettingAdministrator {
     this.gateway = gateway;
     if (scenario.hasKeySettings()) {
       scenario.queues().forEach(this::addNames);
-      scenario.limitNames().forEach(key -> names.add(KeySetting.CONCURRENCY.prefix() + key));
+      scenario.limitNames().forEach(key -> names.add("concurrency." + key));
     }
     if (scenario.hasKeyRates()) {
       scenario.queues().forEach(this::addRates);
@@ -50,25 +50,25 @@ final class KeySettingAdministrator {
   }
 
   private void addNames(QueuePlan queue) {
-    names.add(KeySetting.PAUSED.prefix() + queue.name());
-    names.add(KeySetting.CONCURRENCY.prefix() + queue.name() + "/*");
+    names.add("paused." + queue.name());
+    names.add("concurrency." + queue.name() + "/*");
     names.add(fairBy(queue.name()));
     for (KeyPlan key : queue.keys()) {
       String target = queue.name() + "/" + key.key();
-      names.add(KeySetting.CONCURRENCY.prefix() + target);
-      names.add(KeySetting.WEIGHT.prefix() + target);
-      names.add(KeySetting.PAUSED.prefix() + target);
+      names.add("concurrency." + target);
+      names.add("weight." + target);
+      names.add("paused." + target);
     }
   }
 
   private void addRates(QueuePlan queue) {
-    String prefix = KeySetting.RATE.prefix() + queue.name() + KeySetting.SEPARATOR;
-    names.add(prefix + KeySetting.EACH_KEY);
+    String prefix = "throttle." + queue.name() + "/";
+    names.add(prefix + KeySettings.EACH_KEY);
     queue.keys().forEach(key -> names.add(prefix + key.key()));
   }
 
   private static String fairBy(String queue) {
-    return KeySetting.FAIR_BY.prefix() + queue + ".fair_by";
+    return "queue." + queue + ".fair_by";
   }
 
   /** Changes settings until faults end. */
@@ -119,17 +119,15 @@ final class KeySettingAdministrator {
     if (chance().percent(30)) {
       return "";
     }
-    if (name.startsWith(KeySetting.FAIR_BY.prefix())) {
+    if (name.startsWith("queue.")) {
       return chance().percent(80) ? "time" : "messages";
     }
-    if (name.startsWith(KeySetting.RATE.prefix())) {
+    if (name.startsWith("throttle.")) {
       return new RateLimit(
               chance().skewed(TOKEN / 5, 20 * TOKEN), chance().skewed(TOKEN, 9 * TOKEN))
           .value();
     }
-    return name.startsWith(KeySetting.PAUSED.prefix())
-        ? "true"
-        : Integer.toString(chance().skewed(1, VALUE_MAX));
+    return name.startsWith("paused.") ? "true" : Integer.toString(chance().skewed(1, VALUE_MAX));
   }
 
   private void set(String name, String value, Consumer<AuditedAnswer> onAnswer) {

@@ -1,7 +1,7 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.ArrayList;
@@ -101,14 +101,11 @@ record QueuePlan(
     return name + ".dlq";
   }
 
-  NewQueue toCreate() {
-    return new NewQueue(
-        name,
-        hasScript ? Scripts.BY_HEADERS : "",
-        hasFailureScript ? Scripts.FAILURE_BY_HEADERS : "",
-        visibilityMillis,
-        /* isRestricted= */ false,
-        /* clientId= */ "",
-        tenants == null ? Settings.NONE : tenants.settings());
+  /** Returns the settings with which the queue is created. */
+  Settings settings() {
+    return (tenants == null ? Settings.NONE : tenants.settings())
+        .with(Setting.ON_ENQUEUE, hasScript ? Scripts.BY_HEADERS : "")
+        .with(Setting.ON_FAILURE, hasFailureScript ? Scripts.FAILURE_BY_HEADERS : "")
+        .with(Setting.VISIBILITY_TIMEOUT, visibilityMillis);
   }
 }

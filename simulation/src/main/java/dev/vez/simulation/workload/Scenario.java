@@ -1,7 +1,7 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.EngineOptions;
@@ -287,7 +287,7 @@ public record Scenario(
     }
     List<String> names = new ArrayList<>(throttleKeys);
     for (String key : throttleKeys) {
-      names.add(key + LimitName.PREFIX_END + KeySetting.EACH_KEY);
+      names.add(key + LimitName.PREFIX_END + KeySettings.EACH_KEY);
       names.add(underPattern(key, 1)); // Has precedence over the pattern.
     }
     return names;

@@ -2,24 +2,22 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.catalogue.ConfigChanges;
-import dev.vez.domain.catalogue.RuntimeConfig;
+import dev.vez.domain.catalogue.SettingsTable;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.SetConfig;
-import dev.vez.domain.command.UpdateQueue;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
-import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.storage.RecordImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Derives from the log which changes of queues and limits must follow from its commands. Runs never
@@ -31,12 +29,12 @@ final class CatalogueReading {
   record Executed(Command command, List<CatalogueChange> changes) {}
 
   private final Map<String, QueueId> queues = new HashMap<>();
-  private final RuntimeConfig config = new RuntimeConfig();
+  private final SettingsTable settings = new SettingsTable();
 
   /** Starts from the contents of a store. */
   CatalogueReading(RecordImage image) {
     image.all(RecordKey.Type.CATALOGUE).forEach(each -> put(queues, (CatalogueRecord) each));
-    image.all(RecordKey.Type.CONFIG).forEach(each -> config.put((ConfigRecord) each));
+    image.all(RecordKey.Type.SETTINGS).forEach(each -> settings.put((SettingsRecord) each));
   }
 
   /**
@@ -57,24 +55,13 @@ final class CatalogueReading {
   private List<CatalogueChange> changes(Command command, Map<String, QueueId> created) {
     List<CatalogueChange> changes = new ArrayList<>();
     switch (command) {
-      case SetConfig set -> changes.addAll(set(set));
-      case UpdateQueue update when queues.containsKey(update.name()) ->
-          update.entries().forEach(each -> changes.addAll(set(each)));
-      case CreateQueue create -> {
-        for (String name : withDeadLetters(create.name())) {
-          QueueId id = created.get(name);
-          if (id != null && queues.putIfAbsent(name, id) == null) {
-            List<CatalogueChange.KeyValue> settings = config.keySettings(name);
-            if (!settings.isEmpty()) {
-              changes.add(new CatalogueChange.SetKeySettings(id, settings));
-            }
-          }
-        }
-      }
+      case SetConfig set -> CatalogueChange.SetGroupSetting.of(set).ifPresent(changes::add);
+      case ChangeSettings(var change, _) -> changes.addAll(change(change, created));
       case DeleteQueue delete -> {
         for (String name : withDeadLetters(delete.name())) {
           QueueId id = queues.remove(name);
           if (id != null) {
+            settings.withTenants(name).forEach(each -> settings.put(each.afterDeletion(false)));
             changes.add(new CatalogueChange.DeleteQueue(id));
           }
         }
@@ -84,13 +71,22 @@ final class CatalogueReading {
     return changes;
   }
 
-  private List<CatalogueChange> set(SetConfig command) {
-    if (command.value().isEmpty()) {
-      config.remove(command.key());
-    } else {
-      config.put(new ConfigRecord(command.key(), command.value()));
+  private List<CatalogueChange> change(SettingsChange change, Map<String, QueueId> created) {
+    String queue = change.target().queue();
+    boolean exists = queues.containsKey(queue);
+    if (exists ? change.mode() == SettingsChange.Mode.CREATE : change.requiresQueue()) {
+      return List.of();
     }
-    return ConfigChanges.of(command, name -> Optional.ofNullable(queues.get(name)));
+    List<CatalogueChange> changes =
+        new ArrayList<>(settings.apply(change, queues.getOrDefault(queue, QueueId.NONE)));
+    for (String name :
+        change.createsQueue() && !exists ? withDeadLetters(queue) : List.<String>of()) {
+      QueueId id = created.get(name);
+      if (id != null && queues.putIfAbsent(name, id) == null) {
+        changes.addAll(settings.ofNewQueue(name, id));
+      }
+    }
+    return changes;
   }
 
   private static List<String> withDeadLetters(String queue) {

@@ -51,6 +51,7 @@ final class KeyReading {
       case CatalogueChange.CreateQueue _,
           CatalogueChange.LinkDeadLetters _,
           CatalogueChange.SetQueueSettings _,
+          CatalogueChange.EndPause _,
           CatalogueChange.SetKeySettings _,
           CatalogueChange.SetBucket _,
           CatalogueChange.SetConcurrency _,

@@ -83,6 +83,7 @@ final class LimitReading {
       case CatalogueChange.CreateQueue _,
           CatalogueChange.LinkDeadLetters _,
           CatalogueChange.SetQueueSettings _,
+          CatalogueChange.EndPause _,
           CatalogueChange.SetGroupSetting _,
           CatalogueChange.SetKeySettings _,
           CatalogueChange.SetConcurrency _ -> {}

@@ -2,7 +2,8 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.codec.RecordCodec;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -33,6 +34,7 @@ import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TokenBucketRecord;
@@ -170,7 +172,7 @@ final class Recount {
 
   /** Whether a queue is fair by time, and charges leases of this log index. */
   private boolean isByTime(QueueId queue, long index) {
-    KeySettingsRecord each = settings.get(new FlowOf(queue, KeySetting.EACH_KEY));
+    KeySettingsRecord each = settings.get(new FlowOf(queue, KeySettings.EACH_KEY));
     return each != null && each.settings().isFairByTime() && index >= each.rounds().sinceIndex();
   }
 
@@ -204,16 +206,16 @@ final class Recount {
 
   /** Returns what a flow waits for; null if its records alone do not say that. */
   private DeliveryStatus.@Nullable WaitReason reason(FlowRecord flow) {
-    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySetting.EACH_KEY));
+    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySettings.EACH_KEY));
     KeySettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.fairnessKey()));
     if (own != null && own.settings().isPaused()) {
       return DeliveryStatus.WaitReason.PAUSED;
     }
-    long limit = own == null ? KeySetting.UNSET : own.settings().concurrency();
-    if (limit == KeySetting.UNSET && each != null) {
+    long limit = own == null ? Setting.UNSET : own.settings().concurrency();
+    if (limit == Setting.UNSET && each != null) {
       limit = each.settings().concurrency();
     }
-    if (limit != KeySetting.UNSET && flow.leased() >= limit) {
+    if (limit != Setting.UNSET && flow.leased() >= limit) {
       return DeliveryStatus.WaitReason.CONCURRENCY;
     }
     return !flow.isInWaitList() && flow.limits().equals(FlowLimits.NONE)
@@ -280,6 +282,7 @@ final class Recount {
           IdempotencyKeyRecord _,
           IdempotencyKeyCheckRecord _,
           IdempotencyKeyCountRecord _,
+          SettingsRecord _,
           ConfigRecord _,
           ApiKeyRecord _,
           AuthenticationRecord _,
@@ -360,12 +363,12 @@ final class Recount {
             .filter(lease -> lease.message().throttleKeys().contains(throttleKey))
             .count();
     return (!bucket.hasNoRate() && bucket.tokensMicros() < TokenBucketRecord.MICROS)
-        || (bucket.concurrency() != KeySetting.UNSET && occupied >= bucket.concurrency())
+        || (bucket.concurrency() != Setting.UNSET && occupied >= bucket.concurrency())
         || bucket.pausedUntilMicros() > 0;
   }
 
   private boolean isAtLimit(FlowRecord flow) {
-    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySetting.EACH_KEY));
+    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySettings.EACH_KEY));
     KeySettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.fairnessKey()));
     if (each != null && flow.isParked() && flow.ringPosition().compareTo(each.releaseUpTo()) <= 0) {
       // A later entry checks whether the flow is still at its limit.
@@ -374,13 +377,13 @@ final class Recount {
     if (flow.isParked() && flow.limits().checkAtMicros() > 0) {
       return true;
     }
-    long limit = own == null ? KeySetting.UNSET : own.settings().concurrency();
-    if (limit == KeySetting.UNSET && each != null) {
+    long limit = own == null ? Setting.UNSET : own.settings().concurrency();
+    if (limit == Setting.UNSET && each != null) {
       limit = each.settings().concurrency();
     }
     return (each != null && each.settings().isPaused())
         || (own != null && own.settings().isPaused())
-        || (limit != KeySetting.UNSET && flow.leased() >= limit);
+        || (limit != Setting.UNSET && flow.leased() >= limit);
   }
 
   private static Map<QueueId, Long> perQueue(Map<FlowOf, Long> counts) {

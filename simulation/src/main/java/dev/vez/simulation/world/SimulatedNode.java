@@ -20,6 +20,7 @@ import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.runtime.VirtualProcess;
@@ -153,6 +154,11 @@ public final class SimulatedNode {
   /** Returns the API for repairing queues. The node must be up. */
   public QueueMaintenance maintenance() {
     return relayed(QueueMaintenance.class, node -> node.current().engine().maintenance());
+  }
+
+  /** Returns the API for settings. The node must be up. */
+  public SettingsAdmin settings() {
+    return relayed(SettingsAdmin.class, node -> node.current().engine().settings());
   }
 
   /** Returns the API for the runtime configuration. The node must be up. */

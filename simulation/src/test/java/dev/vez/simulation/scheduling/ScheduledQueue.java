@@ -5,16 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
+import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.CreateQueue;
 import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.GrantCredit;
-import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
-import dev.vez.domain.config.ParsedConfigEntry;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -38,6 +39,7 @@ import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.StoreBatch;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One queue of the real state machine, with one consumer. */
@@ -66,7 +68,11 @@ final class ScheduledQueue {
     this.isReopening = isReopening;
     apply(new BecomeLeader(GroupSettings.DEFAULT, MachineVersion.NEWEST));
     apply(
-        new CreateQueue(NAME, new QueueConfig("", "", QueueConfig.VISIBILITY_TIMEOUT_MILLIS_MAX)));
+        new ChangeSettings(
+            SettingsChange.declare(
+                Target.ofQueue(NAME),
+                Settings.of(Setting.VISIBILITY_TIMEOUT, Setting.VISIBILITY_TIMEOUT.type().max())),
+            ConfigLimits.DEFAULT));
     apply(new AttachConsumer(QUEUE, CONSUMER, 0));
   }
 
@@ -120,24 +126,37 @@ final class ScheduledQueue {
             List.of(new WorkReport(workedMillis, List.of()))));
   }
 
-  List<Deliver> set(String key, KeySetting setting, long value) {
-    return configure(new ParsedConfigEntry.OfKey(NAME, key, setting, value));
+  List<Deliver> set(String key, Setting setting, long value) {
+    boolean isOfEach = key.equals(KeySettings.EACH_KEY);
+    Setting named = isOfEach ? Objects.requireNonNullElse(setting.perTenant(), setting) : setting;
+    Object typed =
+        switch (setting) {
+          case PAUSED -> true;
+          case FAIR_BY -> value == KeySettings.BY_TIME ? "time" : "messages";
+          default -> value;
+        };
+    Target target = isOfEach ? Target.ofQueue(NAME) : Target.ofTenant(NAME, key);
+    return value == Setting.UNSET
+        ? override(target, Settings.NONE, named)
+        : override(target, Settings.of(named, typed));
   }
 
   /** Limits the rate of a throttle key, in tokens per second. A rate of null removes the limit. */
   List<Deliver> setRate(String throttleKey, @Nullable Integer rate, int burst) {
-    return configure(
-        rate == null
-            ? new ParsedConfigEntry.NoBucket(throttleKey)
-            : new ParsedConfigEntry.Bucket(
-                throttleKey,
-                (long) rate * TokenBucketRecord.MICROS,
-                (long) burst * TokenBucketRecord.MICROS));
+    Target target = Target.ofLimit(throttleKey);
+    return rate == null
+        ? override(target, Settings.NONE, Setting.RATE, Setting.BURST)
+        : override(
+            target,
+            Settings.of(Setting.RATE, (long) rate * TokenBucketRecord.MICROS)
+                .with(Setting.BURST, (long) burst * TokenBucketRecord.MICROS));
   }
 
   List<Deliver> setConcurrency(String throttleKey, @Nullable Integer max) {
-    return configure(
-        new ParsedConfigEntry.Concurrency(throttleKey, max == null ? KeySetting.UNSET : max));
+    Target target = Target.ofLimit(throttleKey);
+    return max == null
+        ? override(target, Settings.NONE, Setting.CONCURRENCY)
+        : override(target, Settings.of(Setting.CONCURRENCY, max));
   }
 
   /** What the broker says about each key is what the model acts on. */
@@ -170,8 +189,9 @@ final class ScheduledQueue {
     return model.isAhead(key) ? WaitReason.WORKER_TIME : WaitReason.TURN;
   }
 
-  private List<Deliver> configure(ParsedConfigEntry entry) {
-    return apply(new SetConfig("key", "value", entry, ConfigLimits.DEFAULT));
+  private List<Deliver> override(Target target, Settings settings, Setting... clear) {
+    return apply(
+        new ChangeSettings(SettingsChange.override(target, settings, clear), ConfigLimits.DEFAULT));
   }
 
   /** Applies an entry, and returns the deliveries. */

@@ -2,7 +2,8 @@ package dev.vez.simulation.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.simulation.scheduling.SchedulingModel.KeyState;
@@ -114,39 +115,38 @@ class SchedulingModelTest {
         return queue.settle(settled, worked);
       }
       Integer value = random.nextInt(3) == 0 ? null : random.nextInt(4);
-      long written = value == null ? KeySetting.UNSET : value;
+      long written = value == null ? Setting.UNSET : value;
       return switch (choice) {
         case 15 -> {
           model.concurrencyOfEach = value;
           model.settingsChanged();
-          yield queue.set(KeySetting.EACH_KEY, KeySetting.CONCURRENCY, written);
+          yield queue.set(KeySettings.EACH_KEY, Setting.CONCURRENCY, written);
         }
         case 16 -> {
           key.isPaused = value != null && value > 1;
           model.settingsChanged();
-          yield queue.set(name, KeySetting.PAUSED, key.isPaused ? 1 : KeySetting.UNSET);
+          yield queue.set(name, Setting.PAUSED, key.isPaused ? 1 : Setting.UNSET);
         }
         case 17 -> {
           model.isPaused = value != null && value > 2;
-          yield queue.set(
-              KeySetting.EACH_KEY, KeySetting.PAUSED, model.isPaused ? 1 : KeySetting.UNSET);
+          yield queue.set(KeySettings.EACH_KEY, Setting.PAUSED, model.isPaused ? 1 : Setting.UNSET);
         }
         case 18 -> {
           boolean isRemoved = value == null || value == 0;
           model.setWeight(key, isRemoved ? null : value);
-          yield queue.set(name, KeySetting.WEIGHT, isRemoved ? KeySetting.UNSET : written);
+          yield queue.set(name, Setting.WEIGHT, isRemoved ? Setting.UNSET : written);
         }
         case 20 -> {
           model.setFairByTime(random.nextBoolean());
           yield queue.set(
-              KeySetting.EACH_KEY,
-              KeySetting.FAIR_BY,
-              model.isByTime() ? KeySetting.BY_TIME : KeySetting.BY_MESSAGES);
+              KeySettings.EACH_KEY,
+              Setting.FAIR_BY,
+              model.isByTime() ? KeySettings.BY_TIME : KeySettings.BY_MESSAGES);
         }
         default -> {
           key.concurrency = value;
           model.settingsChanged();
-          yield queue.set(name, KeySetting.CONCURRENCY, written);
+          yield queue.set(name, Setting.CONCURRENCY, written);
         }
       };
     }

@@ -3,7 +3,8 @@ package dev.vez.simulation.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -29,7 +30,7 @@ class WorkerTimeTest {
   }
 
   private void useTime() {
-    queue.set(KeySetting.EACH_KEY, KeySetting.FAIR_BY, KeySetting.BY_TIME);
+    queue.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME);
   }
 
   @ParameterizedTest
@@ -124,13 +125,13 @@ class WorkerTimeTest {
     WorkerPool pool = new WorkerPool(live, 4, 1, true, FAST_AND_SLOW::get);
     pool.start();
     pool.runUntil(3 * SECOND);
-    pool.take(live.set(KeySetting.EACH_KEY, KeySetting.FAIR_BY, KeySetting.BY_TIME));
+    pool.take(live.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME));
     long fast = pool.worked("fast");
     long slow = pool.worked("slow");
     pool.runUntil(13 * SECOND);
     assertThat(pool.worked("fast") - fast)
         .isCloseTo(pool.worked("slow") - slow, within(5 * SECOND));
-    pool.take(live.set(KeySetting.EACH_KEY, KeySetting.FAIR_BY, KeySetting.BY_MESSAGES));
+    pool.take(live.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_MESSAGES));
     pool.runUntil(15 * SECOND);
     pool.takeStarted();
     pool.runUntil(20 * SECOND);

@@ -3,7 +3,6 @@ package dev.vez.adapters.grpc.codec;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
-import dev.vez.ports.api.QueueUpdate;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.EnqueueVerdict;
@@ -15,7 +14,6 @@ import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
 import dev.vez.protos.vez.v1.RekeyFailure;
 import dev.vez.protos.vez.v1.Scheduling;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
 import dev.vez.protos.vez.v1.Worker;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +42,6 @@ public final class MaintenanceTypes {
           dev.vez.domain.message.MessageState.DELAYED;
       case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> null;
     };
-  }
-
-  public static QueueUpdate update(UpdateQueueRequest request) {
-    return new QueueUpdate(
-        request.getQueue(),
-        request.hasOnEnqueueScript() ? request.getOnEnqueueScript() : null,
-        request.hasOnFailureScript() ? request.getOnFailureScript() : null,
-        WireTypes.count(request.getVisibilityTimeoutMs()),
-        request.hasMaxAttempts() ? Integer.toUnsignedLong(request.getMaxAttempts()) : null,
-        request.hasMaxPerConsumer() ? Integer.toUnsignedLong(request.getMaxPerConsumer()) : null,
-        /* isRestricted= */ false);
   }
 
   /** Converts a page. The engine does not tell scheduled from retrying messages, so this does. */

@@ -8,12 +8,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.NewQueue;
-import dev.vez.ports.api.QueueDetails;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueStats.KeyStats;
 import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.api.QueueSummary;
-import dev.vez.ports.api.ScriptStatus;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.fila.v1.ConsumeResponse;
@@ -25,12 +23,9 @@ import dev.vez.protos.fila.v1.PerFairnessKeyStats;
 import dev.vez.protos.fila.v1.PerThrottleKeyStats;
 import dev.vez.protos.fila.v1.QueueConfig;
 import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.vez.v1.GetQueueResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageTimestamps;
-import dev.vez.protos.vez.v1.QueueScript;
-import dev.vez.protos.vez.v1.ScriptState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -150,27 +145,6 @@ public final class WireTypes {
               .setTokens(throttle.tokensMicros() / MICROS)
               .setRatePerSecond(throttle.rateMicros() / MICROS)
               .setBurst(throttle.burstMicros() / MICROS));
-    }
-    return answer.build();
-  }
-
-  public static GetQueueResponse details(QueueDetails queue) {
-    GetQueueResponse.Builder answer =
-        GetQueueResponse.newBuilder()
-            .setOnEnqueueScript(queue.config().onEnqueueScript())
-            .setOnFailureScript(queue.config().onFailureScript())
-            .setVisibilityTimeoutMs(queue.config().visibilityTimeoutMillis());
-    for (ScriptStatus script : queue.scripts()) {
-      answer.addScripts(
-          QueueScript.newBuilder()
-              .setFunction(script.function())
-              .setState(
-                  switch (script.state()) {
-                    case ACTIVE -> ScriptState.SCRIPT_STATE_ACTIVE;
-                    case BROKEN -> ScriptState.SCRIPT_STATE_BROKEN;
-                    case OFF -> ScriptState.SCRIPT_STATE_OFF;
-                  })
-              .setReason(StatusText.of(script.reason())));
     }
     return answer.build();
   }

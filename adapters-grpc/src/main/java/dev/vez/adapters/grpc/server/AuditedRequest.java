@@ -2,11 +2,15 @@ package dev.vez.adapters.grpc.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.vez.adapters.grpc.codec.SettingsCodec;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Sha256;
 import dev.vez.domain.id.MessageId;
 import dev.vez.protos.fila.v1.AclPermission;
 import dev.vez.protos.vez.v1.CreateApiKeyResponse;
 import dev.vez.protos.vez.v1.Permission;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.Target;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,13 +32,24 @@ record AuditedRequest(String target, List<String> detail) {
   static final AuditedRequest NONE = new AuditedRequest("", List.of());
 
   static AuditedRequest of(Message request) {
+    if (request instanceof Target target) {
+      return new AuditedRequest(nameOf(target), List.of());
+    }
     FieldDescriptor first = request.getDescriptorForType().findFieldByNumber(1);
     return new AuditedRequest(
-        first == null ? "" : request.getField(first).toString(),
+        first == null ? "" : nameOf(request.getField(first)),
         request.getAllFields().entrySet().stream()
             .filter(field -> field.getKey() != first)
             .flatMap(AuditedRequest::describe)
             .toList());
+  }
+
+  private static String nameOf(Object target) {
+    if (!(target instanceof Target it)) {
+      return target.toString();
+    }
+    String limit = it.getLimit().isEmpty() ? "" : "limit " + it.getLimit();
+    return it.getQueue() + (it.hasTenant() ? "/" + it.getTenant() : "") + limit;
   }
 
   private static Stream<String> describe(Map.Entry<FieldDescriptor, Object> field) {
@@ -43,6 +58,7 @@ record AuditedRequest(String target, List<String> detail) {
       case Permission permission -> Stream.of(permission.getKind() + ":" + permission.getPattern());
       case AclPermission permission ->
           Stream.of(permission.getKind() + ":" + permission.getPattern());
+      case Settings settings -> describe(SettingsCodec.settings(settings));
       case Message part ->
           part.getAllFields().entrySet().stream().flatMap(AuditedRequest::describe);
       case List<?> several ->
@@ -51,10 +67,24 @@ record AuditedRequest(String target, List<String> detail) {
       case String _ when name.equals("tenant") -> Stream.of("one tenant");
       case String id when name.equals("message_id") ->
           MessageId.parse(id).map(valid -> name + ": " + valid).stream();
+      case String path when name.equals("clear") && Setting.find(path) != null ->
+          Stream.of("clear: " + path);
       // It may be a secret.
       case String _ -> Stream.empty();
       case Object value -> Stream.of(name + ": " + value);
     };
+  }
+
+  private static Stream<String> describe(dev.vez.domain.config.Settings settings) {
+    return settings.present().stream()
+        .map(setting -> setting.path() + ": " + text(setting, settings.value(setting)));
+  }
+
+  private static String text(Setting setting, Object value) {
+    if (setting.isScript()) {
+      return hash((String) value);
+    }
+    return setting.type().problem(value) == null ? setting.type().format(value) : "invalid";
   }
 
   /** Identifies a script without showing it. */

@@ -7,8 +7,11 @@ import dev.vez.adapters.grpc.codec.AdminResponses;
 import dev.vez.adapters.grpc.codec.ApiKeyTypes;
 import dev.vez.adapters.grpc.codec.ExplainResponses;
 import dev.vez.adapters.grpc.codec.MaintenanceTypes;
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.adapters.grpc.connection.CallOrigin;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ConfigAdmin;
@@ -16,13 +19,17 @@ import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.CreateApiKeyResponse;
 import dev.vez.protos.vez.v1.DeleteQueueResponse;
 import dev.vez.protos.vez.v1.DisableAuthenticationResponse;
 import dev.vez.protos.vez.v1.GetConfigResponse;
+import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.ReadCheckpointResponse;
 import dev.vez.protos.vez.v1.RedriveRequest;
@@ -33,6 +40,8 @@ import dev.vez.protos.vez.v1.SetPermissionsResponse;
 import dev.vez.protos.vez.v1.UpdateQueueResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The methods of {@code vez.v1.VezAdmin}. */
 final class VezAdminMethods {
@@ -62,9 +71,26 @@ final class VezAdminMethods {
             (request, by) -> queues(by).redrive(redrive(request)),
             messages -> RedriveResponse.newBuilder().setRedriven(messages).build())
         .unary(
+            VezAdminGrpc.getDeclareMethod(),
+            (request, by) -> change(SettingsCodec.change(request), request.getDryRun(), by),
+            SettingsCodec::view)
+        .unary(
+            VezAdminGrpc.getOverrideMethod(),
+            (request, by) -> change(SettingsCodec.change(request), request.getDryRun(), by),
+            SettingsCodec::view)
+        .unary(
+            VezAdminGrpc.getGetSettingsMethod(),
+            (request, by) -> Result.flatten(SettingsCodec.target(request).map(settings(by)::get)),
+            SettingsCodec::view)
+        .unary(VezAdminGrpc.getListSettingsMethod(), this::listSettings, SettingsCodec::page)
+        .unaryHere(
+            VezAdminGrpc.getDescribeSettingsMethod(),
+            (_, _) -> CompletableFuture.completedFuture(Result.accepted(SettingsCodec.table())),
+            table -> table)
+        .unary(
             VezAdminGrpc.getGetQueueMethod(),
-            (request, by) -> queues(by).queueDetails(request.getQueue()),
-            WireTypes::details)
+            (request, by) -> settings(by).get(Target.ofQueue(request.getQueue())),
+            OldQueueCalls::details)
         .unary(
             VezAdminGrpc.getExplainMethod(),
             (request, by) ->
@@ -96,9 +122,8 @@ final class VezAdminMethods {
         .unary(
             VezAdminGrpc.getUpdateQueueMethod(),
             (request, by) ->
-                request.getDryRun()
-                    ? maintenance(by).checkUpdate(MaintenanceTypes.update(request))
-                    : maintenance(by).updateQueue(MaintenanceTypes.update(request)),
+                change(
+                    SettingsCodec.change(OldQueueCalls.override(request)), request.getDryRun(), by),
             _ -> UpdateQueueResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getStartRekeyMethod(),
@@ -182,6 +207,31 @@ final class VezAdminMethods {
 
   private ApiKeyAdmin apiKeys(CallOrigin by) {
     return useCases.apiKeys(by.caller());
+  }
+
+  private SettingsAdmin settings(CallOrigin by) {
+    return useCases.settings(by.caller());
+  }
+
+  private CompletionStage<Result<SettingsAdmin.View>> change(
+      Result<SettingsChange> change, boolean isDryRun, CallOrigin by) {
+    return Result.flatten(change.map(valid -> settings(by).change(valid, isDryRun)));
+  }
+
+  private CompletionStage<Result<SettingsAdmin.Page>> listSettings(
+      ListSettingsRequest request, CallOrigin by) {
+    if (request.getOnlyLimits() && !request.getQueue().isEmpty()) {
+      return CompletableFuture.completedFuture(
+          Result.rejected(
+              new Rejection.InvalidArgument(
+                  "only_limits",
+                  "Expected no queue with this option, because shared limits belong to none")));
+    }
+    return settings(by)
+        .list(
+            request.getQueue(),
+            target -> !request.getOnlyLimits() || target.kind() == Target.Kind.LIMIT,
+            request.getPageToken());
   }
 
   private QueueMaintenance maintenance(CallOrigin by) {

@@ -85,6 +85,7 @@ public enum ColumnFamily {
           KEY_SETTINGS,
           DIGEST,
           CATALOGUE,
+          SETTINGS,
           CONFIG,
           MEMBER,
           API_KEY,

@@ -1,5 +1,6 @@
 package dev.vez.adapters.rocksdb.format;
 
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
@@ -26,6 +27,7 @@ import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
+import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -63,6 +65,8 @@ public final class KeyCodec {
           NUMBERS_BYTES_MAX + OrderedText.sizeMax(fairnessKey);
       case OfIdempotencyKey(var _, var used) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(used);
       case OfKeyCheck(var _, var _, var used) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(used);
+      case OfSettings(var of) ->
+          NUMBERS_BYTES_MAX + OrderedText.sizeMax(of.queue()) + OrderedText.sizeMax(of.key());
       case OfConfig(var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
       case OfBucket(var throttleKey) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(throttleKey);
       case OfApiKey(var id) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(id);
@@ -134,6 +138,10 @@ public final class KeyCodec {
       case OfKeyCount(var queue) -> put(queue, target);
       case OfKeySettings(var queue, var fairnessKey) -> putFlow(queue, fairnessKey, target);
       case OfCatalogue(var name) -> OrderedText.put(name, target);
+      case OfSettings(var of) -> {
+        OrderedText.put(of.queue(), target);
+        OrderedText.put(of.key(), target);
+      }
       case OfConfig(var name) -> OrderedText.put(name, target);
       case OfBucket(var throttleKey) -> OrderedText.put(throttleKey, target);
       case OfMember(var nodeId) -> target.putLong(nodeId);
@@ -170,6 +178,7 @@ public final class KeyCodec {
       case KEY_COUNT -> new OfKeyCount(queueId(source));
       case KEY_SETTINGS -> new OfKeySettings(queueId(source), OrderedText.get(source));
       case CATALOGUE -> new OfCatalogue(OrderedText.get(source));
+      case SETTINGS -> new OfSettings(new Target(OrderedText.get(source), OrderedText.get(source)));
       case CONFIG -> new OfConfig(OrderedText.get(source));
       case BUCKET -> new OfBucket(OrderedText.get(source));
       case MEMBER -> new OfMember(source.getLong());

@@ -63,6 +63,7 @@ public final class StoreSalvage {
           RecordKey.Type.KEY_SETTINGS,
           RecordKey.Type.BUCKET,
           RecordKey.Type.CATALOGUE,
+          RecordKey.Type.SETTINGS,
           RecordKey.Type.CONFIG,
           RecordKey.Type.MEMBER,
           RecordKey.Type.API_KEY,
@@ -401,6 +402,7 @@ public final class StoreSalvage {
       case RecordKey.OfKeySettings(var queue, _) -> queue;
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
+          RecordKey.OfSettings _,
           RecordKey.OfConfig _,
           RecordKey.OfBucket _,
           RecordKey.OfMember _,

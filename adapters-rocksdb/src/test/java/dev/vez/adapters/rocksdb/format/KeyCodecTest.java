@@ -2,6 +2,7 @@ package dev.vez.adapters.rocksdb.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
@@ -54,6 +55,8 @@ class KeyCodecTest {
     for (var text : TextKeys.HARD_TO_KEEP_APART) {
       keys.add(new OfCatalogue(text));
       keys.add(new OfConfig(text));
+      keys.add(new RecordKey.OfSettings(new Target(text, "a")));
+      keys.add(new RecordKey.OfSettings(new Target("a", text)));
       keys.add(new OfBucket(text));
       for (var queue : List.of(new QueueId(1, 0), new QueueId(1, 1))) {
         keys.add(new OfFlow(queue, text));

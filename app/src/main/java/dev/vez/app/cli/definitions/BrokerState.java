@@ -4,7 +4,8 @@ import dev.vez.app.cli.definitions.Definitions.Queue;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.domain.config.QueueConfig;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.hooks.ScriptConfig;
@@ -124,6 +125,6 @@ record BrokerState(
     return name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)
         && queues.containsKey(
             name.substring(0, name.length() - Catalogue.DEAD_LETTER_SUFFIX.length()))
-        && queue.equals(new Queue(QueueConfig.VISIBILITY_TIMEOUT_MILLIS_DEFAULT, "", ""));
+        && queue.equals(new Queue(Settings.NONE.number(Setting.VISIBILITY_TIMEOUT), "", ""));
   }
 }

@@ -1,8 +1,8 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.RingPosition;
@@ -524,7 +524,7 @@ public final class Flow extends Ring.Link<Flow> {
   /** Returns the weight for its next turn: the configured weight, or else its messages' weight. */
   public int turnWeight() {
     KeySettings own = settings;
-    return own == null || own.weight() == KeySetting.UNSET ? weight : (int) own.weight();
+    return own == null || own.weight() == Setting.UNSET ? weight : (int) own.weight();
   }
 
   /**
@@ -553,6 +553,18 @@ public final class Flow extends Ring.Link<Flow> {
       if (state == FlowState.PARKED) {
         scheduleCheck();
       }
+    }
+  }
+
+  /** Ends a pause that {@link #pauseUntil} began. */
+  void endPause() {
+    if (pausedUntilMicros != 0) {
+      markDirty();
+      pausedUntilMicros = 0;
+      if (dueMicros(FlowTimers.Kind.CHECK) != 0) {
+        scheduleCheck();
+      }
+      release();
     }
   }
 
@@ -652,7 +664,7 @@ public final class Flow extends Ring.Link<Flow> {
     if (own != null && own.isPaused()) {
       return 0;
     }
-    return own == null || own.concurrency() == KeySetting.UNSET
+    return own == null || own.concurrency() == Setting.UNSET
         ? queue.keySettings.concurrency
         : own.concurrency();
   }

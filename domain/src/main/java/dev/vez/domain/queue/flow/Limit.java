@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.QueueId;
@@ -48,8 +48,8 @@ public final class Limit {
   /** Index of the log entry since which the rate applies. Earlier leases have taken no tokens. */
   long rateSince;
 
-  /** Maximum number of messages in flight, or {@link KeySetting#UNSET}. */
-  long concurrency = KeySetting.UNSET;
+  /** Maximum number of messages in flight, or {@link Setting#UNSET}. */
+  long concurrency = Setting.UNSET;
 
   /** Whether {@link #concurrency} is that of a pattern. */
   boolean isConcurrencyInherited;
@@ -145,13 +145,13 @@ public final class Limit {
 
   /** Whether it never blocks a message. */
   boolean limitsNothing() {
-    return hasNoRate && concurrency == KeySetting.UNSET && pausedUntilMicros == 0;
+    return hasNoRate && concurrency == Setting.UNSET && pausedUntilMicros == 0;
   }
 
   /** Whether it is not configured for its own key, and exists only while it is used. */
   boolean isTemporary() {
     return (hasNoRate || isRateInherited)
-        && (concurrency == KeySetting.UNSET || isConcurrencyInherited)
+        && (concurrency == Setting.UNSET || isConcurrencyInherited)
         && adoptedUpTo == null;
   }
 
@@ -181,7 +181,7 @@ public final class Limit {
   boolean hasCapacityFor(int messages) {
     return pausedUntilMicros == 0
         && (hasNoRate || bucket.hasTokens(messages))
-        && (concurrency == KeySetting.UNSET || occupied + messages <= concurrency);
+        && (concurrency == Setting.UNSET || occupied + messages <= concurrency);
   }
 
   /** Whether it lacks a token, and will have capacity by this time if no lease ends before. */
@@ -198,7 +198,7 @@ public final class Limit {
 
   /** The same for this number of messages, which need one token each. */
   long nextCapacityMicros(int messages) {
-    if (concurrency != KeySetting.UNSET && occupied + messages > concurrency) {
+    if (concurrency != Setting.UNSET && occupied + messages > concurrency) {
       return Long.MAX_VALUE;
     }
     return Math.max(pausedUntilMicros, hasNoRate ? 0 : bucket.nextTokensMicros(messages));
@@ -220,7 +220,7 @@ public final class Limit {
     if (!hasNoRate) {
       bucket.take(tokens);
     }
-    if (concurrency != KeySetting.UNSET) {
+    if (concurrency != Setting.UNSET) {
       occupied++;
     }
     turn = taker;
@@ -259,7 +259,7 @@ public final class Limit {
 
   /** Whether this lease occupies a slot. */
   boolean isOccupiedBy(LeaseId lease) {
-    return concurrency != KeySetting.UNSET && lease.index() >= slotsSince;
+    return concurrency != Setting.UNSET && lease.index() >= slotsSince;
   }
 
   /** Returns the wait lists of a queue, which begins to wait here if it has none. */
@@ -329,7 +329,7 @@ public final class Limit {
 
   /** Whether all slots are occupied. */
   boolean lacksSlot() {
-    return concurrency != KeySetting.UNSET && occupied >= concurrency;
+    return concurrency != Setting.UNSET && occupied >= concurrency;
   }
 
   /** Returns what the flows at this limit wait for. */
@@ -345,7 +345,7 @@ public final class Limit {
   /** Returns its status for people. */
   public LimitStatus status(long nowMicros) {
     long tokens = hasNoRate ? 0 : Math.floorDiv(counts(nowMicros).tokensMicros(), MICROS);
-    long max = concurrency == KeySetting.UNSET ? Long.MAX_VALUE : concurrency;
+    long max = concurrency == Setting.UNSET ? Long.MAX_VALUE : concurrency;
     return new LimitStatus(key, tokens, occupied, max);
   }
 

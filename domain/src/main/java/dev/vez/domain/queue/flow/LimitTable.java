@@ -1,7 +1,7 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.LimitName;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
@@ -84,11 +84,11 @@ public final class LimitTable {
   /**
    * Limits the number of messages in flight. Messages that are already in flight do not count.
    *
-   * @param max the maximum, or {@link KeySetting#UNSET} to remove the limit and end a pause
+   * @param max the maximum, or {@link Setting#UNSET} to remove the limit and end a pause
    */
   public void setConcurrency(String key, long max) {
     Limit limit = findOrCreate(key);
-    if (max == KeySetting.UNSET) {
+    if (max == Setting.UNSET) {
       limit.isConcurrencyInherited = true;
       limit.pausedUntilMicros = 0;
       inherit(limit);
@@ -112,6 +112,15 @@ public final class LimitTable {
     Limit limit = findOrCreate(key);
     limit.pause(queue.id, untilMicros);
     return true;
+  }
+
+  /** Ends the pause of a key, if it has one. */
+  public void endPause(String key) {
+    Limit limit = group.limits.get(key);
+    if (limit != null && limit.pausedUntilMicros != 0) {
+      limit.pausedUntilMicros = 0;
+      monitor.save(limit);
+    }
   }
 
   /**
@@ -166,7 +175,7 @@ public final class LimitTable {
     long tokensMicros =
         own == null ? limit.bucket.burstMicros() : own.counts(nowMicros).tokensMicros();
     return new LoadEstimator.Capacity(
-        limit.concurrency == KeySetting.UNSET
+        limit.concurrency == Setting.UNSET
             ? Long.MAX_VALUE
             : limit.concurrency - (own == null ? 0 : own.occupied),
         limit.hasNoRate ? Long.MAX_VALUE : tokensMicros / TokenBucketRecord.MICROS);
@@ -282,7 +291,7 @@ public final class LimitTable {
   private void count(Limit limit, boolean isLeft) {
     // The memory for a long key counts, too.
     long next = isLeft && limit.isTemporary() ? 1 + limit.key.length() / KEY_LENGTH_PER_UNIT : 0;
-    Usage usage = limit.hasNoRate && limit.concurrency == KeySetting.UNSET ? paused : inherited;
+    Usage usage = limit.hasNoRate && limit.concurrency == Setting.UNSET ? paused : inherited;
     Usage earlier = limit.isCountedAsPause ? paused : inherited;
     if (next != limit.units || !limit.turn().equals(limit.user) || usage != earlier) {
       earlier.add(limit.user, -limit.units);
@@ -310,7 +319,7 @@ public final class LimitTable {
   private void notePattern(Limit limit) {
     if (LimitName.isPattern(limit.key)) {
       // A pause concerns only messages that have the pattern itself as their throttle key.
-      boolean isRemoved = limit.hasNoRate && limit.concurrency == KeySetting.UNSET;
+      boolean isRemoved = limit.hasNoRate && limit.concurrency == Setting.UNSET;
       if (isRemoved && limit.adoptedUpTo == null) {
         patterns.remove(prefixOf(limit));
       } else {
@@ -345,13 +354,13 @@ public final class LimitTable {
       }
       limit.isRateInherited = !limit.hasNoRate;
     }
-    if (limit.concurrency == KeySetting.UNSET || limit.isConcurrencyInherited) {
-      long max = pattern == null ? KeySetting.UNSET : pattern.concurrency;
+    if (limit.concurrency == Setting.UNSET || limit.isConcurrencyInherited) {
+      long max = pattern == null ? Setting.UNSET : pattern.concurrency;
       if (limit.concurrency != max) {
         setConcurrency(limit, max, pattern == null ? 0 : pattern.slotsSince);
         isChanged = true;
       }
-      limit.isConcurrencyInherited = max != KeySetting.UNSET;
+      limit.isConcurrencyInherited = max != Setting.UNSET;
     }
     if (isChanged) {
       monitor.touch(limit);
@@ -370,9 +379,9 @@ public final class LimitTable {
   }
 
   private void setConcurrency(Limit limit, long max, long since) {
-    if (limit.concurrency == KeySetting.UNSET) {
+    if (limit.concurrency == Setting.UNSET) {
       limit.slotsSince = since;
-    } else if (max == KeySetting.UNSET && limit.occupied > 0) {
+    } else if (max == Setting.UNSET && limit.occupied > 0) {
       limit.occupied = 0;
       group.occupying.removeIf(
           queue -> {

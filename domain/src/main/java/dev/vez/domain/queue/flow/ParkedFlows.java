@@ -1,8 +1,8 @@
 package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.catalogue.CatalogueChange.KeyValue;
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
@@ -58,11 +58,16 @@ public final class ParkedFlows {
     for (KeyValue each : values) {
       KeySettings earlier = queue.keySettings.get(each.fairnessKey());
       KeySettings settings = earlier.with(each.setting(), each.value());
+      Flow flow = queue.flows.get(each.fairnessKey());
+      boolean isOfEach = each.fairnessKey().equals(KeySettings.EACH_KEY);
+      if (flow != null && !isOfEach && each.setting() == Setting.PAUSED && !settings.isPaused()) {
+        flow.endPause();
+      }
       if (settings.equals(earlier)) {
         continue;
       }
       queue.keySettings.set(each.fairnessKey(), settings);
-      if (each.fairnessKey().equals(KeySetting.EACH_KEY)) {
+      if (isOfEach) {
         if (settings.concurrencyMax() > earlier.concurrencyMax()
             || !Objects.equals(settings.rate(), earlier.rate())) {
           releaseLater(queue);
@@ -70,10 +75,8 @@ public final class ParkedFlows {
         queue.keySettings.write();
       } else {
         write(queue, each.fairnessKey(), earlier, settings);
-        Flow flow = queue.flows.get(each.fairnessKey());
         if (flow != null) {
-
-          if (each.setting() == KeySetting.WEIGHT) {
+          if (each.setting() == Setting.WEIGHT) {
             flow.limitTurn();
           }
           flow.release();
@@ -137,7 +140,7 @@ public final class ParkedFlows {
   void restore(MessageQueue queue, KeySettingsRecord record) {
     queue.keySettings.set(record.fairnessKey(), record.settings());
     workerTime.restore(queue, record);
-    if (record.fairnessKey().equals(KeySetting.EACH_KEY)) {
+    if (record.fairnessKey().equals(KeySettings.EACH_KEY)) {
       queue.keySettings.written = group.changes.hashOf(record);
       queue.keySettings.releaseUpTo = record.releaseUpTo();
       if (!record.releaseUpTo().equals(RingPosition.NONE)) {

@@ -1,8 +1,8 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.record.KeySettingsRecord;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * override it for individual keys.
  */
 public final class QueueKeySettings {
-
-  /** Default of {@link KeySetting#RETRY_DELAY}: 10 minutes. */
-  private static final long RETRY_DELAY_MILLIS = 600_000;
 
   private final MessageQueue queue;
 
@@ -63,12 +60,6 @@ public final class QueueKeySettings {
     return ofEach.isFairByTime();
   }
 
-  /** Longest delay before a failed message is retried, unless a script has decided. */
-  public long retryDelayMaxMillis() {
-    long max = ofEach.retryDelayMaxMillis();
-    return max == KeySetting.UNSET ? RETRY_DELAY_MILLIS : max;
-  }
-
   /** Whether any backlog is limited. */
   public boolean limitsBacklogs() {
     return backlogs > 0;
@@ -91,24 +82,23 @@ public final class QueueKeySettings {
   /** Returns the maximum number of pending messages of a key. */
   public long backlogMax(String fairnessKey) {
     KeySettings own = ofKey.get(fairnessKey);
-    long backlog =
-        own == null || own.backlog() == KeySetting.UNSET ? ofEach.backlog() : own.backlog();
-    return backlog == KeySetting.UNSET ? Long.MAX_VALUE : backlog;
+    long backlog = own == null || own.backlog() == Setting.UNSET ? ofEach.backlog() : own.backlog();
+    return backlog == Setting.UNSET ? Long.MAX_VALUE : backlog;
   }
 
-  /** Returns the settings for a key, or for {@link KeySetting#EACH_KEY}. */
+  /** Returns the settings for a key, or for {@link KeySettings#EACH_KEY}. */
   KeySettings get(String fairnessKey) {
-    return fairnessKey.equals(KeySetting.EACH_KEY)
+    return fairnessKey.equals(KeySettings.EACH_KEY)
         ? ofEach
         : ofKey.getOrDefault(fairnessKey, KeySettings.NONE);
   }
 
-  /** Replaces the settings for a key, or for {@link KeySetting#EACH_KEY}. */
+  /** Replaces the settings for a key, or for {@link KeySettings#EACH_KEY}. */
   void set(String fairnessKey, KeySettings settings) {
     KeySettings earlier = get(fairnessKey);
     backlogs += countBacklog(settings) - countBacklog(earlier);
     rates += countRate(settings) - countRate(earlier);
-    if (fairnessKey.equals(KeySetting.EACH_KEY)) {
+    if (fairnessKey.equals(KeySettings.EACH_KEY)) {
       ofEach = settings;
       isPaused = settings.isPaused();
       concurrency = settings.concurrencyMax();
@@ -128,7 +118,7 @@ public final class QueueKeySettings {
   void write() {
     KeySettingsRecord record =
         new KeySettingsRecord(
-            queue.id, KeySetting.EACH_KEY, ofEach, releaseUpTo, queue.ring.rounds());
+            queue.id, KeySettings.EACH_KEY, ofEach, releaseUpTo, queue.ring.rounds());
     if (record.settings().equals(KeySettings.NONE)
         && releaseUpTo.equals(RingPosition.NONE)
         && record.rounds().equals(KeySettingsRecord.Rounds.NONE)) {
@@ -149,6 +139,6 @@ public final class QueueKeySettings {
   }
 
   private static int countBacklog(KeySettings settings) {
-    return settings.backlog() == KeySetting.UNSET ? 0 : 1;
+    return settings.backlog() == Setting.UNSET ? 0 : 1;
   }
 }

@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.ThrottleDecisions;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.record.FlowRecord;
@@ -63,7 +63,7 @@ public final class Throttler {
     }
     for (Limit limit : needed) {
       noteAsked(limit);
-      if (limit.concurrency != KeySetting.UNSET) {
+      if (limit.concurrency != Setting.UNSET) {
         occupySlot(flow.queue, limit);
       }
       limit.take(flow.queue.id, head.amount(head.throttleKeys().indexOf(limit.key)));

@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.KeySettingsRecord;
 import java.util.LinkedHashSet;
@@ -146,7 +146,7 @@ public final class WorkerTime {
 
   /** Restores the rounds of a queue. */
   void restore(MessageQueue queue, KeySettingsRecord record) {
-    if (record.fairnessKey().equals(KeySetting.EACH_KEY)) {
+    if (record.fairnessKey().equals(KeySettings.EACH_KEY)) {
       queue.ring.setRounds(record.settings().isFairByTime(), record.rounds());
       if (!queue.ring.isByTime() && queue.ring.round() != 0) {
         merging.add(queue.id);

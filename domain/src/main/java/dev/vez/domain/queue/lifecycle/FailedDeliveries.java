@@ -231,7 +231,7 @@ public final class FailedDeliveries {
           case NackVerdict.Snooze(var chosen) -> chosen;
           case NackVerdict.Pause _ -> 0;
           case NackVerdict.Backoff _, NackVerdict.DeadLetter _ ->
-              RetryBackoff.delayMillis(message, queue.keySettings.retryDelayMaxMillis());
+              RetryBackoff.delayMillis(message, queue.settings().number(Setting.MAX_RETRY_DELAY));
         };
     long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
     if (verdict instanceof NackVerdict.Pause) {

@@ -21,7 +21,7 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySetting;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.effect.Deliver;
@@ -209,11 +209,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldWaitLongerAfterEachFailureUpToTheLimitOfTheQueue() {
     group.attach(10);
-    group.applyChange(
-        new CatalogueChange.SetKeySettings(
-            QUEUE,
-            List.of(
-                new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.RETRY_DELAY, 3_000))));
+    group.set(QUEUE, Setting.MAX_RETRY_DELAY, 3_000);
     group.apply(group.enqueue("a"));
     for (long delay : new long[] {0, 1, 2, 3, 3}) {
       group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Backoff()));
@@ -352,7 +348,7 @@ class FailedDeliveriesTest {
     group.applyChange(
         new CatalogueChange.SetKeySettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySetting.EACH_KEY, KeySetting.CONCURRENCY, 1))));
+            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.CONCURRENCY, 1))));
     group.attach(100);
     group.apply(group.enqueue(tenants));
     return group.takeDelivered().getFirst();

@@ -1,0 +1,218 @@
+package dev.vez.adapters.grpc.codec;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Suggestions;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.ports.api.ScriptStatus;
+import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.result.Rejection.InvalidArgument;
+import dev.vez.ports.result.Result;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DescribeSettingsResponse;
+import dev.vez.protos.vez.v1.ListSettingsResponse;
+import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.QueueScript;
+import dev.vez.protos.vez.v1.ScriptState;
+import dev.vez.protos.vez.v1.SettingDescription;
+import dev.vez.protos.vez.v1.SettingsView;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Converts the requests and responses for settings. It finds each field by the path of its {@link
+ * Setting}, so a new setting needs no code here.
+ */
+public final class SettingsCodec {
+
+  private static final double MICROS = TokenBucketRecord.MICROS;
+
+  private SettingsCodec() {}
+
+  public static Result<SettingsChange> change(DeclareRequest request) {
+    return change(
+        request.getTarget(),
+        request.hasSettings() ? SettingsChange.Mode.DECLARE : SettingsChange.Mode.ENSURE,
+        request.getSettings(),
+        List.of());
+  }
+
+  public static Result<SettingsChange> change(OverrideRequest request) {
+    return change(
+        request.getTarget(),
+        SettingsChange.Mode.OVERRIDE,
+        request.getSettings(),
+        request.getClearList());
+  }
+
+  private static Result<SettingsChange> change(
+      dev.vez.protos.vez.v1.Target target,
+      SettingsChange.Mode mode,
+      dev.vez.protos.vez.v1.Settings settings,
+      List<String> clear) {
+    if (hasUnknownFields(settings)) {
+      return invalid(
+          "settings", "Expected settings that this broker knows, but the client is newer");
+    }
+    Set<Setting> cleared = EnumSet.noneOf(Setting.class);
+    for (String path : clear) {
+      Setting setting = Setting.find(path);
+      if (setting == null) {
+        return invalid("clear", "Expected the name of a setting" + suggestion(path));
+      }
+      cleared.add(setting);
+    }
+    return target(target)
+        .map(it -> new SettingsChange(it, mode, settings(settings), List.copyOf(cleared), "", ""));
+  }
+
+  private static String suggestion(String path) {
+    List<String> paths = Setting.all().stream().map(Setting::path).toList();
+    Optional<String> nearest =
+        path.length() > 64 ? Optional.empty() : Suggestions.nearest(path, paths);
+    return nearest
+        .map(meant -> "; did you mean \"" + meant + "\"?")
+        .orElse(", such as paused or per_tenant.concurrency");
+  }
+
+  private static boolean hasUnknownFields(Message message) {
+    return !message.getUnknownFields().isEmpty()
+        || message.getAllFields().values().stream()
+            .anyMatch(value -> value instanceof Message part && hasUnknownFields(part));
+  }
+
+  public static Result<Target> target(dev.vez.protos.vez.v1.Target target) {
+    if (target.getQueue().isEmpty() == target.getLimit().isEmpty()) {
+      return invalid("target", "Expected either a queue or a shared limit");
+    }
+    if (target.hasTenant() && (target.getTenant().isEmpty() || target.getQueue().isEmpty())) {
+      return invalid("target.tenant", "Expected the name of a tenant, together with a queue");
+    }
+    return Result.accepted(new Target(target.getQueue(), target.getTenant() + target.getLimit()));
+  }
+
+  private static <T> Result<T> invalid(String field, String problem) {
+    return Result.rejected(new InvalidArgument(field, problem));
+  }
+
+  /** Returns the values that are set. Values that are out of range remain so. */
+  public static Settings settings(dev.vez.protos.vez.v1.Settings message) {
+    Settings settings = Settings.NONE;
+    for (Setting setting : Setting.all()) {
+      Object value = message;
+      for (FieldDescriptor field : fieldsOf(setting)) {
+        value = value instanceof Message part ? part.getAllFields().get(field) : null;
+      }
+      settings = value == null ? settings : settings.with(setting, fromWire(value));
+    }
+    return settings;
+  }
+
+  private static Object fromWire(Object value) {
+    return switch (value) {
+      case Integer unsigned -> Long.valueOf(Integer.toUnsignedLong(unsigned));
+      case Long unsigned -> Long.valueOf(WireTypes.count(unsigned));
+      // What is neither 0 nor at least one millionth, such as NaN, becomes out of range.
+      case Double number ->
+          Long.valueOf(number == 0 || number >= 1 / MICROS ? Math.round(number * MICROS) : -1);
+      default -> value;
+    };
+  }
+
+  private static dev.vez.protos.vez.v1.Settings toWire(Settings settings) {
+    dev.vez.protos.vez.v1.Settings.Builder message = dev.vez.protos.vez.v1.Settings.newBuilder();
+    for (Setting setting : settings.present()) {
+      List<FieldDescriptor> fields = fieldsOf(setting);
+      Message.Builder part =
+          fields.size() == 1 ? message : message.getFieldBuilder(fields.getFirst());
+      Object value =
+          switch (fields.getLast().getJavaType()) {
+            case INT -> Integer.valueOf((int) settings.number(setting));
+            case DOUBLE -> Double.valueOf(settings.number(setting) / MICROS);
+            default -> settings.value(setting);
+          };
+      part.setField(fields.getLast(), value);
+    }
+    return message.build();
+  }
+
+  /** Returns the field of a setting, after the field of the message that contains it, if any. */
+  static List<FieldDescriptor> fieldsOf(Setting setting) {
+    Descriptor all = dev.vez.protos.vez.v1.Settings.getDescriptor();
+    String[] names = setting.path().split("\\.", 2);
+    FieldDescriptor first = all.findFieldByName(names[0]);
+    return names.length == 1
+        ? List.of(first)
+        : List.of(first, first.getMessageType().findFieldByName(names[1]));
+  }
+
+  public static SettingsView view(SettingsAdmin.View view) {
+    Target target = view.target();
+    SettingsView.Builder message =
+        SettingsView.newBuilder()
+            .setDeclared(toWire(view.declared()))
+            .setOverridden(toWire(view.overridden()))
+            .setEffective(toWire(view.effective()))
+            .addAllHidden(view.hidden().stream().map(Setting::path).toList())
+            .addAllScripts(view.scripts().stream().map(SettingsCodec::script).toList());
+    switch (target.kind()) {
+      case QUEUE -> message.getTargetBuilder().setQueue(target.queue());
+      case TENANT -> message.getTargetBuilder().setQueue(target.queue()).setTenant(target.key());
+      case LIMIT -> message.getTargetBuilder().setLimit(target.key());
+    }
+    return message.build();
+  }
+
+  private static QueueScript script(ScriptStatus script) {
+    return QueueScript.newBuilder()
+        .setFunction(script.function())
+        .setState(
+            switch (script.state()) {
+              case ACTIVE -> ScriptState.SCRIPT_STATE_ACTIVE;
+              case BROKEN -> ScriptState.SCRIPT_STATE_BROKEN;
+              case OFF -> ScriptState.SCRIPT_STATE_OFF;
+            })
+        .setReason(StatusText.of(script.reason()))
+        .build();
+  }
+
+  public static ListSettingsResponse page(SettingsAdmin.Page page) {
+    return ListSettingsResponse.newBuilder()
+        .addAllTargets(page.targets().stream().map(SettingsCodec::view).toList())
+        .setNextPageToken(page.nextPageToken())
+        .build();
+  }
+
+  /** Returns the table of settings. */
+  public static DescribeSettingsResponse table() {
+    DescribeSettingsResponse.Builder table = DescribeSettingsResponse.newBuilder();
+    for (Setting setting : Setting.all()) {
+      SettingType type = setting.type();
+      Object defaultValue = setting.defaultValue();
+      table.addSettings(
+          SettingDescription.newBuilder()
+              .setName(setting.path())
+              .addAllTargets(setting.targets().stream().map(SettingsCodec::lowerCase).toList())
+              .setType(lowerCase(type.kind()))
+              .setExpected(type.expected())
+              .addAllChoices(type.choices())
+              .setDefaultValue(defaultValue == null ? "" : type.format(defaultValue))
+              .setHelp(setting.help())
+              .setRequiresGlobalAdmin(setting.requiresGlobalAdmin()));
+    }
+    return table.build();
+  }
+
+  private static String lowerCase(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.vez.domain.catalogue;
+
+import dev.vez.domain.command.SetConfig;
+import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.ConfigRecord;
+import dev.vez.domain.record.SettingsRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The size of the runtime configuration, which includes the settings. A client that administers
+ * only some queues may use at most as much as it leaves to others.
+ */
+final class ConfigUsage {
+
+  /** A number of entries, and the size of their keys and values in bytes of UTF-8. */
+  record Size(long entries, long bytes) {
+
+    static final Size ZERO = new Size(0, 0);
+
+    static Size of(@Nullable ConfigRecord entry) {
+      return entry == null ? ZERO : new Size(1, bytesOf(entry.name()) + bytesOf(entry.value()));
+    }
+
+    /**
+     * Counts the entries that show the settings of a record, and at least one. What ends with a
+     * queue is part of the memory for queues instead, so a full configuration prevents no queue.
+     */
+    static Size of(SettingsRecord record) {
+      SettingsRecord counted =
+          record.target().kind() == Target.Kind.QUEUE ? record.afterDeletion(false) : record;
+      Size least = counted.isEmpty() ? ZERO : new Size(1, bytesOf(record.target().name()));
+      return counted.configEntries().stream().map(Size::of).reduce(Size::plus).orElse(least);
+    }
+
+    Size plus(Size other) {
+      return new Size(entries + other.entries, bytes + other.bytes);
+    }
+
+    Size minus(Size other) {
+      return new Size(entries - other.entries, bytes - other.bytes);
+    }
+
+    private static long bytesOf(String text) {
+      return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+  }
+
+  private final TreeMap<String, Size> byClient = new TreeMap<>();
+  private Size total = Size.ZERO;
+
+  /** Counts a change of the size. The client is empty for admins of all queues. */
+  void add(String clientId, Size growth) {
+    total = total.plus(growth);
+    byClient.merge(clientId, growth, Size::plus);
+    byClient.remove(clientId, Size.ZERO);
+  }
+
+  /**
+   * Returns the rejection of a change, or null. A change that does not enlarge the configuration is
+   * always allowed.
+   *
+   * @param clientId the client that must leave room for others; empty for admins of all queues
+   */
+  SetConfig.@Nullable LimitReached check(String clientId, Size growth, ConfigLimits limits) {
+    Size reserved =
+        clientId.isEmpty() ? Size.ZERO : byClient.getOrDefault(clientId, Size.ZERO).plus(growth);
+    Size needed = total.plus(growth).plus(reserved);
+    if (growth.entries > 0 && needed.entries > limits.entriesMax()) {
+      return new SetConfig.LimitReached(SetConfig.LimitReached.Limit.ENTRIES);
+    }
+    return growth.bytes > 0 && needed.bytes > limits.bytesMax()
+        ? new SetConfig.LimitReached(SetConfig.LimitReached.Limit.BYTES)
+        : null;
+  }
+}

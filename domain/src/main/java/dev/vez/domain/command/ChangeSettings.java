@@ -1,0 +1,31 @@
+package dev.vez.domain.command;
+
+import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.record.SettingsRecord;
+
+/**
+ * Declares or overrides settings: all of them or none. A new queue is created together with its
+ * dead-letter queue, unless it is a dead-letter queue itself or its dead-letter queue exists.
+ *
+ * @param change a change whose target and values the leader has validated
+ * @param limits maximum size of the whole runtime configuration
+ */
+public record ChangeSettings(SettingsChange change, ConfigLimits limits)
+    implements CatalogueCommand {
+
+  /** The possible outcomes. */
+  public sealed interface Outcome extends CommandOutcome
+      permits Changed, NameTaken, SetConfig.LimitReached, CommandOutcome.QueueNotFound {}
+
+  /**
+   * The settings have taken effect, or were the same already.
+   *
+   * @param settings the settings of the target
+   * @param parent the settings that the target inherits from
+   */
+  public record Changed(SettingsRecord settings, SettingsRecord parent) implements Outcome {}
+
+  /** Rejected: the queue had to be new, but exists. */
+  public record NameTaken() implements Outcome {}
+}

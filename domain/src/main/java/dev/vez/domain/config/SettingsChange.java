@@ -1,0 +1,103 @@
+package dev.vez.domain.config;
+
+import java.util.List;
+
+/**
+ * A change of one layer of a target's settings.
+ *
+ * @param settings the values to declare or override
+ * @param clear the overrides to remove
+ * @param text for {@link Mode#SET_CONFIG}: the value as the caller wrote it; otherwise empty
+ * @param clientId the caller's client if the caller administers only some queues; otherwise empty
+ */
+public record SettingsChange(
+    Target target,
+    Mode mode,
+    Settings settings,
+    List<Setting> clear,
+    String text,
+    String clientId) {
+
+  /** The kinds of changes. */
+  public enum Mode {
+    /** Replaces the declared settings, except for omitted scripts. Creates a missing queue. */
+    DECLARE(1),
+    /** Creates a missing queue, and changes no settings. */
+    ENSURE(2),
+    /** Declares a queue that must not exist, as Fila's {@code CreateQueue} does. */
+    CREATE(3),
+    /** Sets and removes overrides. The queue of the target must exist. */
+    OVERRIDE(4),
+    /** Overrides as Fila's {@code SetConfig} does, also before the queue exists. */
+    SET_CONFIG(5);
+
+    private final int number;
+
+    Mode(int number) {
+      this.number = number;
+    }
+
+    /** Identifies the mode in logs. Never changes. */
+    public int number() {
+      return number;
+    }
+  }
+
+  public SettingsChange {
+    clear = List.copyOf(clear);
+  }
+
+  /** Returns a change that removes no overrides, by an admin of all queues. */
+  public static SettingsChange of(Target target, Mode mode, Settings settings) {
+    return new SettingsChange(target, mode, settings, List.of(), "", "");
+  }
+
+  /** Returns a declaration by an admin of all queues. */
+  public static SettingsChange declare(Target target, Settings settings) {
+    return of(target, Mode.DECLARE, settings);
+  }
+
+  /** Returns a change of overrides by an admin of all queues. */
+  public static SettingsChange override(Target target, Settings settings, Setting... clear) {
+    return new SettingsChange(target, Mode.OVERRIDE, settings, List.of(clear), "", "");
+  }
+
+  /** Returns the same change by an admin of only some queues, who belongs to this client. */
+  public SettingsChange restrictedTo(String client) {
+    if (client.isEmpty()) {
+      throw new IllegalArgumentException("Expected the ID of a client, but got an empty one");
+    }
+    return new SettingsChange(target, mode, settings, clear, text, client);
+  }
+
+  /** Whether the caller administers only some queues. */
+  public boolean isRestricted() {
+    return !clientId.isEmpty();
+  }
+
+  /** Whether it changes the overrides, and not the declaration. */
+  public boolean isOverride() {
+    return mode == Mode.OVERRIDE || mode == Mode.SET_CONFIG;
+  }
+
+  /** Whether it sets or removes the override of a setting. */
+  public boolean overrides(Setting setting) {
+    return isOverride() && (settings.has(setting) || clear.contains(setting));
+  }
+
+  /** Whether it creates its target if that is a queue that does not exist. */
+  public boolean createsQueue() {
+    return !isOverride() && target.kind() == Target.Kind.QUEUE;
+  }
+
+  /** Whether it is rejected if the queue of its target does not exist. */
+  public boolean requiresQueue() {
+    return !createsQueue() && mode != Mode.SET_CONFIG && target.kind() != Target.Kind.LIMIT;
+  }
+
+  /** Whether it contains a script. */
+  public boolean hasScript() {
+    return settings.present().stream()
+        .anyMatch(setting -> setting.isScript() && !settings.text(setting).isEmpty());
+  }
+}

@@ -1,0 +1,301 @@
+package dev.vez.engine.admin;
+
+import dev.vez.domain.command.ChangeSettings;
+import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.command.SetConfig;
+import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.SettingsRecord;
+import dev.vez.engine.admission.AdminCalls;
+import dev.vez.engine.admission.RequestLimits;
+import dev.vez.engine.admission.RequestValidator;
+import dev.vez.engine.catalogue.CatalogueView;
+import dev.vez.engine.catalogue.ConfigView;
+import dev.vez.engine.catalogue.PendingCatalogueCommand;
+import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.hooks.ScriptRunner;
+import dev.vez.ports.api.NewQueue;
+import dev.vez.ports.api.ScriptStatus;
+import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.hooks.HookCompiler;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Service for settings, which also creates queues. One command contains a whole change, so a
+ * rejected change has no effect. Reads return durable settings only.
+ */
+public final class SettingsService implements SettingsAdmin {
+
+  private static final int PAGE_TARGETS_MAX = 1_000;
+
+  /** Ends a page after this many characters. Clients accept responses of up to 4 MiB. */
+  private static final int PAGE_CHARACTERS_MAX = 256 << 10;
+
+  private final AdminCalls calls;
+  private final QueueGroup group;
+  private final CatalogueView queues;
+  private final ConfigView config;
+  private final RequestValidator checks;
+  private final ConfigLimits configLimits;
+  private final ScriptCheck scriptCheck;
+  private final ScriptRunner scripts;
+  private final QueueMemoryLimit memoryLimit;
+  private final Executor executor;
+
+  /**
+   * @param executor may compile and run scripts
+   */
+  SettingsService(
+      AdminCalls calls,
+      QueueGroup group,
+      RequestLimits limits,
+      ConfigLimits configLimits,
+      HookCompiler compiler,
+      ScriptRunner scripts,
+      Executor executor) {
+    this.calls = calls;
+    this.group = group;
+    this.queues = group.catalogue().queues();
+    this.config = group.catalogue().config();
+    this.checks = new RequestValidator(limits);
+    this.configLimits = configLimits;
+    this.scriptCheck = new ScriptCheck(compiler, scripts);
+    this.scripts = scripts;
+    this.memoryLimit = new QueueMemoryLimit(queues, limits.queueBytesMax());
+    this.executor = executor;
+  }
+
+  @Override
+  public CompletionStage<Result<View>> change(SettingsChange change, boolean isDryRun) {
+    return prepared(
+        change,
+        (next, answer) -> {
+          if (!isDryRun) {
+            commit(
+                change,
+                answer,
+                changed -> answer(changed.settings(), changed.parent(), true, answer));
+          } else if (change.requiresQueue() && queues.find(change.target().queue()) == null) {
+            answer.complete(Result.rejected(new Rejection.QueueNotFound(change.target().queue())));
+          } else {
+            answer(next, parentOf(next.target()), false, answer);
+          }
+        });
+  }
+
+  /** Creates a queue that must not exist, and returns its name. */
+  CompletionStage<Result<String>> create(NewQueue queue) {
+    Rejection problem = RequestValidator.newQueueName("name", queue.name());
+    if (problem != null) {
+      return calls.admit(problem, _ -> {});
+    }
+    SettingsChange change = queue.toChange();
+    return prepared(
+        change,
+        (_, answer) -> commit(change, answer, _ -> answer.complete(Result.accepted(queue.name()))));
+  }
+
+  /** Checks a change, and continues with the record that it would result in now. */
+  private <T> CompletionStage<Result<T>> prepared(
+      SettingsChange change, BiConsumer<SettingsRecord, CompletableFuture<Result<T>>> then) {
+    return calls.admit(
+        SettingsValidator.change(change, checks),
+        answer ->
+            executor.execute(
+                () -> {
+                  SettingsRecord present = config.settings(change.target());
+                  SettingsRecord next = present.with(change);
+                  Rejection problem = check(change, present, next);
+                  if (problem == null) {
+                    then.accept(next, answer);
+                  } else {
+                    answer.complete(Result.rejected(problem));
+                  }
+                }));
+  }
+
+  private @Nullable Rejection check(
+      SettingsChange change, SettingsRecord present, SettingsRecord next) {
+    Target target = change.target();
+    Rejection problem = SettingsValidator.burst(change, next.effective(parentOf(target)));
+    if (problem == null && change.createsQueue() && queues.find(target.queue()) == null) {
+      problem = RequestValidator.newQueueName("target.queue", target.queue());
+    }
+    if (problem == null && target.kind() == Target.Kind.QUEUE) {
+      problem = memoryLimit.check(change, next);
+    }
+    Settings installed = (change.isOverride() ? present.overridden() : present.declared()).values();
+    for (Setting script : change.settings().only(Setting::isScript).present()) {
+      if (problem == null && !change.settings().text(script).equals(installed.text(script))) {
+        problem = scriptCheck.compile(change, script);
+      }
+    }
+    return problem;
+  }
+
+  /** Commits a valid change. Completes the answer only if the change is rejected. */
+  <T> void commit(
+      SettingsChange change,
+      CompletableFuture<Result<T>> answer,
+      Consumer<ChangeSettings.Changed> onChanged) {
+    String queue = change.target().queue();
+    PendingCatalogueCommand<ChangeSettings.Changed> call =
+        new PendingCatalogueCommand<>(
+            new ChangeSettings(change, configLimits),
+            change.target().name().length() + change.text().length() + length(change.settings()),
+            (answered, outcome) -> {
+              switch ((ChangeSettings.Outcome) outcome) {
+                case ChangeSettings.Changed changed -> answered.accept(changed);
+                case ChangeSettings.NameTaken() ->
+                    answered.refused(new Rejection.QueueAlreadyExists(queue));
+                case CommandOutcome.QueueNotFound() ->
+                    answered.refused(new Rejection.QueueNotFound(queue));
+                case SetConfig.LimitReached(var limit) ->
+                    answered.refused(
+                        ConfigService.full(limit, configLimits, change.isRestricted()));
+              }
+            });
+    group.submit(call);
+    CompletionStage<Void> _ =
+        call.thenAccept(
+            result -> {
+              switch (result) {
+                case Result.Accepted<ChangeSettings.Changed>(var changed) ->
+                    onChanged.accept(changed);
+                case Result.Rejected<ChangeSettings.Changed>(var reason) ->
+                    answer.complete(Result.rejected(reason));
+              }
+            });
+  }
+
+  @Override
+  public CompletionStage<Result<View>> get(Target target) {
+    return calls.admit(
+        SettingsValidator.target(target, false),
+        answer -> {
+          if (exists(target)) {
+            answer(config.settings(target), parentOf(target), true, answer);
+          } else {
+            answer.complete(Result.rejected(new Rejection.QueueNotFound(target.queue())));
+          }
+        });
+  }
+
+  private void answer(
+      SettingsRecord record,
+      SettingsRecord parent,
+      boolean hasStatus,
+      CompletableFuture<Result<View>> answer) {
+    executor.execute(
+        () -> {
+          List<ScriptStatus> status = hasStatus ? statusOf(record.target()) : List.of();
+          answer.complete(Result.accepted(view(record, parent, status)));
+        });
+  }
+
+  /** Compiles and tests the scripts that have not run yet. */
+  private List<ScriptStatus> statusOf(Target target) {
+    QueueDescriptor queue = target.kind() == Target.Kind.QUEUE ? queues.find(target.queue()) : null;
+    return queue == null
+        ? List.of()
+        : Stream.concat(Stream.ofNullable(queue.onEnqueue()), Stream.ofNullable(queue.onFailure()))
+            .map(scripts::status)
+            .toList();
+  }
+
+  private View view(SettingsRecord record, SettingsRecord parent, List<ScriptStatus> status) {
+    Settings defaults = Settings.NONE;
+    for (Setting setting : Setting.all()) {
+      Object value =
+          setting == Setting.MAX_ATTEMPTS
+              ? Long.valueOf(group.catalogue().defaultMaxAttempts())
+              : setting.defaultValue();
+      if (value != null && setting.appliesTo(record.target().kind())) {
+        defaults = defaults.with(setting, value);
+      }
+    }
+    return new View(
+        record.target(),
+        record.declared().values(),
+        record.overridden().values(),
+        defaults.withAll(record.effective(parent)),
+        status);
+  }
+
+  @Override
+  public CompletionStage<Result<Page>> list(
+      String queue, Predicate<Target> filter, String pageToken) {
+    int slash = pageToken.indexOf('/');
+    Rejection problem = null;
+    if (!queue.isEmpty() && queues.find(queue) == null) {
+      problem = RequestValidator.existingQueue("queue", queue);
+      problem = problem == null ? new Rejection.QueueNotFound(queue) : problem;
+    } else if (slash < 0 && !pageToken.isEmpty()) {
+      problem =
+          new Rejection.InvalidArgument(
+              "page_token", "Expected the next_page_token of a response, or an empty one");
+    }
+    Target first =
+        slash < 0
+            ? Target.ofQueue(queue)
+            : new Target(pageToken.substring(0, slash), pageToken.substring(slash + 1));
+    Predicate<Target> isListed = filter.and(each -> queue.isEmpty() || each.queue().equals(queue));
+    return calls.admit(
+        problem,
+        answer -> executor.execute(() -> answer.complete(Result.accepted(page(first, isListed)))));
+  }
+
+  private Page page(Target first, Predicate<Target> isListed) {
+    TreeSet<Target> targets = new TreeSet<>();
+    config.targetsFrom(first).stream()
+        .filter(isListed.and(this::exists))
+        .limit(PAGE_TARGETS_MAX + 1)
+        .forEach(targets::add);
+    queues.all().stream()
+        .map(each -> Target.ofQueue(each.name()))
+        .filter(isListed.and(each -> each.compareTo(first) >= 0))
+        .forEach(targets::add);
+    List<View> views = new ArrayList<>();
+    long characters = 0;
+    for (Target target : targets) {
+      if (views.size() == PAGE_TARGETS_MAX || characters > PAGE_CHARACTERS_MAX) {
+        return new Page(views, target.queue() + "/" + target.key());
+      }
+      View view = view(config.settings(target), parentOf(target), List.of());
+      views.add(view);
+      characters += target.name().length() + length(view.declared()) + length(view.overridden());
+    }
+    return new Page(views, "");
+  }
+
+  private boolean exists(Target target) {
+    return target.kind() == Target.Kind.LIMIT || queues.find(target.queue()) != null;
+  }
+
+  private SettingsRecord parentOf(Target target) {
+    return config.settings(target.parent());
+  }
+
+  /** Approximate size of values in characters. */
+  private static int length(Settings settings) {
+    return settings.present().stream()
+        .mapToInt(setting -> Long.BYTES + settings.value(setting).toString().length())
+        .sum();
+  }
+}

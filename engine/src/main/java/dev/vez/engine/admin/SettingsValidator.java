@@ -1,0 +1,140 @@
+package dev.vez.engine.admin;
+
+import dev.vez.domain.config.LimitName;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.engine.admission.RequestValidator;
+import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Rejection.InvalidArgument;
+import org.jspecify.annotations.Nullable;
+
+/** Validates targets and settings against the table. Each check returns the problem, or null. */
+final class SettingsValidator {
+
+  private SettingsValidator() {}
+
+  /** Returns the name of the field that contains a setting in the request of a change. */
+  static String fieldOf(SettingsChange change, Setting setting) {
+    return change.mode() == SettingsChange.Mode.CREATE
+        ? "config." + setting.path() + (setting.isScript() ? "_script" : "")
+        : "settings." + setting.path();
+  }
+
+  /** Checks everything that does not depend on the state, except for the syntax of scripts. */
+  static @Nullable Rejection change(SettingsChange change, RequestValidator checks) {
+    Target target = change.target();
+    Rejection problem = target(target, change.createsQueue());
+    for (Setting setting : change.settings().present()) {
+      problem = problem == null ? value(change, setting, checks) : problem;
+    }
+    for (Setting setting : change.clear()) {
+      if (problem == null && !setting.appliesTo(target.kind())) {
+        problem = new InvalidArgument("clear", notApplicable(setting, target));
+      } else if (problem == null && change.settings().has(setting)) {
+        problem =
+            new InvalidArgument(
+                "clear", "Expected " + setting.path() + " either here or in settings, not both");
+      }
+    }
+    return problem;
+  }
+
+  private static @Nullable InvalidArgument value(
+      SettingsChange change, Setting setting, RequestValidator checks) {
+    String field = fieldOf(change, setting);
+    String problem =
+        setting.appliesTo(change.target().kind())
+            ? setting.type().problem(change.settings().value(setting))
+            : notApplicable(setting, change.target());
+    if (problem != null) {
+      return new InvalidArgument(field, problem);
+    }
+    return setting.isScript() ? checks.script(field, change.settings().text(setting)) : null;
+  }
+
+  private static String notApplicable(Setting setting, Target target) {
+    Setting perTenant = setting.perTenant();
+    return "Expected a setting of a %s, but %s is a setting of a %s%s"
+        .formatted(
+            noun(target.kind()),
+            setting.path(),
+            String.join(" or ", setting.targets().stream().map(SettingsValidator::noun).toList()),
+            perTenant != null && target.kind() == Target.Kind.QUEUE
+                ? "; did you mean " + perTenant.path() + "?"
+                : "");
+  }
+
+  private static String noun(Target.Kind kind) {
+    return switch (kind) {
+      case QUEUE -> "queue";
+      case TENANT -> "tenant";
+      case LIMIT -> "shared limit";
+    };
+  }
+
+  /** Rejects a burst that would have no effect. */
+  static @Nullable InvalidArgument burst(SettingsChange change, Settings effective) {
+    for (Setting rate : Setting.all()) {
+      Setting burst = rate.burst();
+      if (burst != null && change.settings().has(burst) && !effective.has(rate)) {
+        return new InvalidArgument(
+            fieldOf(change, burst), "Expected " + rate.path() + " too, but none is set");
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Checks a target.
+   *
+   * @param mayBeNew whether the call can create the queue
+   */
+  static @Nullable Rejection target(Target target, boolean mayBeNew) {
+    if (target.kind() == Target.Kind.LIMIT) {
+      if (target.key().contains(SettingType.TENANT_PLACEHOLDER)) {
+        return new InvalidArgument(
+            "target.limit", "Expected a prefix such as customer:* for the limits of all tenants");
+      }
+      return ofName(target.key()).equals(target)
+          ? key("target.limit", target)
+          : new InvalidArgument("target.limit", "Expected a name without a slash");
+    }
+    // A dead-letter queue may have a longer name than a queue can be created with.
+    Rejection problem =
+        mayBeNew
+            ? RequestValidator.queueName("target.queue", target.queue())
+            : RequestValidator.existingQueue("target.queue", target.queue());
+    return problem == null && target.kind() == Target.Kind.TENANT
+        ? key("target.tenant", target)
+        : problem;
+  }
+
+  /** Checks the name of a tenant or a shared limit. */
+  static @Nullable InvalidArgument key(String field, Target target) {
+    String key = target.key();
+    if (key.isEmpty()) {
+      return new InvalidArgument(field, "Expected the name of a shared limit, but got none");
+    }
+    if (target.kind() == Target.Kind.TENANT && key.contains("*")) {
+      return new InvalidArgument(
+          field, "Expected one tenant, without \"*\"; per_tenant limits each tenant of a queue");
+    }
+    return target.kind() == Target.Kind.TENANT || LimitName.parse(key).isValid()
+        ? RequestValidator.size(field, key, EnqueueVerdict.KEY_BYTES_MAX)
+        : new InvalidArgument(
+            field, "Expected \"*\" alone after the first \":\", as in customer:*");
+  }
+
+  /** Returns the tenant if a name has the form QUEUE/TENANT, and otherwise the shared limit. */
+  static Target ofName(String text) {
+    LimitName name = LimitName.parse(text);
+    String queue = name.queue();
+    return queue == null || name.key().isEmpty() || RequestValidator.queueName("", queue) != null
+        ? Target.ofLimit(text)
+        : Target.ofTenant(queue, name.key());
+  }
+}

@@ -1,0 +1,275 @@
+package dev.vez.engine.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.RecordKey;
+import dev.vez.engine.RecordingSink;
+import dev.vez.engine.TestNode;
+import dev.vez.ports.api.QueueStats.KeyStats;
+import dev.vez.ports.api.QueueSummary;
+import dev.vez.ports.api.SettingsAdmin.Page;
+import dev.vez.ports.api.SettingsAdmin.View;
+import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Declares and overrides settings, with the whole engine and at most 5 entries. */
+class SettingsServiceTest {
+
+  private static final String QUEUE = "orders";
+  private static final Target ORDERS = Target.ofQueue(QUEUE);
+  private static final Target ACME = Target.ofTenant(QUEUE, "acme");
+
+  private final TestNode node = TestNode.started();
+
+  @Test
+  void shouldUseTheNewScriptForLaterMessages() {
+    node.hooks.deciding("old", _ -> new EnqueueVerdict("old key", 1, List.of()));
+    node.hooks.deciding("new", _ -> new EnqueueVerdict("new key", 1, List.of()));
+    node.createQueue(QUEUE, "old");
+    node.enqueued(QUEUE, "first");
+
+    node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "new")));
+    node.enqueued(QUEUE, "second");
+    assertThat(keys()).containsExactly("old key", "new key");
+
+    node.crashAndRestart();
+    node.enqueued(QUEUE, "third");
+    node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "")));
+    node.enqueued(QUEUE, "fourth");
+
+    assertThat(keys()).containsExactlyInAnyOrder("old key", "new key", "default");
+  }
+
+  @Test
+  void shouldChangeTheDurationOfNewLeases() {
+    node.createQueue(QUEUE);
+    node.enqueued(QUEUE, "first");
+    node.enqueued(QUEUE, "second");
+    RecordingSink before = node.consume(QUEUE, 1);
+    node.scheduler.runReady();
+
+    node.accepted(override(ORDERS, Settings.of(Setting.VISIBILITY_TIMEOUT, 300_000)));
+    RecordingSink after = node.consume(QUEUE, 1);
+    node.scheduler.runReady();
+
+    assertThat(before.deliveries().getFirst().leaseMillis()).isLessThanOrEqualTo(30_000);
+    assertThat(after.deliveries().getFirst().leaseMillis()).isBetween(200_000L, 300_000L);
+  }
+
+  @Test
+  void shouldAcceptFiftyEqualDeclarationsAtOnce() {
+    node.hooks.deciding("script", _ -> new EnqueueVerdict("key", 1, List.of()));
+    Settings settings =
+        Settings.of(Setting.ON_ENQUEUE, "script").with(Setting.PER_TENANT_CONCURRENCY, 3);
+
+    List<CompletionStage<Result<View>>> calls =
+        Stream.generate(() -> declare(ORDERS, settings)).limit(50).toList();
+
+    assertThat(calls)
+        .allSatisfy(call -> assertThat(node.accepted(call).declared()).isEqualTo(settings));
+    assertThat(node.queues()).extracting(QueueSummary::name).containsExactly(QUEUE, "orders.dlq");
+    assertThat(node.store().image().all(RecordKey.Type.SETTINGS)).hasSize(1);
+  }
+
+  @Test
+  void shouldKeepAnOperatorsLowerLimitThroughADeploymentAndACrash() {
+    node.createQueue(QUEUE, Settings.of(Setting.PER_TENANT_CONCURRENCY, 5));
+    node.accepted(override(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 2)));
+    node.crashAndRestart();
+
+    View view = node.accepted(declare(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 8)));
+    IntStream.range(0, 10).forEach(i -> node.enqueued(QUEUE, "m" + i));
+    RecordingSink worker = node.consume(QUEUE, 10);
+    node.scheduler.runReady();
+
+    assertThat(view.hidden()).containsExactly(Setting.PER_TENANT_CONCURRENCY);
+    assertThat(worker.deliveries()).hasSize(2);
+    node.accepted(override(ORDERS, Settings.NONE, Setting.PER_TENANT_CONCURRENCY));
+    node.scheduler.runReady();
+    assertThat(worker.deliveries()).hasSize(8);
+  }
+
+  @Test
+  void shouldShowInheritedValuesAndDefaults() {
+    node.createQueue(QUEUE, Settings.of(Setting.PER_TENANT_RATE, 3_000_000));
+    node.accepted(override(ORDERS, Settings.of(Setting.PER_TENANT_BACKLOG, 7)));
+
+    View view = node.accepted(declare(ACME, Settings.of(Setting.BACKLOG, 9)));
+
+    assertThat(view.effective())
+        .isEqualTo(
+            Settings.of(Setting.RATE, 3_000_000)
+                .with(Setting.BURST, 3_000_000)
+                .with(Setting.BACKLOG, 7)
+                .with(Setting.PAUSED, false));
+    assertThat(view.hidden()).containsExactly(Setting.BACKLOG);
+    assertThat(get(ORDERS).effective().get(Setting.MAX_ATTEMPTS)).isEqualTo(20L);
+  }
+
+  @Test
+  void shouldShowTheTextThatWasSetOrElseTheValueUnderFilasNames() {
+    node.createQueue(
+        QUEUE, Settings.of(Setting.PER_TENANT_RATE, 500_000).with(Setting.PAUSED, true));
+    assertThat(config()).containsExactly("paused.orders=true", "throttle.orders/*=0.5,1");
+
+    node.accepted(node.engine().config().setConfig("throttle.orders/*", "2.0, 1e1"));
+    node.accepted(override(ORDERS, Settings.of(Setting.PAUSED, false)));
+    node.crashAndRestart();
+    assertThat(config()).containsExactly("throttle.orders/*=2.0, 1e1");
+    assertThat(get(ORDERS).overridden().get(Setting.PER_TENANT_BURST)).isEqualTo(10_000_000L);
+
+    node.accepted(override(ORDERS, Settings.of(Setting.PER_TENANT_BURST, 4_000_000)));
+    assertThat(config()).containsExactly("throttle.orders/*=2,4");
+    node.accepted(node.engine().config().setConfig("throttle.orders/*", ""));
+    assertThat(config()).containsExactly("throttle.orders/*=0.5,1");
+    node.accepted(node.engine().admin().deleteQueue(QUEUE));
+    assertThat(config()).isEmpty();
+  }
+
+  @Test
+  void shouldChangeNothingInADryRun() {
+    SettingsChange change = SettingsChange.declare(ORDERS, Settings.of(Setting.TTL, 9));
+
+    assertThat(
+            node.accepted(node.engine().settings().change(change, true))
+                .effective()
+                .get(Setting.TTL))
+        .isEqualTo(9L);
+    assertThat(node.queues()).isEmpty();
+    assertThat(
+            node.rejected(
+                node.engine()
+                    .settings()
+                    .change(SettingsChange.override(ORDERS, Settings.NONE), true)))
+        .isEqualTo(new Rejection.QueueNotFound(QUEUE));
+  }
+
+  @Test
+  void shouldChangeNothingIfTheConfigurationIsFull() {
+    node.createQueue(QUEUE);
+    for (int i = 0; i < 4; i++) {
+      node.accepted(node.engine().config().setConfig("text" + i, "value"));
+    }
+
+    assertThat(
+            node.rejected(declare(ACME, Settings.of(Setting.WEIGHT, 3).with(Setting.BACKLOG, 20))))
+        .isInstanceOfSatisfying(
+            Rejection.ResourceExhausted.class,
+            reason -> assertThat(reason.limit()).isEqualTo("config_entries"));
+    assertThat(get(ACME).declared()).isEqualTo(Settings.NONE);
+  }
+
+  @Test
+  void shouldNameTheFieldAndTheExpectedValueAndChangeNothing() {
+    Settings valid = Settings.of(Setting.DELAY, 1);
+    node.createQueue(QUEUE);
+    View before = get(ORDERS);
+
+    assertInvalid(
+        declare(ORDERS, valid.with(Setting.VISIBILITY_TIMEOUT, 999)),
+        "settings.visibility_timeout_ms",
+        "from 1000 to 43200000, but got 999");
+    assertInvalid(declare(ORDERS, valid.with(Setting.FAIR_BY, "")), "settings.fair_by", "\"time\"");
+    assertInvalid(
+        override(ORDERS, valid.with(Setting.ON_FAILURE, "unknown")), "settings.on_failure", "");
+    assertInvalid(
+        declare(ORDERS, valid.with(Setting.CONCURRENCY, 3)),
+        "settings.concurrency",
+        "did you mean per_tenant.concurrency?");
+    assertInvalid(
+        declare(ORDERS, valid.with(Setting.PER_TENANT_BURST, 3)),
+        "settings.per_tenant.burst",
+        "per_tenant.rate");
+    for (String limit :
+        List.of("", "a", "a/b", "a*", "a:b:*", "c:{tenat}", "{tenant}:*", "x".repeat(129))) {
+      assertInvalid(
+          declare(ORDERS, valid.with(Setting.SHARED_LIMITS, List.of("a", limit))),
+          "settings.shared_limits",
+          "entry 2");
+    }
+    assertInvalid(override(ORDERS, valid, Setting.WEIGHT), "clear", "setting of a tenant");
+    assertInvalid(override(ORDERS, valid, Setting.DELAY), "clear", "not both");
+    assertInvalid(declare(Target.ofQueue("a b"), valid), "target.queue", "letters");
+    assertInvalid(declare(Target.ofQueue("a".repeat(255) + ".dlq"), valid), "target.queue", "255");
+    assertInvalid(
+        declare(Target.ofTenant(QUEUE, "*"), Settings.NONE), "target.tenant", "per_tenant");
+    assertInvalid(declare(Target.ofLimit("a/b"), Settings.NONE), "target.limit", "slash");
+    assertInvalid(
+        declare(Target.ofLimit("c:{tenant}"), Settings.NONE), "target.limit", "customer:*");
+
+    assertThat(get(ORDERS)).isEqualTo(before);
+    assertThat(node.store().image().all(RecordKey.Type.SETTINGS)).isEmpty();
+    assertThat(node.queues()).hasSize(2);
+  }
+
+  @Test
+  void shouldListEachTargetOnceInPagesOfLimitedSize() {
+    String script = "x".repeat(60_000);
+    node.hooks.deciding(script, _ -> new EnqueueVerdict("key", 1, List.of()));
+    IntStream.range(0, 6).forEach(i -> node.createQueue("q" + i, script));
+    node.accepted(declare(Target.ofTenant("q5", "a/b"), Settings.of(Setting.WEIGHT, 2)));
+    node.accepted(declare(Target.ofLimit("llm"), Settings.of(Setting.PAUSED, true)));
+    node.accepted(node.engine().config().setConfig("paused.missing", "true"));
+
+    Page first = list("", "");
+    Page second = list("", first.nextPageToken());
+
+    assertThat(names(first))
+        .containsExactly(
+            "llm", "q0", "q0.dlq", "q1", "q1.dlq", "q2", "q2.dlq", "q3", "q3.dlq", "q4");
+    assertThat(names(second)).containsExactly("q4.dlq", "q5", "q5/a/b", "q5.dlq");
+    assertThat(second.nextPageToken()).isEmpty();
+    assertThat(names(list("q5", ""))).containsExactly("q5", "q5/a/b");
+  }
+
+  private Page list(String queue, String pageToken) {
+    return node.accepted(node.engine().settings().list(queue, _ -> true, pageToken));
+  }
+
+  private static List<String> names(Page page) {
+    return page.targets().stream().map(view -> view.target().name()).toList();
+  }
+
+  private void assertInvalid(CompletionStage<Result<View>> call, String field, String expected) {
+    assertThat(node.rejected(call))
+        .isInstanceOfSatisfying(
+            Rejection.InvalidArgument.class,
+            it -> {
+              assertThat(it.field()).isEqualTo(field);
+              assertThat(it.problem()).contains(expected);
+            });
+  }
+
+  private List<String> keys() {
+    return node.stats(QUEUE).keys().stream().map(KeyStats::fairnessKey).toList();
+  }
+
+  private List<String> config() {
+    return node.accepted(node.engine().config().listConfig("")).stream()
+        .map(entry -> entry.key() + "=" + entry.value())
+        .toList();
+  }
+
+  private View get(Target target) {
+    return node.accepted(node.engine().settings().get(target));
+  }
+
+  private CompletionStage<Result<View>> declare(Target target, Settings settings) {
+    return node.change(SettingsChange.declare(target, settings));
+  }
+
+  private CompletionStage<Result<View>> override(
+      Target target, Settings settings, Setting... clear) {
+    return node.change(SettingsChange.override(target, settings, clear));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.vez.ports.api;
+
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.ports.result.Result;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The settings of queues, tenants and shared limits. The threading rules of {@link Messaging}
+ * apply.
+ */
+public interface SettingsAdmin {
+
+  /**
+   * Declares or overrides settings, and returns the result. Completes once the broker enforces
+   * them. If one value is invalid, nothing changes.
+   *
+   * @param isDryRun whether to only check the change, and return what it would result in
+   */
+  CompletionStage<Result<View>> change(SettingsChange change, boolean isDryRun);
+
+  /**
+   * Returns the settings of a target. A script that has not run since the node started is tested
+   * without a message.
+   */
+  CompletionStage<Result<View>> get(Target target);
+
+  /**
+   * Returns a page of all queues, and of the tenants and shared limits that have settings, ordered
+   * by target and without the status of scripts.
+   *
+   * @param queue lists only this queue and its tenants; empty for all targets
+   * @param filter lists only the targets that match
+   * @param pageToken {@link Page#nextPageToken} of the previous page; empty for the first page
+   */
+  CompletionStage<Result<Page>> list(String queue, Predicate<Target> filter, String pageToken);
+
+  /**
+   * Both layers of a target's settings, and their result.
+   *
+   * @param effective the values that apply, including inherited values and defaults
+   * @param scripts status of the scripts of a queue
+   */
+  record View(
+      Target target,
+      Settings declared,
+      Settings overridden,
+      Settings effective,
+      List<ScriptStatus> scripts) {
+
+    public View {
+      scripts = List.copyOf(scripts);
+    }
+
+    /** Returns the declared settings that an override hides with another value. */
+    public List<Setting> hidden() {
+      return declared.only(each -> !declared.value(each).equals(effective.get(each))).present();
+    }
+  }
+
+  /**
+   * A part of a list.
+   *
+   * @param nextPageToken empty if there are no more targets
+   */
+  record Page(List<View> targets, String nextPageToken) {
+
+    public Page {
+      targets = List.copyOf(targets);
+    }
+  }
+}
