@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -22,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the Java examples of docs/clients.md in an empty project, with the jars for Maven Central.
- * The project has its own version of protobuf, no logging library, and a proxy that does not work.
+ * Runs programs with the Java client in an empty project, with the jars for Maven Central. The
+ * project has its own version of protobuf, no logging library, and a proxy that does not work.
  */
 @Timeout(300)
 class JavaClientIT {
@@ -37,9 +36,7 @@ class JavaClientIT {
       """
       package example;
 
-      import com.google.protobuf.ByteString;
       import dev.vez.client.*;
-      import java.util.Map;
 
       public class %s {
         public static void main(String[] arguments) {
@@ -48,16 +45,30 @@ class JavaClientIT {
       }
       """;
 
+  private static final String WORKER =
+      """
+      try (VezClient client = VezClient.of(BrokerAddress.parse("http://localhost:5555"))) {
+        client.consume("orders", 10, job -> System.out.println(job.text()));
+        client.run();
+      }
+      """;
+
+  private static final String PUBLISHER =
+      """
+      try (VezClient client = VezClient.of(BrokerAddress.parse("http://localhost:5555"))) {
+        client.declareQueue("orders", Settings.of().maxAttempts(3));
+        System.out.println("durable: " + client.publish("orders", Message.of("hello")).id());
+      }
+      """;
+
   /** Neither waits for its messages nor closes anything. */
   private static final String FORGETFUL =
       """
       VezClient client = VezClient.of(BrokerAddress.parse("http://localhost:5555"));
-      Producer producer = client.producer();
-      producer.send("missing", Map.of(), ByteString.EMPTY);
-      for (int i = 0; i < 1000; i++) {
-        producer.send("orders", Map.of(), ByteString.copyFromUtf8("forgotten"));
+      client.send("missing", Message.of(""));
+      for (int i = 0; i < 1001; i++) {
+        client.send("orders", Message.of("forgotten"));
       }
-      client.enqueue("orders", Map.of(), ByteString.copyFromUtf8("forgotten"));
       """;
 
   @TempDir private static Path shared;
@@ -81,7 +92,6 @@ class JavaClientIT {
                 "--set=http.listen_addr="),
             log);
     await(broker, log, text -> text.contains("listens on"));
-    Host.run(vez("queue", "create", "orders"));
     extract(Artifacts.file(Artifacts.NAME + "-maven-central.zip"), shared.resolve("central"));
   }
 
@@ -127,15 +137,8 @@ class JavaClientIT {
   }
 
   private void compile(String option, String libraries) throws IOException {
-    List<String> examples =
-        Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL)
-            .matcher(Files.readString(LIB.resolveSibling("docs/clients.md")))
-            .results()
-            .map(example -> example.group(1))
-            .toList();
-    assertThat(examples).hasSize(2);
-    write("Worker", examples.get(0));
-    write("Publisher", examples.get(1));
+    write("Worker", WORKER);
+    write("Publisher", PUBLISHER);
     write("Forgetful", FORGETFUL);
     ProcessBuilder javac = tool("javac", "--release=17", "-d", "classes", option, libraries);
     files(project, ".*\\.java").forEach(source -> javac.command().add(source.toString()));
