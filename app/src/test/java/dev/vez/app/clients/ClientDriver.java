@@ -15,10 +15,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A program that uses a client, as {@code clients/conformance/README.md} describes. */
 final class ClientDriver implements AutoCloseable {
+
+  private static final List<String> ANSWERS =
+      List.of("published", "declared", "cancelled", "cancelled_all", "stopping", "rejected");
 
   private final Process process;
   private final List<Struct> events = new CopyOnWriteArrayList<>();
@@ -58,7 +62,7 @@ final class ClientDriver implements AutoCloseable {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         Struct event = JavaDriver.parse(line);
         events.add(event);
-        if (event.containsFields("published") || event.containsFields("rejected")) {
+        if (ANSWERS.stream().anyMatch(event::containsFields)) {
           answers.add(event);
         }
       }
@@ -74,7 +78,7 @@ final class ClientDriver implements AutoCloseable {
   /**
    * Publishes messages, and waits for the answer.
    *
-   * @param how {@code single}, {@code batch}, {@code stream} or {@code reuse}
+   * @param how {@code single}, {@code batch}, {@code stream}, {@code reuse} or {@code json}
    * @return the reason why a message was not accepted, or an empty text
    */
   String publish(String how, String queue, Map<String, String> headers, List<String> payloads) {
@@ -85,9 +89,14 @@ final class ClientDriver implements AutoCloseable {
 
   /** Publishes messages, and returns the event with the answer. */
   Struct answer(String how, String queue, Map<String, String> headers, List<String> payloads) {
-    command(
+    return ask(
         Map.of(
             "do", "publish", "how", how, "queue", queue, "headers", headers, "payloads", payloads));
+  }
+
+  /** Sends a command, and waits for its answer. */
+  synchronized Struct ask(Map<String, ?> command) {
+    command(command);
     try {
       Struct answer = answers.poll(1, TimeUnit.MINUTES);
       if (answer == null) {
@@ -99,11 +108,14 @@ final class ClientDriver implements AutoCloseable {
     }
   }
 
-  void cancel(String queue, String name) {
-    command(Map.of("do", "cancel", "queue", queue, "name", name));
+  /** Returns the result, such as {@code NOT_FOUND}. */
+  String cancel(String queue, String tenant, String name) {
+    return ask(Map.of("do", "cancel", "queue", queue, "tenant", tenant, "name", name))
+        .getFieldsOrThrow("cancelled")
+        .getStringValue();
   }
 
-  private void command(Map<String, ?> command) {
+  private synchronized void command(Map<String, ?> command) {
     try {
       process.outputWriter().write(Json.of(command) + "\n");
       process.outputWriter().flush();
@@ -139,6 +151,23 @@ final class ClientDriver implements AutoCloseable {
           }
           return events(kind).contains(text);
         });
+  }
+
+  /** Waits until a handler reports the stop signal, and checks its reason. */
+  void awaitStop(String payload, String reason) {
+    await("stopped", payload);
+    assertThat(texts(about(payload::equals, "stopped"), "reason")).startsWith(reason);
+  }
+
+  /** The events of these kinds whose texts match, such as the starts of some jobs. */
+  List<Struct> about(Predicate<String> text, String... kinds) {
+    return events.stream()
+        .filter(
+            event ->
+                Stream.of(kinds)
+                    .flatMap(kind -> texts(List.of(event), kind).stream())
+                    .anyMatch(text))
+        .toList();
   }
 
   /** Waits for a line of the log that contains all of these texts. */

@@ -2,7 +2,6 @@ package dev.vez.app.clients;
 
 import static dev.vez.app.server.Answers.join;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
@@ -12,6 +11,7 @@ import dev.vez.app.harness.LinkProxy;
 import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
 import dev.vez.client.Job;
+import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import java.io.IOException;
@@ -206,6 +206,24 @@ final class ClientFailuresIT extends SharedBroker {
 
   @ParameterizedTest
   @EnumSource
+  void shouldNackAJobThatIgnoresItsTimeLimitAndKeepItsSlot(Language language) throws Exception {
+    String queue = "hanging-" + language;
+    client.vez().declareQueue(queue, Settings.of().timeout(Duration.ofSeconds(1)).maxAttempts(1));
+    try (ClientDriver driver = start(language, Map.of())) {
+      String id = publish(driver, queue, Map.of("blocks_ms", "10000"));
+      driver.consume(queue, 1);
+
+      driver.awaitLog("ignores the stop signal", id);
+      assertThat(client.take(queue + ".dlq", 1)).map(Job::id).containsExactly(id);
+
+      assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
+      driver.await("finished", "next");
+      assertThat(driver.events("finished")).containsExactly("job", "next");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void shouldLogAndReleaseAJobThatIgnoresTheShutdown(Language language) throws Exception {
     String queue = createQueue(language, "ignoring", LONG_LEASE);
     try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
@@ -246,10 +264,10 @@ final class ClientFailuresIT extends SharedBroker {
 
   @ParameterizedTest
   @EnumSource
-  void shouldLogALeaseThatItHasLost(Language language) throws Exception {
+  void shouldStopAJobWhoseLeaseItHasLost(Language language) throws Exception {
     String queue = createQueue(language, "lost", SHORT_LEASE);
     try (ClientDriver driver = start(language, Map.of())) {
-      String id = publish(driver, queue, Map.of("takes_ms", "600000"));
+      String id = publish(driver, queue, Map.of("awaits_stop", "throw"));
       driver.consume(queue, 1);
       driver.await("started", "job");
 
@@ -258,12 +276,13 @@ final class ClientFailuresIT extends SharedBroker {
       driver.signal("CONT");
 
       driver.awaitLog("lost the lease", id);
+      driver.awaitStop("job", "lease_lost");
     }
   }
 
   private ClientDriver start(Language language, Map<String, String> settings)
       throws IOException, InterruptedException {
-    assumeTrue(language.isInstalled(), "requires " + language.requirement);
+    language.assumeAvailable();
     Map<String, String> environment = new HashMap<>(settings);
     environment.putIfAbsent("VEZ_ADDR", broker.address().toString());
     return new ClientDriver(command(language), environment);

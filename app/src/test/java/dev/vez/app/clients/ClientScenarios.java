@@ -33,12 +33,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What the client of each language must do, with TLS and an API key. Languages that are not
@@ -50,6 +51,7 @@ abstract class ClientScenarios {
 
   private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
   private static final Duration LEASE = Duration.ofSeconds(1);
+  private static final Duration SHUTDOWN = Duration.ofSeconds(20);
   private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
   /** Exit code of a Java process that was ended by SIGTERM. */
@@ -60,6 +62,8 @@ abstract class ClientScenarios {
   private Path folder;
   private String addresses;
   private TestClient root;
+
+  abstract List<Language> languages();
 
   /** Starts the brokers. Returns their ports. */
   abstract List<Integer> startBrokers();
@@ -111,7 +115,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldPublishAndProcessTenJobsInParallel(Language language) throws Exception {
     ClientDriver driver = driver(language);
     String queue = createQueue(language, "parallel");
@@ -138,7 +142,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldMoveAPoisonMessageToTheDeadLetters(Language language) throws Exception {
     String queue = createQueue(language, "poison");
     join(root.setConfig("queue." + queue + ".max_attempts", "2"));
@@ -156,7 +160,7 @@ abstract class ClientScenarios {
   /** The limit has the same effect as a full disk. */
   @ParameterizedTest
   @Tag("long")
-  @EnumSource
+  @MethodSource("languages")
   void shouldPublishAgainOnceALimitAllowsIt(Language language) throws Exception {
     ClientDriver driver = driver(language);
     String queue = createQueue(language, "limited");
@@ -174,7 +178,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldDelayAndCancelMessages(Language language) throws Exception {
     String queue = createQueue(language, "scheduled");
     ClientDriver driver = driver(language);
@@ -184,11 +188,9 @@ abstract class ClientScenarios {
     assertThat(driver.publish("single", queue, tomorrow, List.of("tomorrow"))).isEmpty();
     assertThat(driver.publish("batch", queue, soon, List.of("replaced", "soon"))).isEmpty();
 
-    driver.cancel(queue, "tomorrow");
-    driver.await("cancelled", "CANCELLED");
+    assertThat(driver.cancel(queue, "", "tomorrow")).isEqualTo("CANCELLED");
     assertThat(depth(queue)).isEqualTo(1);
-    driver.cancel(queue, "tomorrow");
-    driver.await("cancelled", "NOT_FOUND");
+    assertThat(driver.cancel(queue, "", "tomorrow")).isEqualTo("NOT_FOUND");
 
     Job message = take(queue);
     assertThat(message.text()).isEqualTo("soon");
@@ -197,7 +199,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldFinishAJobOnceThatTakesLongerThanItsLease(Language language) throws Exception {
     String queue = createQueue(language, "long");
     ClientDriver driver = driver(language);
@@ -212,10 +214,10 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldFinishItsJobAndLeaveTheOthersOnSigterm(Language language) throws Exception {
     String queue = createQueue(language, "stopped");
-    try (ClientDriver driver = start(language, ROOT)) {
+    try (ClientDriver driver = start(language, ROOT, SHUTDOWN)) {
       Map<String, String> headers = Map.of("takes_ms", "1000");
       assertThat(driver.publish("batch", queue, headers, List.of("first", "second"))).isEmpty();
       driver.consume(queue, 1);
@@ -231,12 +233,43 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
+  void shouldStopAndReleaseItsJobAfterTheShutdownTimeout(Language language) throws Exception {
+    String queue = "released-" + language;
+    root.vez().declareQueue(queue);
+    try (ClientDriver driver = start(language, ROOT, Duration.ofMillis(200))) {
+      // After the shutdown signal, not even this verdict counts.
+      Map<String, String> headers = Map.of("awaits_stop", "return", "verdict", "permanent");
+      assertThat(driver.publish("single", queue, headers, List.of("endless"))).isEmpty();
+      driver.consume(queue, 1);
+      driver.await("started", "endless");
+
+      driver.terminate();
+
+      assertThat(driver.awaitExit()).isIn(0, TERMINATED);
+      Conditions.await(() -> !driver.events("stopped").isEmpty());
+      driver.awaitStop("endless", "shutdown");
+    }
+    assertThat(join(root.queueStats(queue)).getInFlight()).isZero();
+    assertThat(depth(queue)).isOne();
+    assertThat(take(queue).attempts()).isZero();
+  }
+
+  /** Nested, so that its scenarios run in parallel with each other, but not with the others. */
+  @Nested
+  final class Jobs extends JobScenarios {
+    Jobs() {
+      super(ClientScenarios.this);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("languages")
   void shouldTellThatItsKeyIsRevoked(Language language) throws Exception {
     String queue = createQueue(language, "revoked");
     CreateApiKeyResponse key =
         ApiKeys.create(root, "worker", "produce:" + queue, "consume:" + queue);
-    try (ClientDriver driver = start(language, key.getKey())) {
+    try (ClientDriver driver = start(language, key.getKey(), SHUTDOWN)) {
       driver.consume(queue, 1);
       assertThat(driver.publish("single", queue, Map.of(), List.of("hello"))).isEmpty();
       driver.await("finished", "hello");
@@ -248,7 +281,7 @@ abstract class ClientScenarios {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("languages")
   void shouldContinueTheTraceOfTheProducer(Language language) throws Exception {
     String queue = createQueue(language, "traced");
     ClientDriver driver = driver(language);
@@ -265,18 +298,19 @@ abstract class ClientScenarios {
   /**
    * Returns the driver of a language, which several tests share. Skips the test if it cannot run.
    */
-  final ClientDriver driver(Language language) throws IOException, InterruptedException {
+  final synchronized ClientDriver driver(Language language)
+      throws IOException, InterruptedException {
     ClientDriver driver = drivers.get(language);
     if (driver == null) {
-      driver = start(language, ROOT);
+      driver = start(language, ROOT, SHUTDOWN);
       drivers.put(language, driver);
     }
     return driver;
   }
 
-  private ClientDriver start(Language language, String apiKey)
+  private synchronized ClientDriver start(Language language, String apiKey, Duration shutdown)
       throws IOException, InterruptedException {
-    assumeTrue(language.isInstalled(), "requires " + language.requirement);
+    language.assumeAvailable();
     if (!commands.containsKey(language)) {
       commands.put(language, language.prepare(folder));
     }
@@ -287,6 +321,8 @@ abstract class ClientScenarios {
             addresses,
             "VEZ_API_KEY",
             apiKey,
+            "DRIVER_SHUTDOWN_MS",
+            Long.toString(shutdown.toMillis()),
             "VEZ_TLS_CA_CERT",
             folder.resolve("ca.pem").toString()));
   }

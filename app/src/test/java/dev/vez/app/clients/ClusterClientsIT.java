@@ -24,11 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the scenarios with a cluster of three nodes. While nodes restart, clients of all languages
- * work at the same time.
+ * Runs the scenarios with a cluster of three nodes. Only for Java, to keep the default build short.
  */
 @Tag("cluster")
-final class ClusterClientsIT extends ClientScenarios {
+class ClusterClientsIT extends ClientScenarios {
 
   private static final int NODES = 3;
   private static final String SECRET = GeneratedSecret.create();
@@ -37,6 +36,11 @@ final class ClusterClientsIT extends ClientScenarios {
   private final List<Integer> peerPorts =
       Stream.generate(LoopbackPorts::free).limit(NODES).toList();
   private final Map<Integer, VezServer> nodes = new HashMap<>();
+
+  @Override
+  List<Language> languages() {
+    return List.of(Language.JAVA);
+  }
 
   @Override
   List<Integer> startBrokers() {
@@ -122,8 +126,8 @@ final class ClusterClientsIT extends ClientScenarios {
   /** Publishes and consumes meanwhile. No client may report an error, or lose or repeat a job. */
   private void checkThatAllClientsContinue(String name, Runnable disturbance) throws Exception {
     Map<String, ClientDriver> drivers = new HashMap<>(); // by queue
-    for (Language language : Language.values()) {
-      if (language.isInstalled()) {
+    for (Language language : languages()) {
+      if (language.isAvailable()) {
         ClientDriver driver = driver(language);
         String queue = createQueue(language, name);
         driver.consume(queue, 10);

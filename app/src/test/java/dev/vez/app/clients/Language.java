@@ -1,9 +1,12 @@
 package dev.vez.app.clients;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /** The languages for which there is a client, and how to start the driver of each. */
 enum Language {
@@ -62,7 +65,7 @@ enum Language {
   static final Path CLIENTS = Path.of("..", "clients").toAbsolutePath().normalize();
 
   /** What a machine without the language lacks, such as the name of a Debian package. */
-  final String requirement;
+  private final String requirement;
 
   private final Path installed;
 
@@ -71,8 +74,16 @@ enum Language {
     this.installed = installed;
   }
 
-  boolean isInstalled() {
-    return Files.exists(installed);
+  /** Whether the language is installed, and listed in the property vez.languages if that is set. */
+  boolean isAvailable() {
+    String name = name().toLowerCase(Locale.ROOT);
+    return Files.exists(installed)
+        && List.of(System.getProperty("vez.languages", name).split(",", -1)).contains(name);
+  }
+
+  /** Skips the test if the language is not available. */
+  void assumeAvailable() {
+    assumeTrue(isAvailable(), "requires " + requirement + ", and this language in vez.languages");
   }
 
   /**

@@ -12,6 +12,11 @@ final class StandaloneClientsIT extends ClientScenarios {
   private @Nullable VezServer broker;
 
   @Override
+  List<Language> languages() {
+    return List.of(Language.values());
+  }
+
+  @Override
   List<Integer> startBrokers() {
     broker = startBroker("broker");
     return List.of(broker.port());

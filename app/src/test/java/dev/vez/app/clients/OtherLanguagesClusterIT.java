@@ -1,0 +1,14 @@
+package dev.vez.app.clients;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/** Runs the scenarios with a cluster. While nodes restart, these clients work at the same time. */
+@Tag("long")
+final class OtherLanguagesClusterIT extends ClusterClientsIT {
+
+  @Override
+  List<Language> languages() {
+    return List.of(Language.PYTHON, Language.NODE, Language.GO);
+  }
+}
