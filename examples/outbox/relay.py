@@ -7,7 +7,6 @@ broker.
 import sys
 import time
 
-import grpc
 import psycopg
 import vez
 
@@ -18,7 +17,7 @@ TAKE = """
 """
 # Otherwise, a queue that accepts nothing would hold up the others.
 POSTPONE = "UPDATE outbox SET error = %s, retry_at = now() + interval '1 minute' WHERE id = %s"
-UNAVAILABLE = {grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED}
+UNAVAILABLE = {"UNAVAILABLE", "DEADLINE_EXCEEDED"}
 
 
 def relay(database: psycopg.Connection, broker: vez.Client) -> int:
@@ -27,7 +26,7 @@ def relay(database: psycopg.Connection, broker: vez.Client) -> int:
         answers, errors = {}, {}
         for row, key, queue, headers, payload in database.execute(TAKE):
             try:
-                answers[row] = broker.send(queue, vez.Message(payload, headers=headers, idempotency_key=str(key)))
+                answers[row] = broker.send(queue, payload, headers=headers, idempotency_key=str(key))
             except (TypeError, ValueError) as invalid:  # Such as a header that is a number.
                 errors[row] = invalid
         errors |= {row: answer.exception() for row, answer in answers.items()}

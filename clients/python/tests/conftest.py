@@ -5,22 +5,18 @@ import textwrap
 from contextlib import closing, suppress
 
 import pytest
-from harness import PATIENCE, Broker, Program, Proxy, wait_until
+from harness import Broker, Program, Proxy
 
 import vez
+from vez import testing
 
 
 @pytest.fixture(scope="session")
-def broker(tmp_path_factory):
+def broker():
     for name in ("VEZ_ADDR", "VEZ_API_KEY", "VEZ_TLS_CA_CERT"):
         os.environ.pop(name, None)
-    broker = Broker(os.environ["VEZ"], tmp_path_factory.mktemp("broker"))
-    try:
-        wait_until(broker.is_ready)
-        yield broker
-    finally:
-        broker.process.terminate()
-        broker.process.wait(PATIENCE)
+    with testing.broker("--set=server.max_message_bytes=65536") as temporary:
+        yield Broker(temporary)
 
 
 @pytest.fixture

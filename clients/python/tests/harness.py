@@ -24,6 +24,10 @@ def wait_until(condition):
     return result
 
 
+def throw(error):
+    raise error
+
+
 def free_port():
     with socket.create_server(("127.0.0.1", 0)) as server:
         return server.getsockname()[1]
@@ -38,30 +42,18 @@ def http(url, body=None):
 class Broker:
     """A broker process. Tests inspect it through its JSON API, independently of the client."""
 
-    def __init__(self, command, folder):
-        self.port, self._http_port = free_port(), free_port()
-        self.address = f"http://127.0.0.1:{self.port}"
-        settings = [
-            f"server.listen_addr=127.0.0.1:{self.port}",
-            f"http.listen_addr=127.0.0.1:{self._http_port}",
-            "server.max_message_bytes=65536",
-        ]
-        self.process = subprocess.Popen(
-            [command, "server", f"--data-dir={folder}/data", *(f"--set={each}" for each in settings)], cwd=folder
-        )
-
-    def is_ready(self):
-        assert self.process.poll() is None, "the broker has ended"
-        with suppress(OSError):
-            return bool(self.call("fila.v1.FilaAdmin/CreateQueue", name="ready"))
+    def __init__(self, temporary):
+        self.temporary = temporary
+        self.address = temporary.address
+        self.port = int(self.address.rpartition(":")[2])
 
     def call(self, method, **request):
-        return json.loads(http(f"http://127.0.0.1:{self._http_port}/api/{method}", json.dumps(request).encode()))
+        return json.loads(http(f"{self.temporary.console}/api/{method}", json.dumps(request).encode()))
 
     def create_queue(self, name=None, lease_ms=30_000, max_attempts=1):
         name = name or uuid.uuid4().hex
-        self.call("fila.v1.FilaAdmin/CreateQueue", name=name, config={"visibilityTimeoutMs": lease_ms})
-        self.call("fila.v1.FilaAdmin/SetConfig", key=f"queue.{name}.max_attempts", value=str(max_attempts))
+        settings = {"visibilityTimeoutMs": lease_ms, "maxAttempts": max_attempts}
+        self.call("vez.v1.VezAdmin/Declare", target={"queue": name}, settings=settings)
         return name
 
     def stat(self, queue, name):

@@ -4,7 +4,8 @@ import functools
 import math
 import pickle
 import re
-from datetime import datetime, timedelta
+from collections import namedtuple
+from datetime import datetime, timedelta, timezone
 
 import pytest
 
@@ -32,15 +33,21 @@ def cases(**values):
     return [pytest.param(name, value, id=f"{name}={value!r:.30}") for name in values for value in values[name]]
 
 
-NOT_DURATIONS = [True, "5", None, math.nan, math.inf, -math.inf, 10**400, datetime(2030, 1, 1), timedelta.max]
+NOT_DURATIONS = [True, "5", math.nan, math.inf, -math.inf, 10**400, datetime(2030, 1, 1), timedelta.max]
 NOT_TEXTS = [b"a", 1, "\ud83d"]
+NOT_JSON = [math.nan, math.inf, {1: "a"}, {1}, "\ud83d", datetime(2030, 1, 1), namedtuple("Point", "x")(1), vez.Limits]
+CYCLE = []
+CYCLE.append(CYCLE)
 
 
 @pytest.mark.parametrize(
     ("field", "value"),
     cases(
-        payload=["text", {"a": 1}, 5, None, [1, 2]],
-        headers=[None, [("a", "b")], "a", *({"a": each} for each in NOT_TEXTS), *({each: "a"} for each in NOT_TEXTS)],
+        payload=[*NOT_JSON, *({"a": [each]} for each in NOT_JSON), [b"a"], CYCLE],
+        tenant=[*NOT_TEXTS, None, "é" * 65],
+        limits=[["a"], {1: 1}, {"a": 0}, {"a": 1.5}, {"a": 2**32}],
+        at=[5, "2030-01-01", datetime(2030, 1, 1), datetime(2999, 1, 1, tzinfo=timezone.utc)],
+        headers=[[("a", "b")], "a", *({"a": each} for each in NOT_TEXTS), *({each: "a"} for each in NOT_TEXTS)],
         idempotency_key=[*NOT_TEXTS, None, "é" * 65],
         name=[*NOT_TEXTS, None, "é" * 65],
         delay=[*NOT_DURATIONS, 1_800_000_000],
@@ -60,8 +67,8 @@ def test_rejects_invalid_message(field, value):
         address=["", 5555, ["a"], "grpc://a", "a:0", "a:99999", "a:b", "http://a/b", "a,", "http://a,https://b"],
         api_key=[*NOT_TEXTS, "key\n", "schlüssel"],
         tls_ca=[True, "/missing.pem", __file__.replace("test_arguments", "conftest")],
-        timeout=[*NOT_DURATIONS, 0, -1],
-        shutdown_timeout=[*NOT_DURATIONS, -1],
+        timeout=[*NOT_DURATIONS, None, 0, -1],
+        shutdown_timeout=[*NOT_DURATIONS, None, -1],
         idempotent=["false", 1, None],
         retries=[3],
     ),
@@ -103,12 +110,41 @@ def test_rejects_invalid_consumer(field, value):
         *(("publish_all", ["q", each], "messages") for each in ("", "ab", b"", b"ab", {b"a": 1}, vez.Message(b""))),
         *(("cancel", ["q", each], "name") for each in (*NOT_TEXTS, "", ["a"])),
         ("cancel", [None, "name"], "queue"),
-        ("publish", ["q", "text"], "encode()"),
+        ("publish", ["q", {"a": [1, {2}]}], "payload['a'][1]"),
+        ("cancel_all", ["q", ""], "tenant"),
+        ("stop_job", ["q", None], "id"),
+        ("declare_tenant", ["q", None], "tenant"),
+        ("declare_limit", [""], "name"),
     ],
 )
 def test_rejects_invalid_call(method, arguments, field):
     with vez.Client() as client, pytest.raises((TypeError, ValueError), match=re.escape(field)):
         getattr(client, method)(*arguments)
+
+
+@pytest.mark.parametrize(
+    ("field", "value"),
+    cases(
+        per_tenant=[{"concurrency": 1}, vez.Limits(concurrency=-1), vez.Limits(backlog=1.5), vez.Limits(rate="5/s")],
+        shared_limits=["tokens", {"tokens": 1}, [1]],
+        timeout=[*NOT_DURATIONS, -1],
+        max_attempts=[True, 2**40],
+        keep_order=["false"],
+        on_enqueue=NOT_TEXTS,
+        timeout_ms=[5],
+        concurrency=[3, None],
+    ),
+)
+def test_rejects_invalid_setting(field, value):
+    with vez.Client() as client, pytest.raises((TypeError, ValueError), match=field):
+        client.declare_queue("q", **{field: value})
+
+
+def test_rejects_conflicting_options():
+    with pytest.raises(ValueError, match="at and delay"):
+        vez.Message(b"", at=datetime.now(timezone.utc), delay=0)
+    with vez.Client() as client, pytest.raises(TypeError, match="tenant"):
+        client.publish("q", vez.Message(b""), tenant="acme")
 
 
 def test_rejects_calls_after_close():

@@ -10,7 +10,7 @@ from queue import SimpleQueue
 
 import grpc
 import pytest
-from harness import PATIENCE, wait_until
+from harness import PATIENCE, throw, wait_until
 
 import vez
 
@@ -31,10 +31,6 @@ class Awaitable:
 class Unprintable(Exception):
     def __str__(self):
         sys.exit()
-
-
-def throw(error):
-    raise error
 
 
 def started(thread):
@@ -138,18 +134,19 @@ def test_logs_and_raises_rejection(caplog):
     with pytest.raises(vez.VezError) as error:
         client.run()
     server.stop(None).wait()
-    assert error.value.code == grpc.StatusCode.UNIMPLEMENTED
+    assert error.value.code == "UNIMPLEMENTED"
     assert "the worker stops" in caplog.text
 
 
-def test_logs_lost_lease(broker, client, proxy, caplog):
+def test_signals_and_logs_lost_lease(broker, client, proxy, caplog):
     queue = broker.create_queue(lease_ms=1_000, max_attempts=5)
     jobs, release = SimpleQueue(), threading.Event()
     with vez.Client(proxy.address) as worker:
         worker.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE))
         published = client.publish(queue, b"")
-        jobs.get(timeout=PATIENCE)
+        job = jobs.get(timeout=PATIENCE)
         proxy.is_silent = True
+        assert job.stop.wait(PATIENCE) and job.stop_reason == "lease_lost"
         broker.take(queue)
         proxy.is_silent = False
         proxy.reset()
@@ -158,16 +155,16 @@ def test_logs_lost_lease(broker, client, proxy, caplog):
     assert caplog.text.count("lost the lease") == 1
 
 
-def test_abandoned_job_is_logged_and_neither_acked_nor_released(broker, queue, caplog):
+def test_job_that_ignores_the_shutdown_is_logged_and_released(broker, queue, caplog):
     jobs, release = SimpleQueue(), threading.Event()
     with vez.Client(broker.address, shutdown_timeout=0.1) as client:
         client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
         client.publish_all(queue, [b"", b""])
         ids = [jobs.get(timeout=PATIENCE).id for _ in range(2)]
     release.set()
-    assert "abandoned" in caplog.text and all(each in caplog.text for each in ids)
+    assert all(f"{each} ignores the stop signal (shutdown)" in caplog.text for each in ids)
     wait_until(lambda: broker.stat(queue, "activeConsumers") == 0)
-    assert broker.stat(queue, "inFlight") == 2
+    assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (2, 0)
 
 
 def test_stopping_consumer_returns_new_messages_at_once(broker, client, queue):

@@ -1,12 +1,10 @@
 """The ways in which Python programs are started, forked and ended."""
 
-import re
 import signal
 import time
-from pathlib import Path
 
 import pytest
-from harness import free_port, http, wait_until
+from harness import free_port, http
 
 SEND = "def send():\n    for _ in range(1000): client.send(queue, b'')\n"
 
@@ -115,7 +113,7 @@ WORKER = """
     client = vez.Client(shutdown_timeout={shutdown_timeout})
     def handle(job):
         print('started')
-        while not os.path.exists('finish'): time.sleep(0.01)
+        while not os.path.exists('finish'): job.stop.wait(0.01) and job.check_stop()
     def report():
         while not consumer._is_stopping: time.sleep(0.01)
         print('stopping')
@@ -140,12 +138,12 @@ def test_signal_lets_running_job_finish(python, broker, client, queue, tmp_path,
     worker.process.send_signal(number)
     worker.await_output("stopping")
     (tmp_path / "finish").touch()
-    assert "abandoned" not in worker.finish(status)
+    assert "stopped" not in worker.finish(status)
     assert (broker.depth(queue), broker.stat(queue, "inFlight")) == (1, 0)
 
 
 @pytest.mark.parametrize(("shutdown_timeout", "number"), [(0.1, signal.SIGTERM), (600, signal.SIGINT)])
-def test_abandons_job_after_timeout_or_second_interrupt(python, client, queue, shutdown_timeout, number):
+def test_stops_job_after_timeout_or_second_interrupt(python, client, queue, shutdown_timeout, number):
     published = client.publish(queue, b"")
     worker = python(WORKER.format(shutdown_timeout=shutdown_timeout, end="client.run()"))
     worker.await_output("started")
@@ -154,7 +152,7 @@ def test_abandons_job_after_timeout_or_second_interrupt(python, client, queue, s
     if number == signal.SIGINT:
         time.sleep(0.6)  # An earlier one would count as the same.
         worker.process.send_signal(number)
-    assert re.search(f"abandoned .*{published.id}", worker.finish())
+    assert f"{published.id}: the handler failed: stopped (shutdown)" in worker.finish()
 
 
 def test_finishes_job_if_a_parent_process_forwards_the_interrupt(python, broker, client, queue):
@@ -165,27 +163,13 @@ def test_finishes_job_if_a_parent_process_forwards_the_interrupt(python, broker,
         def handle(job):
             while signal.getsignal(signal.SIGINT) is signal.default_int_handler: time.sleep(0.01)
             for _ in range(2): signal.getsignal(signal.SIGINT)(signal.SIGINT, None)
-            time.sleep(1)
+            job.stop.wait(1) and job.check_stop()
         client.consume(queue, handle)
         client.run()
         """)
-    assert "abandoned" not in worker.finish()
+    assert "stopped" not in worker.finish()
     assert broker.depth(queue) == 0
 
 
 def test_warns_if_program_forgets_to_run(python):
     assert "Call run()" in python("client.consume(queue, print)").finish()
-
-
-def test_examples_of_the_readme_run_and_have_correct_types(python, broker, tmp_path):
-    readme = (Path(__file__).parent.parent / "README.md").read_text()
-    *producers, worker = examples = re.findall("```python\n(.*?)```", readme, re.DOTALL)
-    broker.create_queue("orders")
-    assert "CANCELLED" in "".join(python(each, prelude=False).finish() for each in producers)
-    assert broker.depth("orders") == 103
-    program = python(worker, prelude=False)
-    wait_until(lambda: broker.depth("orders") == 0)
-    program.process.terminate()
-    assert "hello" in program.finish()
-    assert broker.depth("orders.dlq") == 0
-    python("\n".join(examples), "-m", "mypy", "--strict", "app.py", prelude=False).finish()

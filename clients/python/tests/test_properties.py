@@ -21,6 +21,7 @@ PLAUSIBLE = {
     "headers": st.dictionaries(VALID_TEXT, VALID_TEXT, max_size=4) | st.dictionaries(TEXT, TEXT, max_size=2),
     "idempotency_key": TEXT,
     "name": TEXT,
+    "tenant": TEXT,
     "delay": st.floats(max_value=0.01) | st.timedeltas(max_value=timedelta(0)),
     "ttl": st.integers(60, 10**8),
 }
@@ -29,7 +30,7 @@ SETTINGS = settings(max_examples=150, deadline=None, database=None, phases=[Phas
 
 
 def seconds(duration):
-    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration or 0
 
 
 def test_message_arrives_unchanged_or_is_rejected(broker, client, queue):
@@ -48,7 +49,7 @@ def test_message_arrives_unchanged_or_is_rejected(broker, client, queue):
         except (TypeError, ValueError) as error:
             assert any(each in str(error) for each in fields)
             return
-        arrives_in_time = seconds(message.delay) <= 0.01 and not 0 < seconds(message.ttl) < 60
+        arrives_in_time = seconds(fields.get("delay")) <= 0.01 and not 0 < seconds(fields.get("ttl")) < 60
         target = queue if arrives_in_time else queue + ".later"
         try:
             published = client.publish(target, message)
@@ -58,7 +59,12 @@ def test_message_arrives_unchanged_or_is_rejected(broker, client, queue):
         assert published.duplicate == (published.id in arrived) or not arrives_in_time
         if arrives_in_time and not published.duplicate:
             job = jobs.get(timeout=PATIENCE)
-            assert (job.id, job.payload, job.headers) == (published.id, fields["payload"], fields.get("headers", {}))
+            payload, headers = fields["payload"], fields.get("headers") or {}
+            if isinstance(payload, (bytes, bytearray, str)):
+                assert job.payload == (payload.encode() if isinstance(payload, str) else payload)
+            else:
+                assert (job.json(), job.headers.pop("content-type")) == (payload, "application/json")
+            assert (job.id, job.tenant, job.headers) == (published.id, fields.get("tenant") or "default", headers)
             arrived.add(job.id)
 
     broker.create_queue(queue + ".later")

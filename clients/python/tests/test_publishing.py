@@ -3,9 +3,10 @@ import socket
 import sys
 import time
 from concurrent.futures import Future
-from datetime import timedelta
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from queue import SimpleQueue
 
-import grpc
 import pytest
 from harness import PATIENCE, free_port, wait_until
 
@@ -13,21 +14,64 @@ import vez
 
 
 def test_reports_duplicates(client, queue):
-    first, second = (client.publish(queue, vez.Message(b"", idempotency_key="key")) for _ in range(2))
+    first, second = (client.publish(queue, b"", idempotency_key="key") for _ in range(2))
     assert (first.duplicate, second) == (False, vez.Published(first.id, duplicate=True))
 
 
 @pytest.mark.parametrize("delay", [-0.001, -1e12, timedelta(seconds=-5)])
 def test_negative_delay_means_now(broker, client, queue, delay):
-    client.publish(queue, vez.Message(b"late", delay=delay))
+    client.publish(queue, b"late", delay=delay)
     assert broker.take(queue)[0] == b"late"
+
+
+def test_delay_of_zero_overrides_the_queue_and_time_is_kept(broker, client, queue):
+    client.declare_queue(queue, delay=3_600)
+    due = datetime.now(timezone(timedelta(hours=-7))) + timedelta(seconds=1)
+    client.publish_all(queue, ["default", vez.Message("now", delay=0), vez.Message("at", at=due)])
+    assert [broker.take(queue)[0] for _ in range(2)] == [b"now", b"at"]
+    assert datetime.now(timezone.utc) >= due
+
+
+@dataclass
+class Order:
+    items: tuple
+    parent: object = None
+
+
+@pytest.mark.parametrize(
+    ("payload", "headers", "expected"),
+    [
+        ("é", {}, ("é".encode(), {})),
+        (None, {}, (b"null", {"content-type": "application/json"})),
+        ([1.5], {"Content-Type": "own"}, (b"[1.5]", {"Content-Type": "own"})),
+        (
+            Order(("é",), Order(())),
+            {},
+            ('{"items":["é"],"parent":{"items":[],"parent":null}}'.encode(), {"content-type": "application/json"}),
+        ),
+    ],
+)
+def test_encodes_payload(broker, client, queue, payload, headers, expected):
+    client.publish(queue, payload, headers=headers)
+    assert broker.take(queue) == expected
+
+
+def test_sends_tenant_and_limits(client, queue):
+    client.declare_queue(queue, shared_limits=["tokens"])
+    with pytest.raises(vez.VezError, match="typo"):
+        client.publish(queue, b"", limits={"typo": 1})
+    jobs = SimpleQueue()
+    client.consume(queue, jobs.put)
+    for options, tenant in [({"tenant": "acme", "limits": {"tokens": 9}}, "acme"), ({}, "default")]:
+        client.publish(queue, b"", **options)
+        assert jobs.get(timeout=PATIENCE).tenant == tenant
 
 
 def test_caller_may_reuse_buffer_and_headers(broker, client, queue):
     buffer, headers, messages = bytearray(1), {}, []
     for index in range(3):
         buffer[0], headers["index"] = index, str(index)
-        messages.append(vez.Message(memoryview(buffer), headers))
+        messages.append(vez.Message(memoryview(buffer), headers=headers))
     client.publish_all(queue, messages)
     assert [broker.take(queue) for _ in range(3)] == [(bytes([each]), {"index": str(each)}) for each in range(3)]
 
@@ -36,7 +80,7 @@ def test_publishes_nothing_of_a_batch_that_cannot_be_read(broker, client, queue)
     with pytest.raises(ZeroDivisionError):
         client.publish_all(queue, (bytes(1 // each) for each in (1, 0)))
     with pytest.raises(TypeError):
-        client.publish_all(queue, [b"valid", "invalid"])
+        client.publish_all(queue, [b"valid", {"invalid"}])
     assert client.publish_all(queue, []) == []
     client.flush()
     assert broker.depth(queue) == 0
@@ -59,7 +103,7 @@ def test_logs_only_failures_that_nobody_retrieves(client, caplog):
 def test_errors_can_leave_a_process_pool(client):
     error = client.send("missing", b"").exception()
     copy = pickle.loads(pickle.dumps(error))
-    assert (copy.code, copy.reason, str(copy)) == (grpc.StatusCode.NOT_FOUND, "QUEUE_NOT_FOUND", str(error))
+    assert (copy.code, copy.reason, str(copy)) == ("NOT_FOUND", "QUEUE_NOT_FOUND", str(error))
 
 
 def test_callbacks_cannot_block_or_end_the_publisher(queue, caplog):
@@ -70,7 +114,7 @@ def test_callbacks_cannot_block_or_end_the_publisher(queue, caplog):
         future.add_done_callback(lambda _: client.flush())
         future.add_done_callback(lambda _: called.set_result(None) or sys.exit())
         called.result(PATIENCE)
-        assert client.send(queue, b"").exception(PATIENCE).code == grpc.StatusCode.DEADLINE_EXCEEDED
+        assert client.send(queue, b"").exception(PATIENCE).code == "DEADLINE_EXCEEDED"
     assert "cannot wait for messages" in caplog.text
 
 

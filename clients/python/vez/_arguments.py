@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import math
 import sys
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 from numbers import Integral, Real
 from typing import Any
 
@@ -43,6 +44,20 @@ def mapping(field: str, value: object) -> dict[str, Any]:
     return {text(f"key in {field}", key): each for key, each in value.items()}
 
 
+def boolean(field: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise wrong_type(field, "bool", value)
+    return value
+
+
+def number(field: str, value: Any) -> float:
+    if isinstance(value, bool) or not isinstance(value, (int, float, Real)):
+        raise wrong_type(field, "a number", value)
+    if not abs(value) <= sys.float_info.max:  # Also true for NaN.
+        raise ValueError(f"{field}: expected a finite number, but got {value!r}")
+    return float(value)
+
+
 def integer(field: str, value: object, least: int, most: int) -> int:
     if isinstance(value, bool) or not isinstance(value, Integral):
         raise wrong_type(field, "int", value)
@@ -61,3 +76,18 @@ def seconds(field: str, value: object, least: float = 0) -> float:
     if float(number) < least:
         raise ValueError(f"{field}: expected at least {least} seconds, but got {value!r}")
     return float(number)
+
+
+def millis(field: str, value: object, least: float = 0) -> int:
+    """Returns a duration in milliseconds, 0 for a negative one. Rounds up, so that a message is never early."""
+    duration = seconds(field, value, least)
+    return max(1, math.ceil(round(duration * 1_000, 3))) if duration > 0 else 0
+
+
+def until(field: str, value: object) -> float:
+    """Returns the seconds until a time that is at most ten years ahead, 0 for a time in the past."""
+    if not isinstance(value, datetime):
+        raise wrong_type(field, "a datetime", value)
+    if value.utcoffset() is None:
+        raise ValueError(f"{field}: expected a datetime with a time zone, such as datetime.now(timezone.utc)")
+    return max(0, seconds(field, value - datetime.now(timezone.utc), -math.inf))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import math
 import os
 import signal
@@ -11,21 +12,32 @@ from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager
 from datetime import timedelta
-from typing import NoReturn
+from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, cast
 
-from . import _arguments, _handler, _message, _process
+from . import _arguments, _errors, _message, _process, _settings
 from ._connection import Nodes
 from ._consumer import Consumer
 from ._endpoints import Endpoints, File
+from ._errors import VezError
 from ._handler import Handler
-from ._message import Message, Published
+from ._message import NAME_BYTES_MAX, MessageOptions, Published
+from ._proto import service_pb2, settings_pb2
 from ._publisher import Publisher
+from ._runners import Runner, Threads
+from ._settings import LimitSettings, QueueSettings, TenantSettings
 
-# Each handler has a thread, and the settlements of all handlers must fit into one request.
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+CancelResult = Literal["CANCELLED", "RUNNING", "NOT_FOUND"]
+
+_LOG = logging.getLogger("vez")
+
+# The lease extensions of all handlers must fit into one request.
 _CONCURRENCY_MAX = 1_000
 
 # How often run() checks whether it should return.
-_RUN_SECONDS = 0.1
+RUN_SECONDS = 0.1
 
 # A signal to a process group arrives twice within this time if the parent process also forwards it.
 _ECHO_SECONDS = 0.5
@@ -37,8 +49,8 @@ class Client:
     It connects with the first call, to one of the nodes, and continues at another one if that node fails. A process may
     fork after it has created a client. If it forks after the first call, all calls in the child raise RuntimeError.
 
-    All methods raise TypeError or ValueError for an invalid argument, and then have no effect. Durations are seconds or
-    a ``timedelta``.
+    All methods raise TypeError or ValueError for an invalid argument, and then have no effect. They raise VezError if
+    the broker rejects a call or does not answer in time. Durations are seconds or a ``timedelta``.
 
     Args:
         address: such as ``http://localhost:5555``, or ``https://node1:5555,node2:5555`` for some or all nodes of a
@@ -48,8 +60,9 @@ class Client:
             ``VEZ_TLS_CA_CERT``, or the authorities that gRPC trusts. An ``http://`` address ignores the variable.
         tls_cert: file with a client certificate, for brokers that require one.
         tls_key: file with its private key.
-        timeout: how long a call that publishes or cancels may take, including connecting and retries.
-        shutdown_timeout: how long running jobs may take to finish after their consumer was stopped.
+        timeout: how long a call may take, including connecting and retries.
+        shutdown_timeout: how long running jobs may continue after their consumer was stopped, before they get the
+            stop signal.
         idempotent: whether the client gives every message an idempotency key. It can then send a message again if the
             outcome is unknown, and the broker accepts it only once. By default, the broker has room for the keys of
             1,666 messages per second.
@@ -67,40 +80,68 @@ class Client:
         shutdown_timeout: float | timedelta = 20,
         idempotent: bool = False,
     ) -> None:
-        if not isinstance(idempotent, bool):
-            raise _arguments.wrong_type("idempotent", "bool", idempotent)
         self._timeout = _arguments.seconds("timeout", timeout, least=0.001)
         self._shutdown_timeout = _arguments.seconds("shutdown_timeout", shutdown_timeout)
         self._nodes = Nodes(Endpoints(address, api_key, tls_ca, tls_cert, tls_key))
-        self._publisher = Publisher(self._nodes, self._timeout, idempotent)
+        self._publisher = Publisher(self._nodes, self._timeout, _arguments.boolean("idempotent", idempotent))
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call close().
         self._consumers: list[Consumer] = []
         self._is_closing = False
 
-    def publish(self, queue: str, message: Message | bytes | bytearray | memoryview) -> Published:
-        """Publishes a message, and waits until it is durable.
+    def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
+        """Creates a queue and its dead-letter queue if they are missing, and declares the queue's `QueueSettings`.
+
+        Any number of processes may call it at each start. It requires admin permission for the queue.
+
+        A declaration replaces the previous one, so a setting that it omits returns to its default. A call without
+        settings only creates the queue: use it in services that do not own the queue. An operator's overrides take
+        precedence, and are logged. If a value is out of range, nothing changes (reason ``INVALID_ARGUMENT``).
+        """
+        target = settings_pb2.Target(queue=_arguments.queue_name(queue))
+        encoded = _settings.encode(QueueSettings, settings)
+        self._declare(
+            f"Queue {queue}", target, encoded if any(each is not None for each in settings.values()) else None
+        )
+
+    def declare_tenant(self, queue: str, tenant: str, **settings: Unpack[TenantSettings]) -> None:
+        """Declares the `TenantSettings` of one tenant of a queue, as `declare_queue` does for the queue.
+
+        Tenants need no declaration unless they differ from the others. A call without settings removes it.
+        """
+        target = settings_pb2.Target(queue=_arguments.queue_name(queue), tenant=_required("tenant", tenant))
+        self._declare(f"Queue {queue}, tenant {tenant}", target, _settings.encode(TenantSettings, settings))
+
+    def declare_limit(self, name: str, **settings: Unpack[LimitSettings]) -> None:
+        """Declares the `LimitSettings` of a shared limit (``llm:tokens``), or of each with a prefix (``customer:*``).
+
+        A call without settings removes the declaration. It requires admin permission for all queues.
+        """
+        target = settings_pb2.Target(limit=_required("name", name))
+        self._declare(f"Shared limit {name}", target, _settings.encode(LimitSettings, settings))
+
+    def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Published:
+        """Publishes a message, and waits until it is durable. `Message` describes the payload and the options.
 
         Raises VezError if the message was not accepted, or if its outcome is unknown (reason ``OUTCOME_UNKNOWN``).
         """
-        return self.publish_all(queue, [message])[0]
+        self._before_waiting()
+        return self.send(queue, payload, **options).result()
 
-    def publish_all(self, queue: str, messages: Iterable[Message | bytes | bytearray | memoryview]) -> list[Published]:
-        """Publishes messages in batches, and waits until all are durable. The timeout applies to the whole call.
+    def publish_all(self, queue: str, messages: Iterable[object]) -> list[Published]:
+        """Publishes payloads or `Message` objects in batches, and waits until all are durable, within one timeout.
 
         Reads all messages first. So nothing is published if one of them is invalid, or if the iterable raises an error.
 
         Raises the VezError of the first message that was not accepted. The others may have been accepted. To learn the
         outcome of each, or to publish more messages than fit into memory, use `send`.
         """
-        if isinstance(messages, (str, bytes, bytearray, memoryview, Mapping)) or not isinstance(messages, Iterable):
-            raise _arguments.wrong_type("messages", "an iterable of messages, such as a list", messages)
         self._before_waiting()
-        outcomes = self._publisher.send(_arguments.queue_name(queue), [_message.encode(each) for each in messages])
+        outcomes = self._publisher.send(queue, encode_all(messages))
         for each in outcomes:
             each.exception()
         return [each.result() for each in outcomes]
 
-    def send(self, queue: str, message: Message | bytes | bytearray | memoryview) -> Future[Published]:
+    def send(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Future[Published]:
         """Publishes a message without waiting for the answer, for streams of messages.
 
         Messages go out in batches, and those of a queue in the order of the calls. Blocks while 32 MiB are unanswered.
@@ -113,17 +154,46 @@ class Client:
         Returns a future for the result, or for a VezError, which is logged if nobody retrieves it. Callbacks of the
         future run in a thread of the client, and must not block.
         """
-        return self._publisher.send(_arguments.queue_name(queue), [_message.encode(message)])[0]
+        return self._publisher.send(queue, [_message.encode(payload, options)])[0]
 
-    def cancel(self, queue: str, name: str) -> str:
-        """Cancels the message with a name. It is never delivered again, also after a leader change.
+    def cancel(self, queue: str, name: str, *, tenant: str = "") -> CancelResult:
+        """Cancels the message that was published with this name and tenant. It is never delivered again.
 
-        Returns ``"CANCELLED"``, ``"IN_FLIGHT"`` if a worker has the message and may finish it, or ``"NOT_FOUND"``.
-        Raises VezError if this fails.
+        Returns ``"CANCELLED"``, ``"NOT_FOUND"``, or ``"RUNNING"`` if a worker has the message. Its handler then gets
+        the stop signal within 5 seconds, but may still finish.
         """
-        name = _arguments.text("name", name, bytes_max=_message.NAME_BYTES_MAX, required=True)
-        _process.claim()
-        return self._nodes.cancel(_arguments.queue_name(queue), name, self._timeout)
+        request = service_pb2.CancelRequest(
+            queue=_arguments.queue_name(queue),
+            names=[_arguments.text("name", name, bytes_max=NAME_BYTES_MAX, required=True)],
+            tenant=_arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
+        )
+        (result,) = self._call("VezService/Cancel", request, service_pb2.CancelResponse).results
+        return cast(CancelResult, service_pb2.CancelResult.Name(result).removeprefix("CANCEL_RESULT_"))
+
+    def cancel_all(self, queue: str, tenant: str) -> int:
+        """Cancels all messages that a tenant has in a queue, and tells its running jobs to stop.
+
+        Returns the number of removed messages, without running jobs. While the queue is being purged, it waits. It
+        requires admin permission for the queue.
+        """
+        response = self._call(
+            "VezService/CancelAll",
+            service_pb2.CancelAllRequest(queue=_arguments.queue_name(queue), tenant=_required("tenant", tenant)),
+            service_pb2.CancelAllResponse,
+            lambda error: _errors.is_transient(error) or error.reason == "ALREADY_RUNNING",
+        )
+        return int(response.cancelled)
+
+    def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
+        """Tells the running job with a message ID to stop. It requires admin permission for the queue.
+
+        This is a failed attempt, unless `drop` discards the message. If the job is not running, the reason of the
+        VezError is ``LEASE_NOT_FOUND``.
+        """
+        request = service_pb2.StopJobRequest(
+            queue=_arguments.queue_name(queue), message_id=_required("id", id), drop=_arguments.boolean("drop", drop)
+        )
+        self._call("VezService/StopJob", request, service_pb2.StopJobResponse, lambda error: error.is_retryable)
 
     def flush(self) -> None:
         """Waits until every message that was sent before this call has succeeded or failed."""
@@ -135,7 +205,10 @@ class Client:
 
         If the handler returns, the message is acked. If it raises an exception, this is a failed attempt: the broker
         delivers the message again later, and after 20 attempts moves it to the dead-letter queue ``QUEUE.dlq``. A
-        message stays leased as long as its handler runs.
+        `Verdict` changes this. A message stays leased as long as its handler runs.
+
+        A handler that ignores `Job.stop` for 5 seconds is logged, and its message is settled as if it had given up.
+        It keeps its slot, and can overlap with the next delivery.
 
         Args:
             queue: name of the queue. If it does not exist, the consumer logs a warning and waits for it.
@@ -145,11 +218,13 @@ class Client:
             concurrency: number of handlers that run in parallel, 1 to 1,000. If they take only a few milliseconds, use
                 10 or more, because each fetches its next message after it has finished the last one.
         """
+        return self._consume(queue, Threads(handler), concurrency)
+
+    def _consume(self, queue: str, runner: Runner, concurrency: int) -> Consumer:
         queue = _arguments.queue_name(queue)
-        _handler.validate(handler)
         concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
         _process.claim()
-        consumer = Consumer(self._nodes, queue, handler, concurrency, self._shutdown_timeout)
+        consumer = Consumer(self._nodes, queue, runner, concurrency, self._shutdown_timeout)
         with self._lock:
             if self._is_closing:
                 raise RuntimeError("The client is closed")
@@ -161,21 +236,16 @@ class Client:
     def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client.
 
-        Another Ctrl-C, more than half a second later, abandons the running jobs at once. Only the main thread receives
-        signals: in another thread, end it with `close`. It also ends when all consumers have been stopped, and raises
-        VezError if the broker rejects one of them, for example because the API key was revoked.
+        Another Ctrl-C, more than half a second later, tells the running jobs to stop at once. Only the main thread
+        receives signals: in another thread, end it with `close`. It also ends when all consumers have been stopped, and
+        raises VezError if the broker rejects one of them, for example because the API key was revoked.
         """
-        self._before_waiting()
-        if any(each._is_in_handler for each in self._consumers):
-            raise RuntimeError("A handler cannot call run(), which waits for the handler")
-        with self._stopping_on_signals():
+        with self._running():
             try:
-                while not self._is_closing and not self._have_consumers_ended():
-                    time.sleep(_RUN_SECONDS)
+                while self._should_run():
+                    time.sleep(RUN_SECONDS)
             finally:
                 self.close()
-        for consumer in self._consumers:
-            consumer.wait()
 
     def close(self) -> None:
         """Stops all consumers, waits for their running jobs and for what was sent, and closes the connections.
@@ -185,7 +255,7 @@ class Client:
         if _process.is_forked():
             return
         self._stop()
-        if self._publisher.is_in_callback or any(each._is_in_handler for each in self._consumers):
+        if self._publisher.is_in_callback or self._is_in_handler:
             threading.Thread(target=self.close, name="vez-close", daemon=True).start()
             return
         try:
@@ -208,6 +278,24 @@ class Client:
             "A vez.Client cannot be pickled or copied. Create one in each process, such as at module level."
         )
 
+    def _declare(self, subject: str, target: settings_pb2.Target, settings: settings_pb2.Settings | None) -> None:
+        request = settings_pb2.DeclareRequest(target=target, settings=settings)
+        hidden = self._call("VezAdmin/Declare", request, settings_pb2.SettingsView).hidden
+        if hidden and settings is not None:
+            _LOG.warning(
+                "%s: an operator has overridden %s, so the declared value does not apply.", subject, ", ".join(hidden)
+            )
+
+    def _call(
+        self, method: str, request: Any, response: Any, should_repeat: Callable[[VezError], bool] = _errors.is_transient
+    ) -> Any:
+        _process.claim()
+        return self._nodes.call(method, request, response, self._timeout, should_repeat)
+
+    @property
+    def _is_in_handler(self) -> bool:
+        return any(each._is_in_handler for each in self._consumers)
+
     def _before_waiting(self) -> None:
         _process.reject_fork()
         if self._publisher.is_in_callback:
@@ -219,13 +307,17 @@ class Client:
         for consumer in self._consumers:
             consumer.stop(timeout)
 
-    def _have_consumers_ended(self) -> bool:
+    def _should_run(self) -> bool:
         with self._lock:
             ended = [each for each in self._consumers if each._ended.done()]
-            return bool(ended) and (ended == self._consumers or any(map(_has_failed, ended)))
+            return not (self._is_closing or (ended and (ended == self._consumers or any(map(_has_failed, ended)))))
 
     @contextmanager
-    def _stopping_on_signals(self) -> Iterator[None]:
+    def _running(self) -> Iterator[None]:
+        """Lets signals stop the client during a block that closes it. Then raises the error of a failed consumer."""
+        self._before_waiting()
+        if self._is_in_handler:
+            raise RuntimeError("A handler cannot call run(), which waits for the handler")
         is_main = threading.current_thread() is threading.main_thread()
         numbers = (signal.SIGTERM, signal.SIGINT) if is_main else ()
         before = {int(each): signal.getsignal(each) or signal.SIG_DFL for each in numbers}
@@ -249,6 +341,18 @@ class Client:
         finally:
             for number, handler in before.items():
                 signal.signal(number, handler)
+        for consumer in self._consumers:
+            consumer.wait()
+
+
+def encode_all(messages: Iterable[object]) -> list[service_pb2.NewMessage]:
+    if isinstance(messages, (str, bytes, bytearray, memoryview, Mapping)) or not isinstance(messages, Iterable):
+        raise _arguments.wrong_type("messages", "an iterable of messages, such as a list", messages)
+    return [_message.encode(each, {}) for each in messages]
+
+
+def _required(field: str, value: object) -> str:
+    return _arguments.text(field, value, required=True)
 
 
 def _has_failed(consumer: Consumer) -> bool:

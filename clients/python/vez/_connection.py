@@ -6,7 +6,7 @@ import random
 import threading
 import time
 from collections.abc import Iterator
-from typing import Any, Generic, TypeVar
+from typing import Any, Callable, Generic, TypeVar
 
 import grpc
 
@@ -16,7 +16,7 @@ from ._errors import VezError
 from ._proto import service_pb2
 
 # Codes with which any stream ends if a retry cannot succeed.
-REJECTED = {grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.UNIMPLEMENTED}
+REJECTED = {"UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED"}
 
 # A node that has not opened a stream after this time is replaced by another.
 _OPEN_SECONDS = 5
@@ -129,33 +129,29 @@ class Nodes:
         error = stream.error()
         if error.code in REJECTED or error.is_retryable:
             raise error
-        raise VezError(grpc.StatusCode.UNAVAILABLE, str(error))
+        raise VezError("UNAVAILABLE", str(error))
 
     def subscribe(self, requests: Iterator[service_pb2.SubscribeRequest]) -> Stream[service_pb2.SubscribeResponse]:
         """Opens a stream without waiting."""
         return self._open("Subscribe", requests, service_pb2.SubscribeRequest, service_pb2.SubscribeResponse)
 
-    def cancel(self, queue: str, name: str, timeout: float) -> str:
-        """Cancels a message. Raises VezError if no node has done it in time."""
-        request = service_pb2.CancelRequest(queue=queue, names=[name])
+    def call(
+        self, method: str, request: Any, response: Any, timeout: float, should_repeat: Callable[[VezError], bool]
+    ) -> Any:
+        """Makes a unary call, and returns an instance of `response`. Raises VezError if no node has done it in time."""
         deadline = time.monotonic() + timeout
         backoff = Backoff()
         while True:
             node, channel = self._connect()
-            call = channel.unary_unary(
-                "/vez.v1.VezService/Cancel",
-                request_serializer=service_pb2.CancelRequest.SerializeToString,
-                response_deserializer=service_pb2.CancelResponse.FromString,
-            )
+            call = channel.unary_unary("/vez.v1." + method, type(request).SerializeToString, response.FromString)
             try:
-                response = call(request, timeout=max(0, deadline - time.monotonic()), metadata=self._metadata)
-                return str(service_pb2.CancelResult.Name(response.results[0])).removeprefix("CANCEL_RESULT_")
+                return call(request, timeout=max(0, deadline - time.monotonic()), metadata=self._metadata)
             except grpc.RpcError as failure:
                 error = _errors.of_call(failure)
             delay = error.retry_after or backoff.next()
-            if error.is_retryable or error.code == grpc.StatusCode.DEADLINE_EXCEEDED:
+            if error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
                 self.leave(node)
-            if not error.is_retryable or time.monotonic() + delay > deadline:
+            if not should_repeat(error) or time.monotonic() + delay > deadline:
                 raise error
             time.sleep(delay)
 

@@ -11,27 +11,26 @@ from collections import deque
 from collections.abc import Iterator
 from concurrent.futures import Future
 from datetime import timedelta, timezone
+from functools import partial
 from itertools import accumulate
-from queue import SimpleQueue
 from typing import Any
 
-import grpc
-
-from . import _arguments, _errors, _handler, _process
+from . import _arguments, _errors, _process, _runners
 from ._connection import REJECTED, Backoff, Nodes, Stream
-from ._errors import OUTCOME_UNKNOWN
-from ._handler import Handler, Job
+from ._handler import Outcome
+from ._job import Job, StopReason, StopSignal
 from ._proto import service_pb2
+from ._runners import Done, Runner
 
 _LOG = logging.getLogger("vez")
 
 # Codes with which a subscription ends if a retry cannot succeed.
-_FINAL = REJECTED | {grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.FAILED_PRECONDITION}
+_FINAL = REJECTED | {"INVALID_ARGUMENT", "FAILED_PRECONDITION"}
 
 # Statuses with which the broker refuses a lease.
 _REFUSED = (service_pb2.SETTLE_STATUS_LEASE_LOST, service_pb2.SETTLE_STATUS_NOT_FOUND)
 
-# How often the consumer looks for leases to extend.
+# How often the consumer looks for leases to extend and handlers to stop.
 _LOOK_SECONDS = 0.2
 
 # Maximum time between extensions. When a connection breaks, the broker ends its leases after 10 seconds, but it may
@@ -40,6 +39,9 @@ _EXTEND_SECONDS = 5
 
 # How long a consumer that stops waits for the last answers of the broker.
 _END_SECONDS = 5
+
+# How long a handler has to stop before its message is settled without it.
+_GRACE_SECONDS = 5
 
 # How often the consumer repeats the warning that its queue does not exist.
 _REMIND_SECONDS = 60
@@ -54,13 +56,20 @@ _ACKED_MAX = 1_000
 class _Attempt:
     """What the consumer knows about a job. Guarded by its lock, and out of reach of the handler."""
 
+    done: Done  # Identifies the job to the runner while the handler runs.
+
     def __init__(self, delivery: service_pb2.Delivery) -> None:
         self.id: str = delivery.message.id
-        self.is_settled = False
-        self.error: str | None = None  # of a failed attempt
-        self.times_sent = 0  # of the ack or nack
+        self.signal = StopSignal()
+        self.stop_reason: StopReason | None = None  # The first one, except that any other replaces lease_lost.
+        self.grace_ends_at = math.inf
+        self.is_given_up = False  # Whether the message was settled while the handler still ran.
+        self.settlement = ""  # "ack", "nack" or "release"; empty while the handler runs.
+        self.verdict: dict[str, Any] = {}  # The field of the nack.
+        self.times_sent = 0  # of the settlement
         self._is_timed = delivery.timed
         self._started = time.monotonic()
+        self.timeout_at = self._started + (delivery.timeout_ms / 1000 or math.inf)
         self._report: dict[str, Any] = {}
         self.lease(delivery)
 
@@ -69,24 +78,39 @@ class _Attempt:
         self.lease_id = delivery.lease_id
         self.lease_ms = delivery.lease_ms
         self.is_lost = False
+        self.confirmed()
         self.extended()
+
+    def confirmed(self) -> None:
+        self.expires_at = time.monotonic() + self.lease_ms / 1000
 
     def extended(self) -> None:
         # The other half of the lease is for delays.
         self.extend_at = time.monotonic() + min(self.lease_ms / 2000, _EXTEND_SECONDS)
 
-    def settle(self, error: str | None, used: dict[str, int]) -> None:
-        self.is_settled = True
-        self.error = error
-        self.size = 64 + len(f"{error}{used}".encode())  # An upper bound for the ack or nack.
-        self._report["used"] = used
+    def settle(self, outcome: Outcome) -> None:
+        self._report["used"] = outcome.used
         if self._is_timed:
             self._report["worked_ms"] = int(1000 * (time.monotonic() - self._started)) + 1
+        if outcome.verdict == "ack":
+            self.settlement = "ack"
+        elif self.stop_reason in ("shutdown", "lease_lost"):  # The failure is not the job's fault.
+            self.settlement = "release"
+        else:
+            self.settlement = "nack"
+            self._report["error"] = outcome._text or f"stopped ({self.stop_reason or 'interrupted'})"
+            millis = outcome.duration // timedelta(milliseconds=1)
+            if outcome.verdict in ("retry_after", "snooze"):
+                self.verdict = {outcome.verdict: {"delay_ms": millis}}
+            elif outcome.verdict == "pause":
+                self.verdict = {"pause": {"duration_ms": millis, "limit": outcome.limit}}
+            elif outcome.verdict == "permanent":
+                self.verdict = {"permanent": service_pb2.Permanent()}
+        self.size = 64 + len(f"{self._report}{self.verdict}".encode())  # An upper bound for the settlement.
 
     def report(self) -> dict[str, Any]:
-        """Returns the common fields of an ack and a nack."""
-        self.times_sent += 1
-        return {"lease_id": self.lease_id, **self._report}
+        """Returns the fields of the ack or nack."""
+        return {"lease_id": self.lease_id, **self._report, **self.verdict}
 
 
 class Consumer:
@@ -96,42 +120,39 @@ class Consumer:
     while another worker has nothing to do.
     """
 
-    def __init__(self, nodes: Nodes, queue: str, handler: Handler, concurrency: int, shutdown_timeout: float) -> None:
+    def __init__(self, nodes: Nodes, queue: str, runner: Runner, concurrency: int, shutdown_timeout: float) -> None:
         self._nodes = nodes
         self._queue = queue
-        self._handler = handler
+        self._runner = runner
         self._concurrency = concurrency
         self._shutdown_timeout = shutdown_timeout
-        self._jobs: SimpleQueue[tuple[_Attempt, Job] | None] = SimpleQueue()
         self._ended: Future[None] = Future()
+        self._ended.set_running_or_notify_cancel()  # Now a task that waits for it cannot cancel it.
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call stop().
         self._news = threading.Condition(self._lock)  # for the next request
         # All fields below are guarded by the lock.
         self._stream: Stream[service_pb2.SubscribeResponse] | None = None
         self._stream_number = 0
         self._credit = 0  # Messages that the broker may still send over the stream.
-        self._running: dict[str, _Attempt] = {}  # By message ID, until it is acked, or the broker confirms its nack.
+        self._running: dict[str, _Attempt] = {}  # By message ID, until it is acked, or the broker confirms its return.
         self._started: _Attempt | None = None  # The last one, until the broker knows.
         self._acked: dict[str, None] = {}  # IDs whose ack is not confirmed, or came too late.
-        self._settled: list[_Attempt] = []  # To ack or nack with the next request.
-        self._failed: list[_Attempt] = []  # To ack or nack again soon.
+        self._settled: list[_Attempt] = []  # To settle with the next request.
+        self._failed: list[_Attempt] = []  # To settle again soon.
         self._unwanted: list[bytes] = []  # Leases to release, of messages that arrived after stop().
         # For each request, its settlements in the order of their results: the attempt, and the lease if it is extended.
         self._unanswered: deque[list[tuple[_Attempt, bytes | None]]] = deque()
-        self._stop_at = math.inf  # When running handlers are abandoned.
+        self._stop_at = math.inf  # When running handlers are told to stop.
         self._end_at = math.inf  # When settlements that are not answered are given up.
-        self._has_abandoned = False
-        self._threads = [
-            threading.Thread(target=each, name=f"vez-{queue}-{number}", daemon=True)
-            for number, each in enumerate([*concurrency * [self._work], self._look, self._consume])
-        ]
+        self._ignoring = 0  # Handlers that still run although their messages are settled. They keep their slots.
 
     def _start(self) -> None:
         _process.stop_consumers.add(self._stop_at_exit)
         _process.await_consumers.add(self._join)
         try:
-            for each in self._threads:
-                each.start()
+            self._runner.open(f"vez-{self._queue}", self._concurrency)
+            for each in (self._look, self._consume):
+                threading.Thread(target=each, name=f"vez-{self._queue}{each.__name__}", daemon=True).start()
         except RuntimeError as error:  # The system has no more threads.
             self._end(error)
             raise
@@ -140,8 +161,8 @@ class Consumer:
         """Starts no further jobs, and returns at once. A handler may call it.
 
         Running jobs have `timeout` seconds to finish, by default the client's ``shutdown_timeout``. After that, they
-        are abandoned: they are logged and never acked, and the broker delivers them again as after a crash. Another
-        call can only shorten the time.
+        get the stop signal, and the messages of those that give up return to the queue. Another call can only shorten
+        the time.
         """
         seconds = self._shutdown_timeout if timeout is None else _arguments.seconds("timeout", timeout)
         if not _process.is_forked():
@@ -154,14 +175,17 @@ class Consumer:
 
         Raises VezError if the broker has rejected the subscription, for example because the API key was revoked.
         """
+        self._before_waiting()
+        self._ended.result()
+
+    def _before_waiting(self) -> None:
         _process.reject_fork()
         if self._is_in_handler:
             raise RuntimeError("A handler cannot wait for its own consumer, which waits for the handler. Use stop().")
-        self._ended.result()
 
     @property
     def _is_in_handler(self) -> bool:
-        return threading.current_thread() in self._threads
+        return _runners.current.get() is self._runner
 
     @property
     def _is_stopping(self) -> bool:
@@ -177,18 +201,48 @@ class Consumer:
 
     # Handlers
 
-    def _work(self) -> None:
-        while work := self._jobs.get():
-            attempt, job = work
-            error, used = _handler.run(self._handler, job)
-            with self._lock:
-                if not self._has_abandoned:
-                    self._settle(attempt, error, used)
-            del work, job  # An idle thread would keep the payload.
+    def _finish(self, attempt: _Attempt, outcome: Outcome) -> None:
+        with self._lock:
+            if attempt.is_given_up:
+                self._ignoring -= 1
+                self._news.notify_all()
+            else:
+                self._settle(attempt, outcome)
 
-    def _settle(self, attempt: _Attempt, error: str | None, used: dict[str, int]) -> None:
-        attempt.settle(error, used)
-        if error is None:
+    def _signal(self, attempt: _Attempt, reason: StopReason) -> None:
+        """Tells a handler to stop."""
+        if not attempt.settlement and attempt.stop_reason in (None, "lease_lost") and attempt.stop_reason != reason:
+            attempt.stop_reason = attempt.signal.reason = reason
+            attempt.grace_ends_at = time.monotonic() + _GRACE_SECONDS
+            attempt.signal.set()
+            self._runner.interrupt(attempt.done)
+
+    def _watch(self, attempt: _Attempt, now: float) -> None:
+        """Stops a handler whose time is up, and settles the message of one that ignores its stop signal."""
+        if attempt.timeout_at <= now:
+            self._signal(attempt, "timeout")
+        elif self._stop_at <= now:
+            self._signal(attempt, "shutdown")
+        elif attempt.expires_at <= now:
+            self._signal(attempt, "lease_lost")
+        if attempt.grace_ends_at <= now:
+            attempt.grace_ends_at = math.inf
+            _LOG.warning(
+                "Queue %s: the handler of message %s ignores the stop signal (%s), and may overlap with the next "
+                "delivery. Let it call job.check_stop() regularly.",
+                self._queue,
+                attempt.id,
+                attempt.stop_reason,
+            )
+            if attempt.stop_reason != "lease_lost":  # The broker accepts a late ack if nobody else has the job.
+                attempt.is_given_up = True
+                self._ignoring += 1
+                text = f"stopped ({attempt.stop_reason}): the handler ignored the stop signal"
+                self._settle(attempt, Outcome("retry", _text=text))
+
+    def _settle(self, attempt: _Attempt, outcome: Outcome) -> None:
+        attempt.settle(outcome)
+        if attempt.settlement == "ack":
             self._running.pop(attempt.id, None)
             self._acked[attempt.id] = None
             if len(self._acked) > _ACKED_MAX + self._concurrency:
@@ -198,7 +252,7 @@ class Consumer:
 
     def _busy(self) -> list[_Attempt]:
         """Returns the attempts whose handler is running."""
-        return [each for each in self._running.values() if not each.is_settled]
+        return [each for each in self._running.values() if not each.settlement]
 
     # Requests
 
@@ -211,7 +265,7 @@ class Consumer:
         while True:
             with self._lock:
                 while self._stream_number == stream_number and not (request := self._next_request()).ByteSize():
-                    if self._is_stopping and not self._running and not self._has_abandoned:
+                    if self._is_stopping and not self._running:
                         return
                     self._news.wait()
                 if self._stream_number != stream_number:
@@ -223,22 +277,25 @@ class Consumer:
         now = time.monotonic()
         count = max(1, bisect(list(accumulate(each.size for each in self._settled)), _SETTLE_BYTES))
         settled, self._settled = self._settled[:count], self._settled[count:]
-        nacked = [each for each in settled if each.error is not None]
-        acked = [each for each in settled if each.error is None]
-        due = [each for each in self._busy() if each.extend_at <= now]
+        nacked, acked, released = (
+            [each for each in settled if each.settlement == kind] for kind in ("nack", "ack", "release")
+        )
+        due = [each for each in self._busy() if each.extend_at <= now and not each.is_lost]
         request = service_pb2.SubscribeRequest()
-        if nacked or acked or due or self._unwanted:
+        if settled or due or self._unwanted:
             # The broker answers in this order.
-            request.settle.nacks.extend(service_pb2.Nack(error=each.error, **each.report()) for each in nacked)
+            request.settle.nacks.extend(service_pb2.Nack(**each.report()) for each in nacked)
             request.settle.extends.extend(
                 service_pb2.Extend(lease_id=each.lease_id, duration_ms=each.lease_ms) for each in due
             )
             request.settle.done.extend(service_pb2.Done(**each.report()) for each in acked)
-            request.settle.releases.extend(self._unwanted)
+            request.settle.releases.extend([each.lease_id for each in released] + self._unwanted)
             self._unanswered.append(
-                [(each, None if each.is_settled else each.lease_id) for each in nacked + due + acked]
+                [(each, None if each.settlement else each.lease_id) for each in nacked + due + acked + released]
             )
             self._unwanted = []
+            for each in settled:
+                each.times_sent += 1
             for each in due:
                 each.extended()
         if self._started:
@@ -246,7 +303,7 @@ class Consumer:
             request.started = self._started.lease_id
             self._started = None
         if not self._is_stopping:
-            request.credit = max(0, self._concurrency - len(self._running) - self._credit)
+            request.credit = max(0, self._concurrency - len(self._running) - self._ignoring - self._credit)
             self._credit += request.credit
         return request
 
@@ -259,8 +316,8 @@ class Consumer:
                 if extended is None:
                     failure = next((each.failure for each in settled.failures if each.index == index), settled.failure)
                     self._answered(attempt, status, failure)
-                elif status in _REFUSED and extended == attempt.lease_id and not attempt.is_settled:
-                    self._lost(attempt)  # The job still finishes: the broker accepts its ack if nobody else has it.
+                elif extended == attempt.lease_id and not attempt.settlement:
+                    self._extension_answered(attempt, status)
         for delivery in response.deliveries:
             self._credit -= 1
             self._deliver(delivery)
@@ -270,33 +327,53 @@ class Consumer:
         attempt = _Attempt(delivery)
         before = self._running.get(attempt.id)
         if attempt.id in self._acked:
-            self._settle(attempt, None, {})  # The work was done, but took longer than its lease.
-        elif before and not before.is_settled:
+            self._settle(attempt, Outcome("ack"))  # The work was done, but took longer than its lease.
+        elif before and not before.settlement:
             self._lost(before)
             before.lease(delivery)  # The handler continues under the new lease.
             self._started = before
         elif not self._is_stopping:
             self._running[attempt.id] = attempt
             self._started = attempt
-            self._jobs.put((attempt, _job(delivery)))
-        elif not self._has_abandoned:
+            attempt.done = partial(self._finish, attempt)
+            self._runner.start(_job(delivery, attempt.signal), attempt.done)
+        else:
             self._unwanted.append(delivery.lease_id)
 
+    def _extension_answered(self, attempt: _Attempt, status: int) -> None:
+        if status in _REFUSED:
+            self._lost(attempt)
+            self._signal(attempt, "lease_lost")
+        elif status != service_pb2.SETTLE_STATUS_FAILED:
+            attempt.confirmed()
+            if status == service_pb2.SETTLE_STATUS_CANCELLED:
+                self._signal(attempt, "cancelled")
+
     def _answered(self, attempt: _Attempt, status: int, failure: service_pb2.Failure) -> None:
-        """Handles the result of an ack or a nack."""
+        """Handles the result of an ack, a nack or a release."""
         if status == service_pb2.SETTLE_STATUS_FAILED:
             error = _errors.of_failure(failure)
-            if error.is_retryable or error.reason == OUTCOME_UNKNOWN:
+            if _errors.is_transient(error):
                 self._failed.append(attempt)  # A retry is harmless, because it names the lease.
+                return
+            if attempt.verdict:
+                _LOG.warning(
+                    "Queue %s: the verdict for message %s is invalid, so this is an ordinary failure: %s",
+                    self._queue,
+                    attempt.id,
+                    error,
+                )
+                attempt.verdict = {}
+                self._settled.append(attempt)
                 return
             _LOG.warning(
                 "Queue %s: message %s cannot be settled, and may run again: %s", self._queue, attempt.id, error
             )
-        elif status in _REFUSED and attempt.times_sent == 1:
+        elif status in _REFUSED and (attempt.times_sent == 1 or attempt.expires_at <= time.monotonic()):
             self._lost(attempt)
-        elif status == service_pb2.SETTLE_STATUS_LEASE_LOST and attempt.error is None:
+        elif status == service_pb2.SETTLE_STATUS_LEASE_LOST and attempt.settlement == "ack":
             self._lost(attempt)  # Other repetitions are also refused if the first one was applied.
-        if attempt.error is None:
+        if attempt.settlement == "ack":
             if status != service_pb2.SETTLE_STATUS_LEASE_LOST:
                 self._acked.pop(attempt.id, None)
         elif self._running.get(attempt.id) is attempt:
@@ -317,36 +394,27 @@ class Consumer:
     # Streams
 
     def _look(self) -> None:
-        """Looks regularly for leases to extend, settlements to repeat, and the next step of a shutdown."""
+        """Looks regularly for leases to extend, handlers to stop, and settlements to repeat or to give up."""
         while not self._ended.done():
             time.sleep(_LOOK_SECONDS)
             with self._lock:
                 self._settled += self._failed
                 self._failed = []
-                if self._is_stopping:
-                    self._shut_down()
+                if self._runner.has_ended:
+                    if not self._is_stopping:
+                        _LOG.warning("Queue %s: the worker stops because its event loop is closed.", self._queue)
+                    self.stop(0)
+                now = time.monotonic()
+                for each in self._busy():
+                    self._watch(each, now)
+                if self._is_stopping and not self._busy():
+                    self._end_at = min(self._end_at, now + _END_SECONDS)
+                if self._stream and self._end_at <= now:
+                    self._stream.cancel()
                 self._news.notify_all()
 
-    def _shut_down(self) -> None:
-        now = time.monotonic()
-        if self._stop_at <= now and (busy := self._busy()):
-            _LOG.warning(
-                "Queue %s: abandoned the jobs that are still running, which the broker will deliver again: %s. "
-                "To let jobs finish, raise shutdown_timeout.",
-                self._queue,
-                ", ".join(each.id for each in busy),
-            )
-            self._has_abandoned = True
-            for each in busy:
-                del self._running[each.id]
-        if not self._busy():
-            self._end_at = min(self._end_at, now + _END_SECONDS)
-        # A half-close would release abandoned jobs, and another worker would start them while they still run here.
-        if self._stream and (self._end_at <= now or (self._has_abandoned and not self._unconfirmed())):
-            self._stream.cancel()
-
     def _unconfirmed(self) -> list[_Attempt]:
-        """Returns the attempts whose ack or nack the broker has not confirmed."""
+        """Returns the attempts whose settlement the broker has not confirmed."""
         sent = [attempt for request in self._unanswered for attempt, extended in request if extended is None]
         return sent + self._failed + self._settled
 
@@ -393,17 +461,13 @@ class Consumer:
             if error.code in _FINAL:
                 raise error
             delay = backoff.next()
-            if error.code != grpc.StatusCode.NOT_FOUND:
+            if error.code != "NOT_FOUND":
                 self._nodes.leave(stream.node)
                 if backoff.has_peaked:
                     _LOG.warning("Queue %s: cannot receive messages, trying again: %s", self._queue, error)
             elif remind_at <= time.monotonic():
                 remind_at = time.monotonic() + _REMIND_SECONDS
-                _LOG.warning(
-                    "Queue %s does not exist. The worker starts when it appears: vez queue create %s",
-                    self._queue,
-                    self._queue,
-                )
+                _LOG.warning("Queue %s does not exist. The worker starts as soon as it is declared.", self._queue)
             time.sleep(delay)
 
     def _leave_stream(self) -> None:
@@ -422,8 +486,7 @@ class Consumer:
             self._started = each
 
     def _end(self, failure: Exception | None) -> None:
-        for _ in range(self._concurrency):
-            self._jobs.put(None)
+        self._runner.close()
         _process.stop_consumers.discard(self._stop_at_exit)
         _process.await_consumers.discard(self._join)
         if failure:
@@ -432,15 +495,17 @@ class Consumer:
             self._ended.set_result(None)
 
 
-def _job(delivery: service_pb2.Delivery) -> Job:
+def _job(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
     message = delivery.message
     return Job(
         id=message.id,
-        queue=message.metadata.queue_id,
+        queue=message.metadata.queue,
+        tenant=message.tenant or message.metadata.tenant,
         payload=message.payload,
         headers=dict(message.headers),
-        attempts=message.metadata.attempt_count,
-        fairness_key=message.metadata.fairness_key,
-        enqueued_at=message.timestamps.enqueued_at.ToDatetime(timezone.utc),
+        attempts=message.metadata.attempts,
+        is_last_attempt=delivery.last_attempt,
+        published_at=message.timestamps.published_at.ToDatetime(timezone.utc),
         used={},
+        _signal=signal,
     )

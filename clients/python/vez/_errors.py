@@ -11,20 +11,20 @@ OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
 # Reasons for which a retry may succeed. The broker has certainly not executed the request.
 _RETRYABLE = {"NOT_LEADER", "DRAINING", "LIMIT_REACHED", "TOO_MANY_IDEMPOTENCY_KEYS"}
 
-_CODES = {code.value[0]: code for code in grpc.StatusCode}
+_CODES = {code.value[0]: code.name for code in grpc.StatusCode}
 
 
 class VezError(Exception):
     """A call that failed, or whose outcome is unknown.
 
     Attributes:
-        code: the gRPC status code, such as ``grpc.StatusCode.NOT_FOUND``.
+        code: the name of the gRPC status code, such as ``"NOT_FOUND"``.
         reason: the broker's reason, such as ``"QUEUE_NOT_FOUND"`` or ``"OUTCOME_UNKNOWN"`` (``vez.v1.ErrorReason``).
             Empty if the broker gave none, for example because it could not be reached.
         retry_after: how many seconds to wait before repeating the call; ``None`` if the broker gives no such advice.
     """
 
-    def __init__(self, code: grpc.StatusCode, message: str, reason: str = "", retry_after: float | None = None) -> None:
+    def __init__(self, code: str, message: str, reason: str = "", retry_after: float | None = None) -> None:
         super().__init__(message)
         self.code = code
         self.reason = reason
@@ -37,13 +37,18 @@ class VezError(Exception):
     @property
     def is_retryable(self) -> bool:
         """Whether the request was certainly not executed, and a retry may succeed."""
-        return self.reason in _RETRYABLE or (self.code == grpc.StatusCode.UNAVAILABLE and not self.reason)
+        return self.reason in _RETRYABLE or (self.code == "UNAVAILABLE" and not self.reason)
+
+
+def is_transient(error: VezError) -> bool:
+    """Whether to repeat a request that does no harm if it is executed twice."""
+    return error.is_retryable or error.reason == OUTCOME_UNKNOWN
 
 
 def of_failure(failure: service_pb2.Failure) -> VezError:
     """Converts the failure of one message."""
     return VezError(
-        _CODES.get(failure.code, grpc.StatusCode.UNKNOWN),
+        _CODES.get(failure.code, "UNKNOWN"),
         failure.message,
         failure.reason,
         failure.retry_after_ms / 1000 if failure.retry_after_ms else None,
@@ -62,9 +67,9 @@ def of_call(call: grpc.Call) -> VezError:
                 elif detail.type_url.endswith("/google.rpc.RetryInfo"):
                     delay = details_pb2.RetryInfo.FromString(detail.value).retry_delay
                     retry_after = delay.seconds + delay.nanos / 1e9
-    code = call.code()
-    if code == grpc.StatusCode.CANCELLED:  # By this client, because the node did not answer.
-        return VezError(grpc.StatusCode.UNAVAILABLE, "the node does not answer")
-    if code == grpc.StatusCode.OK:
-        return VezError(grpc.StatusCode.UNAVAILABLE, "the node has ended the stream")
-    return VezError(code, call.details() or code.name, reason, retry_after)
+    code = call.code().name
+    if code == "CANCELLED":  # By this client, because the node did not answer.
+        return VezError("UNAVAILABLE", "the node does not answer")
+    if code == "OK":
+        return VezError("UNAVAILABLE", "the node has ended the stream")
+    return VezError(code, call.details() or code, reason, retry_after)

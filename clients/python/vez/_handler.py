@@ -2,80 +2,92 @@
 
 from __future__ import annotations
 
+import builtins
 import functools
 import inspect
 import logging
-from collections.abc import AsyncGenerator, Coroutine, Generator, Mapping
+import math
+from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
 from concurrent.futures import Future
 from contextlib import suppress
-from dataclasses import dataclass
-from datetime import datetime
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta, timezone
+from email.utils import parsedate_to_datetime
 from multiprocessing.pool import AsyncResult, IMapIterator
 from multiprocessing.process import BaseProcess
 from subprocess import Popen
 from threading import Thread
-from typing import Callable
+from typing import Any, Callable, Literal
 
 from . import _arguments, _tracing
+from ._job import Job, Pause, Permanent, RetryAfter, Snooze, Stopped, Verdict
+from ._message import AMOUNT_MAX
 
 _LOG = logging.getLogger("vez")
 
 # The broker's limits.
 _ERROR_BYTES_MAX = 1_024
 _USED_KEYS_MAX = 100
-_USED_MAX = 1_000_000_000
+_VERDICT_TIME_MAX = timedelta(days=7)
 
-# For all keys together, so that the settlement fits into a request.
+# So that the settlement fits into a request.
 _USED_BYTES_MAX = 16 * 1024
+_LIMIT_BYTES_MAX = 1_024
 
 # An error with a longer text is logged without its traceback, which would repeat all of the text.
 _LOGGED_CHARS_MAX = 100_000
 
-_SYNCHRONOUS = "A handler must do its work before it returns. For async code, use lambda job: asyncio.run(work(job))."
+_GROUP = getattr(builtins, "BaseExceptionGroup", ())  # Python 3.11 and later
 
-
-@dataclass
-class Job:
-    """A message that was delivered to a handler.
-
-    Attributes:
-        id: the ID of the message, a UUID.
-        queue: the name of the queue.
-        payload: the content.
-        headers: the headers that the producer has set.
-        attempts: the number of failed attempts, 0 on first delivery.
-        fairness_key: the key under which the message was scheduled.
-        enqueued_at: when the broker accepted the message.
-        used: amounts that the work has used, by throttle key, such as the tokens of a language model: at most 100
-            integers from 0 to 1,000,000,000. Set them before the handler ends. The broker then corrects its limits by
-            the difference to the estimated amounts. An invalid report is logged and not sent.
-    """
-
-    __slots__ = ("attempts", "enqueued_at", "fairness_key", "headers", "id", "payload", "queue", "used")
-
-    id: str
-    queue: str
-    payload: bytes
-    headers: Mapping[str, str]
-    attempts: int
-    fairness_key: str
-    enqueued_at: datetime
-    used: dict[str, int]
-
+_SYNCHRONOUS = "A handler must do its work before it returns. Async handlers need vez.AsyncClient."
 
 Handler = Callable[[Job], object]
 
 
-def validate(handler: Handler) -> None:
+@dataclass
+class Outcome:
+    """How a handler has ended.
+
+    Attributes:
+        verdict: "ack" if it has returned, "retry" after an ordinary error, and otherwise the verdict that it raised.
+        duration: the delay or pause of the verdict.
+        limit: the shared limit to pause; empty for the tenant.
+        error: what the handler has raised, or why its verdict is invalid.
+        used: what the handler has reported in ``job.used``.
+    """
+
+    verdict: Literal["ack", "retry", "retry_after", "snooze", "permanent", "pause"]
+    duration: timedelta = timedelta(0)
+    limit: str = ""
+    error: BaseException | None = None
+    used: dict[str, int] = field(default_factory=dict)
+    _text: str = field(default="", repr=False, compare=False)  # The error, as the broker gets it.
+
+
+def _functions(handler: Any) -> tuple[Any, Any]:
+    """Returns the functions of which one runs when the handler is called."""
+    while isinstance(handler, functools.partial):
+        handler = handler.func
+    return handler, type(handler).__call__
+
+
+def is_coroutine_function(handler: Handler) -> bool:
+    return any(map(inspect.iscoroutinefunction, _functions(handler)))
+
+
+def validate(handler: Handler, *, is_async: bool) -> None:
     """Raises TypeError for a handler that could not finish any job, as far as this shows without calling it."""
     if not callable(handler):
         raise _arguments.wrong_type("handler", "a function", handler)
-    function = handler
-    while isinstance(function, functools.partial):
-        function = function.func
-    for each in (function, type(function).__call__):
-        if inspect.iscoroutinefunction(each) or inspect.isasyncgenfunction(each) or inspect.isgeneratorfunction(each):
-            raise TypeError(f"handler: expected a function without 'async def' and 'yield'. {_SYNCHRONOUS}")
+    if any(inspect.isasyncgenfunction(each) or inspect.isgeneratorfunction(each) for each in _functions(handler)):
+        raise TypeError("handler: expected a function without 'yield'")
+    if not is_async and is_coroutine_function(handler):
+        raise TypeError(f"handler: expected a function without 'async def'. {_SYNCHRONOUS}")
+    if is_async and not (is_coroutine_function(handler) or is_coroutine_function(inspect.unwrap(handler))):
+        raise TypeError(
+            "handler: expected an 'async def' function, because any other would block the event loop. "
+            "To add arguments, use functools.partial."
+        )
     try:
         inspect.signature(handler, follow_wrapped=False).bind(None)
     except ValueError:  # Some built-in functions have no signature.
@@ -84,51 +96,116 @@ def validate(handler: Handler) -> None:
         raise TypeError(f"handler: expected a function that takes one argument, the job: {error}") from None
 
 
-def run(handler: Handler, job: Job) -> tuple[str | None, dict[str, int]]:
-    """Returns the error if the attempt has failed, and the amounts that it has used. Never raises."""
-    queue, message_id = job.queue, job.id
-    error = None
+def run(handler: Handler, job: Job) -> Outcome:
+    """Calls a handler, and logs its failure. Never raises."""
+    subject = f"Queue {job.queue}, message {job.id}"  # The handler can change the job.
     try:
         with _tracing.extracted(job.headers):
-            _await(handler(job))
-    except BaseException as failure:  # Also SystemExit: one message must not end a worker.
-        text = type(failure).__name__
-        with suppress(BaseException):
-            text += f": {failure}"
-        error = text[:_ERROR_BYTES_MAX].encode(errors="backslashreplace")[:_ERROR_BYTES_MAX].decode(errors="ignore")
-        with suppress(BaseException):
-            _LOG.warning(
-                "Queue %s: the handler failed for message %s, which counts as a failed attempt: %s",
-                queue,
-                message_id,
-                error,
-                exc_info=len(text) <= _LOGGED_CHARS_MAX,
-            )
+            _await(handler(job), may_block=True)
+    except BaseException as error:  # Also SystemExit: one message must not end a worker.
+        return _with_usage(subject, job, _failed(subject, job, error))
+    return _with_usage(subject, job, Outcome("ack"))
+
+
+async def run_async(handler: Handler, job: Job) -> Outcome:
+    """Like `run`. Raises only KeyboardInterrupt, which on an event loop is meant for the program."""
+    subject = f"Queue {job.queue}, message {job.id}"
     try:
-        return error, _used(job)
+        with _tracing.extracted(job.headers):
+            result = handler(job)
+            while inspect.isawaitable(result):
+                result = await result
+            _await(result, may_block=False)
+    except KeyboardInterrupt:
+        raise
+    except BaseException as error:
+        return _with_usage(subject, job, _failed(subject, job, error))
+    return _with_usage(subject, job, Outcome("ack"))
+
+
+def _failed(subject: str, job: Job, error: BaseException) -> Outcome:
+    try:
+        outcome = _outcome_of(error)
+    except BaseException as invalid:
+        outcome = Outcome("retry", error=invalid)
+    if outcome.duration > _VERDICT_TIME_MAX:
+        _warn("%s: the verdict is shortened from %s to the maximum of 7 days", subject, outcome.duration)
+        outcome.duration = _VERDICT_TIME_MAX
+    text = type(outcome.error).__name__
+    with suppress(BaseException):
+        text += f": {outcome.error}"
+    if job.stop_reason:
+        text = f"stopped ({job.stop_reason})" + ("" if isinstance(error, Stopped) else f": {text}")
+    outcome._text = text[:_ERROR_BYTES_MAX].encode(errors="backslashreplace")[:_ERROR_BYTES_MAX].decode(errors="ignore")
+    if outcome.verdict not in ("snooze", "pause"):
+        has_traceback = outcome.verdict != "retry_after" and len(text) <= _LOGGED_CHARS_MAX
+        _warn("%s: the handler failed: %s", subject, outcome._text, error=outcome.error if has_traceback else None)
+    return outcome
+
+
+def _outcome_of(error: Any) -> Outcome:
+    """Raises an error for an invalid verdict. Its constructor does not, because the handler might catch that."""
+    inner = error
+    # The tasks of an asyncio.TaskGroup may have raised verdicts, and nothing else.
+    while issubclass(type(inner), _GROUP) and all(isinstance(each, Verdict) for each in inner.exceptions[1:]):
+        inner = inner.exceptions[0]
+    if isinstance(inner, RetryAfter):
+        return Outcome("retry_after", _duration("RetryAfter", inner.delay), error=inner)
+    if isinstance(inner, Snooze):
+        return Outcome("snooze", _duration("Snooze", inner.delay), error=inner)
+    if isinstance(inner, Pause):
+        limit = _arguments.text("limit of Pause", inner.limit, bytes_max=_LIMIT_BYTES_MAX)
+        return Outcome("pause", _duration("Pause", inner.duration), limit, inner)
+    return Outcome("permanent", error=inner) if isinstance(inner, Permanent) else Outcome("retry", error=error)
+
+
+def _duration(name: str, value: object) -> timedelta:
+    if isinstance(value, str):
+        value = _parse_retry_after(name, value)
+    if isinstance(value, datetime):
+        value = _arguments.until(name, value)
+    return timedelta(milliseconds=_arguments.millis(name, value, -math.inf))
+
+
+def _parse_retry_after(name: str, header: str) -> float | datetime:
+    with suppress(ValueError):
+        return float(header)
+    with suppress(TypeError, ValueError):
+        time = parsedate_to_datetime(header)
+        return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
+    raise ValueError(f"{name}: expected a number of seconds or an HTTP date, but got {header!r:.100}")
+
+
+def _with_usage(subject: str, job: Job, outcome: Outcome) -> Outcome:
+    try:
+        outcome.used = _used(job)
     except BaseException as failure:  # The broker would reject it together with the acks of other jobs.
-        with suppress(BaseException):
-            _LOG.warning("Queue %s: the usage of message %s is not reported: %.1000s", queue, message_id, failure)
-        return error, {}
+        _warn("%s: the usage is not reported: %.1000s", subject, failure)
+    return outcome
 
 
-def _await(result: object) -> None:
+def _warn(text: str, *values: object, error: BaseException | None = None) -> None:
+    with suppress(BaseException):  # Printing an error runs code of the application.
+        _LOG.warning(text, *values, exc_info=error)
+
+
+def _await(result: object, *, may_block: bool) -> None:
     """Waits for work that a handler has passed to a pool. Raises an error if it has returned work that is not done."""
-    if isinstance(result, Future):
-        _await(result.result())
-    elif isinstance(result, AsyncResult):
-        _await(result.get())
+    if isinstance(result, (Future, AsyncResult)):
+        if not may_block:
+            raise TypeError("The async handler returned the future of a pool. It must await its work.")
+        _await(result.result() if isinstance(result, Future) else result.get(), may_block=True)
     elif isinstance(result, (list, tuple, set)):  # As from [pool.submit(...) for ...]. The job ends with the last one.
         failures = []
         for each in result:
             try:
-                if isinstance(each, (Future, AsyncResult, Coroutine, Thread, BaseProcess, Popen)):
-                    _await(each)
+                if isinstance(each, (Future, AsyncResult, Awaitable, Thread, BaseProcess, Popen, BaseException)):
+                    _await(each, may_block=may_block)
             except BaseException as failure:
                 failures.append(failure)
         if failures:
             raise failures[0]
-    elif isinstance(result, BaseException):
+    elif isinstance(result, BaseException) or (isinstance(result, type) and issubclass(result, BaseException)):
         raise result
     elif (isinstance(result, (Thread, BaseProcess)) and result.is_alive()) or (
         isinstance(result, Popen) and result.returncode is None
@@ -142,7 +219,8 @@ def _await(result: object) -> None:
     ):
         if isinstance(result, Coroutine):
             result.close()  # Otherwise, Python adds a warning of its own.
-        raise TypeError(f"The handler returned a {type(result).__name__} object, which has not run. {_SYNCHRONOUS}")
+        advice = _SYNCHRONOUS if may_block else "It must await its work."
+        raise TypeError(f"The handler returned a {type(result).__name__} object, which has not run. {advice}")
 
 
 def _used(job: Job) -> dict[str, int]:
@@ -151,5 +229,5 @@ def _used(job: Job) -> dict[str, int]:
     _arguments.text("all keys in job.used", "".join(used), bytes_max=_USED_BYTES_MAX)
     for key, amount in used.items():
         _arguments.text("key in job.used", key, required=True)
-        used[key] = _arguments.integer(f"job.used[{key!r}]", amount, 0, _USED_MAX)
+        used[key] = _arguments.integer(f"job.used[{key!r}]", amount, 0, AMOUNT_MAX)
     return used

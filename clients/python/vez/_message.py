@@ -2,60 +2,98 @@
 
 from __future__ import annotations
 
+import dataclasses
+import json
 import math
 from collections.abc import Mapping
-from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
+from typing import TypedDict
 
 from . import _arguments, _tracing
 from ._proto import service_pb2
 
+# The broker's limits.
 NAME_BYTES_MAX = 128
+AMOUNT_MAX = 1_000_000_000
 
 
-@dataclass(frozen=True)
+class MessageOptions(TypedDict, total=False):
+    """The keyword arguments of ``publish`` and ``send``. `Message` describes them."""
+
+    tenant: str
+    limits: Mapping[str, int] | None
+    headers: Mapping[str, str] | None
+    idempotency_key: str
+    delay: float | timedelta | None
+    at: datetime | None
+    ttl: float | timedelta | None
+    name: str
+    max_delay: float | timedelta | None
+
+
 class Message:
-    """A message to publish. It copies its payload and headers, so the caller may reuse them.
+    """A payload with its options, for ``publish_all``. It copies its arguments, so the caller may reuse them.
 
-    Durations are seconds or a ``timedelta``, up to ten years. Raises TypeError or ValueError for an invalid field.
+    Durations are seconds or a ``timedelta``, up to ten years. Raises TypeError or ValueError for an invalid argument.
 
-    Attributes:
-        payload: the content, which the broker never interprets.
-        headers: for example the tenant, from which the ``on_enqueue`` script of the queue derives the fairness key.
-        idempotency_key: at most 128 bytes; empty for none. If a message with the same key was accepted for the same
-            queue within the last 10 minutes, or is still there, the broker returns its ID and does not store this one.
-        delay: how long the message waits before it can be delivered. If it is 0 or negative, the message is due now.
-        ttl: for how long it can be delivered after that; 0 for ever. An expired message is removed.
-        name: for replacing and cancelling it, unique in the queue, at most 128 bytes. If a message with this name
-            waits, this one replaces it.
+    Args:
+        payload: bytes and strings are sent unchanged. Anything else is sent as JSON, with the header ``content-type``.
+            It may consist of dataclasses, dicts with string keys, lists, tuples, strings, finite numbers, booleans and
+            None. Other values are errors, because the worker would not get them back.
+        tenant: whose message it is, at most 128 bytes; empty for none. Tenants take turns, and can have limits.
+        limits: how much the message takes from shared limits that its queue lists, by name: at most 16 amounts from 1
+            to 1,000,000,000.
+        headers: strings that the worker gets with the payload.
+        idempotency_key: at most 128 bytes; empty for none. If the tenant has published a message with the same key
+            within the last 10 minutes, or it is still in the queue, the broker returns its ID and drops this one.
+        delay: how long the message waits before it can be delivered; 0 or less for now. By default, the queue decides.
+        at: instead of `delay`, when the message is due, with a time zone.
+        ttl: for how long it can be delivered after that; 0 for ever. By default, the queue decides.
+        name: for replacing and cancelling it, at most 128 bytes. If a message of the tenant with this name waits in
+            the queue, this one replaces it.
         max_delay: however often messages replace each other, the delay ends at the latest this long after the first of
-            them was accepted; 0 for no limit.
+            them was accepted. Unlimited by default.
     """
 
-    payload: bytes | bytearray | memoryview
-    headers: Mapping[str, str] = field(default_factory=dict)
-    idempotency_key: str = ""
-    delay: float | timedelta = 0
-    ttl: float | timedelta = 0
-    name: str = ""
-    max_delay: float | timedelta = 0
+    __slots__ = ("_at", "_fields", "_headers")
 
-    def __post_init__(self) -> None:
-        options = {
-            "idempotency_key": _arguments.text("idempotency_key", self.idempotency_key, bytes_max=NAME_BYTES_MAX),
-            "delay_ms": _millis("delay", self.delay, least=-math.inf),
-            "ttl_ms": _millis("ttl", self.ttl),
-            "name": _arguments.text("name", self.name, bytes_max=NAME_BYTES_MAX),
-            "max_delay_ms": _millis("max_delay", self.max_delay),
-        }
-        vars(self).update(  # The class is frozen.
-            payload=_payload(self.payload),
-            headers=_headers(self.headers),
-            _options={key: each for key, each in options.items() if each},  # As the protocol names them.
-        )
+    def __init__(
+        self,
+        payload: object,
+        *,
+        tenant: str = "",
+        limits: Mapping[str, int] | None = None,
+        headers: Mapping[str, str] | None = None,
+        idempotency_key: str = "",
+        delay: float | timedelta | None = None,
+        at: datetime | None = None,
+        ttl: float | timedelta | None = None,
+        name: str = "",
+        max_delay: float | timedelta | None = None,
+    ) -> None:
+        self._headers = {} if headers is None else _arguments.mapping("headers", headers)
+        for key, each in self._headers.items():
+            _arguments.text(f"headers[{key!r}]", each)
+        self._fields: dict[str, object] = {"payload": _payload(payload, self._headers)}
+        for field, text in (("tenant", tenant), ("idempotency_key", idempotency_key), ("name", name)):
+            if text != "":
+                self._fields[field] = _arguments.text(field, text, bytes_max=NAME_BYTES_MAX)
+        for field, duration, least in (("delay", delay, -math.inf), ("ttl", ttl, 0), ("max_delay", max_delay, 0)):
+            if duration is not None:  # Even 0 overrides the queue's setting.
+                self._fields[field + "_ms"] = _arguments.millis(field, duration, least)
+        if limits is not None:
+            self._fields["limits"] = {
+                key: _arguments.integer(f"limits[{key!r}]", amount, 1, AMOUNT_MAX)
+                for key, amount in _arguments.mapping("limits", limits).items()
+            }
+        if at is not None:
+            if delay is not None:
+                raise ValueError("at and delay: expected only one of them")
+            _arguments.until("at", at)
+        self._at = at
 
 
-@dataclass(frozen=True)
+@dataclasses.dataclass(frozen=True)
 class Published:
     """A message that the broker has accepted and made durable.
 
@@ -69,31 +107,45 @@ class Published:
     duplicate: bool
 
 
-def encode(message: Message | bytes | bytearray | memoryview) -> service_pb2.NewMessage:
-    if isinstance(message, Message):
-        # The headers are checked again, because the program can change them.
-        payload, headers, options = message.payload, _headers(message.headers), vars(message)["_options"]
-    else:
-        payload, headers, options = message, {}, {}
+def encode(payload: object, options: MessageOptions) -> service_pb2.NewMessage:
+    if isinstance(payload, Message) and options:
+        raise TypeError(f"{min(options)}: expected as an argument of vez.Message, because the payload is one")
+    message = payload if isinstance(payload, Message) else Message(payload, **options)
+    headers = dict(message._headers)
     _tracing.inject(headers)
-    return service_pb2.NewMessage(payload=_payload(payload), headers=headers, **options)
+    encoded = service_pb2.NewMessage(headers=headers, **message._fields)  # type: ignore[arg-type]
+    if message._at:
+        encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))
+    return encoded
 
 
-def _payload(value: object) -> bytes:
-    if not isinstance(value, (bytes, bytearray, memoryview)):
-        raise _arguments.wrong_type("payload", "bytes, such as text.encode() or json.dumps(x).encode()", value)
-    return bytes(value)
+def _payload(value: object, headers: dict[str, str]) -> bytes:
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return bytes(value)
+    if isinstance(value, str):
+        return _arguments.text("payload", value).encode()
+    if not any(key.lower() == "content-type" for key in headers):
+        headers["content-type"] = "application/json"
+    try:
+        return json.dumps(_plain("payload", value), ensure_ascii=False, separators=(",", ":")).encode()
+    except RecursionError:
+        raise ValueError("payload: it contains itself, or is nested too deeply") from None
 
 
-def _headers(value: object) -> dict[str, str]:
-    headers = _arguments.mapping("headers", value)
-    for key, each in headers.items():
-        _arguments.text(f"headers[{key!r}]", each)
-    return headers
-
-
-def _millis(name: str, value: object, least: float = 0) -> int:
-    """Rounds up, so that a message is never early."""
-    if type(value) is int and value == 0:  # The usual case, which is worth a shortcut.
-        return 0
-    return math.ceil(max(0, _arguments.seconds(name, value, least)) * 1_000)
+def _plain(path: str, value: object) -> object:
+    """Converts dataclasses, and rejects what json.dumps would change silently: other keys than strings, and NaN."""
+    if isinstance(value, str):
+        return _arguments.text(path, value)
+    if isinstance(value, float) and not math.isfinite(value):
+        raise ValueError(f"{path}: expected a finite number, but got {value}")
+    if value is None or isinstance(value, (int, float)):
+        return value
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return {
+            each.name: _plain(f"{path}.{each.name}", getattr(value, each.name)) for each in dataclasses.fields(value)
+        }
+    if isinstance(value, Mapping):
+        return {key: _plain(f"{path}[{key!r}]", each) for key, each in _arguments.mapping(path, value).items()}
+    if isinstance(value, (list, tuple)) and not hasattr(value, "_fields"):  # A named tuple would lose its names.
+        return [_plain(f"{path}[{index}]", each) for index, each in enumerate(value)]
+    raise _arguments.wrong_type(path, "a dataclass, dict, list, str, int, float, bool or None, for JSON", value)

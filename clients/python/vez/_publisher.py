@@ -13,9 +13,7 @@ from queue import SimpleQueue
 from typing import Callable
 from weakref import WeakValueDictionary
 
-import grpc
-
-from . import _errors, _process
+from . import _arguments, _errors, _process
 from ._connection import REJECTED, Backoff, Nodes, Stream
 from ._errors import OUTCOME_UNKNOWN, VezError
 from ._message import Published
@@ -122,8 +120,9 @@ class Publisher:
         """Whether a future's callback is calling. It must not wait for answers, because its thread delivers them."""
         return hasattr(self._thread, "is_own")
 
-    def send(self, queue: str, messages: list[service_pb2.NewMessage]) -> list[Outcome]:
+    def send(self, queue: str, messages: list[service_pb2.NewMessage], *, may_block: bool = True) -> list[Outcome]:
         """Hands messages to the outbox of their queue, and then waits while too many are unanswered."""
+        queue = _arguments.queue_name(queue)
         _process.claim()
         for message in messages:
             if self._is_idempotent and not message.idempotency_key:
@@ -147,7 +146,7 @@ class Publisher:
                 outbox.messages[each] = None
                 self._unanswered.add(each)
                 self._unanswered_bytes += each.size + _MESSAGE_BYTES
-            if added and self._unanswered_bytes > _UNANSWERED_BYTES and not self.is_in_callback:
+            if may_block and added and self._unanswered_bytes > _UNANSWERED_BYTES and not self.is_in_callback:
                 self._progress.wait_for(
                     lambda: self._unanswered_bytes <= _UNANSWERED_BYTES or added[-1] not in self._unanswered
                 )
@@ -230,7 +229,7 @@ class _Outbox:
             except VezError as error:
                 self._fail_all(error)
             except Exception as error:  # For example, gRPC cannot start a thread.
-                self._fail_all(VezError(grpc.StatusCode.INTERNAL, f"the client failed: {error!r}"))
+                self._fail_all(VezError("INTERNAL", f"the client failed: {error!r}"))
             if self._obstacle:
                 time.sleep(self._obstacle.retry_after or self._backoff.next())
         self._close_stream()
@@ -244,7 +243,7 @@ class _Outbox:
             first.is_unknown |= first.is_in_flight
             why = self._obstacle or "the broker does not answer"
             text = f"not confirmed within {self._publisher.timeout:g} s: {why}"
-            overdue.append((first, VezError(grpc.StatusCode.DEADLINE_EXCEEDED, text)))
+            overdue.append((first, VezError("DEADLINE_EXCEEDED", text)))
         if self._stream and overdue and overdue[0][0].is_in_flight and not (first and first.is_in_flight):
             self._stream.cancel()  # Nobody waits for its response, and later messages need a node that answers.
         return overdue
@@ -341,7 +340,7 @@ def _may_repeat(outgoing: _Outgoing, error: VezError) -> bool:
 
 def _too_large(size: int, size_max: int) -> VezError:
     return VezError(
-        grpc.StatusCode.INVALID_ARGUMENT,
+        "INVALID_ARGUMENT",
         f"Expected a message of at most {size_max} bytes with its headers, but got {size} (server.max_message_bytes)",
         "INVALID_ARGUMENT",
     )
@@ -349,7 +348,7 @@ def _too_large(size: int, size_max: int) -> VezError:
 
 def _unknown(why: str) -> VezError:
     return VezError(
-        grpc.StatusCode.UNAVAILABLE,
+        "UNAVAILABLE",
         f"outcome unknown, the broker may have accepted the message: {why}",
         OUTCOME_UNKNOWN,
     )

@@ -1,0 +1,150 @@
+"""The client for asyncio. The threaded client does its network I/O."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Iterable
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from typing import TYPE_CHECKING, Callable
+
+from . import _message
+from ._client import RUN_SECONDS, CancelResult, Client, encode_all
+from ._consumer import Consumer
+from ._endpoints import File
+from ._job import Job
+from ._message import MessageOptions, Published
+from ._proto import service_pb2
+from ._runners import Tasks
+from ._settings import LimitSettings, QueueSettings, TenantSettings
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class AsyncClient:
+    """A client for asyncio, with the arguments, behaviour and errors of :class:`vez.Client`. It never blocks the loop.
+
+    Close it with ``async with`` or `close` before the event loop ends. Cancelling a call does not undo it: a message
+    may still be published.
+    """
+
+    def __init__(
+        self,
+        address: str | None = None,
+        *,
+        api_key: str | None = None,
+        tls_ca: File | None = None,
+        tls_cert: File | None = None,
+        tls_key: File | None = None,
+        timeout: float | timedelta = 30,
+        shutdown_timeout: float | timedelta = 20,
+        idempotent: bool = False,
+    ) -> None:
+        self._client = Client(
+            address,
+            api_key=api_key,
+            tls_ca=tls_ca,
+            tls_cert=tls_cert,
+            tls_key=tls_key,
+            timeout=timeout,
+            shutdown_timeout=shutdown_timeout,
+            idempotent=idempotent,
+        )
+
+    async def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
+        """Creates a queue if it is missing, and declares its settings. See `Client.declare_queue`."""
+        await asyncio.to_thread(self._client.declare_queue, queue, **settings)
+
+    async def declare_tenant(self, queue: str, tenant: str, **settings: Unpack[TenantSettings]) -> None:
+        """Declares the settings of one tenant. See `Client.declare_tenant`."""
+        await asyncio.to_thread(self._client.declare_tenant, queue, tenant, **settings)
+
+    async def declare_limit(self, name: str, **settings: Unpack[LimitSettings]) -> None:
+        """Declares a shared limit. See `Client.declare_limit`."""
+        await asyncio.to_thread(self._client.declare_limit, name, **settings)
+
+    async def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Published:
+        """Publishes a message, and waits until it is durable. Concurrent calls share batches. See `Client.publish`."""
+        return (await self._publish(queue, [_message.encode(payload, options)]))[0]
+
+    async def publish_all(self, queue: str, messages: Iterable[object]) -> list[Published]:
+        """Publishes messages in batches, and waits until all are durable. See `Client.publish_all`."""
+        return await self._publish(queue, encode_all(messages))
+
+    async def cancel(self, queue: str, name: str, *, tenant: str = "") -> CancelResult:
+        """Cancels the message that was published with this name and tenant. See `Client.cancel`."""
+        return await asyncio.to_thread(self._client.cancel, queue, name, tenant=tenant)
+
+    async def cancel_all(self, queue: str, tenant: str) -> int:
+        """Cancels all messages of a tenant. See `Client.cancel_all`."""
+        return await asyncio.to_thread(self._client.cancel_all, queue, tenant)
+
+    async def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
+        """Tells a running job to stop. See `Client.stop_job`."""
+        await asyncio.to_thread(self._client.stop_job, queue, id, drop=drop)
+
+    def consume(
+        self, queue: str, handler: Callable[[Job], Awaitable[object]], *, concurrency: int = 1
+    ) -> AsyncConsumer:
+        """Runs an ``async def`` handler for each message, as a task on the running loop. See `Client.consume`.
+
+        The stop signal cancels the task. Returns at once. Raises RuntimeError if no event loop is running.
+        """
+        return AsyncConsumer(self._client._consume(queue, Tasks(handler), concurrency))
+
+    async def run(self) -> None:
+        """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. See `Client.run`.
+
+        Cancelling it has the same effect as a signal. If a web server handles the signals, use only `close`.
+        """
+        with self._client._running():
+            try:
+                while self._client._should_run():
+                    await asyncio.sleep(RUN_SECONDS)
+            finally:
+                await self.close()
+
+    async def close(self) -> None:
+        """Stops all consumers, waits for their running jobs, and closes the connections. See `Client.close`.
+
+        Cancelling it tells the running jobs to stop at once.
+        """
+        if self._client._is_in_handler:
+            return self._client.close()  # Does not wait.
+        thread = ThreadPoolExecutor(1)  # Handlers may occupy all threads of the loop's executor.
+        try:
+            await asyncio.shield(asyncio.wrap_future(thread.submit(self._client.close)))
+        except asyncio.CancelledError:
+            self._client._stop(timeout=0)
+            raise
+        finally:
+            thread.shutdown(wait=False)
+
+    async def __aenter__(self) -> AsyncClient:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def _publish(self, queue: str, messages: list[service_pb2.NewMessage]) -> list[Published]:
+        # The caller waits for its messages, which limits their number.
+        outcomes = self._client._publisher.send(queue, messages, may_block=False)
+        await asyncio.gather(*map(asyncio.wrap_future, outcomes), return_exceptions=True)
+        return [each.result() for each in outcomes]
+
+
+class AsyncConsumer:
+    """A running consumer of one queue, created by :meth:`vez.AsyncClient.consume`."""
+
+    def __init__(self, consumer: Consumer) -> None:
+        self._consumer = consumer
+
+    def stop(self, timeout: float | timedelta | None = None) -> None:
+        """Starts no further jobs, and returns at once. See `Consumer.stop`."""
+        self._consumer.stop(timeout)
+
+    async def wait(self) -> None:
+        """Waits until the consumer has ended. See `Consumer.wait`."""
+        self._consumer._before_waiting()
+        await asyncio.wrap_future(self._consumer._ended)

@@ -1,0 +1,181 @@
+"""Helps to test applications: `run` calls a handler without a broker, and `broker` starts a real one."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import subprocess
+import threading
+import time
+import urllib.error
+import urllib.request
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from typing import TYPE_CHECKING, Any
+
+from . import _handler, _message
+from ._async import AsyncClient
+from ._client import Client
+from ._handler import Handler, Outcome
+from ._job import Job, StopReason, StopSignal
+from ._message import MessageOptions
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+__all__ = ["Broker", "Outcome", "broker", "job", "run", "run_async"]
+
+_START_SECONDS = 60
+_DRAIN_SECONDS = 60
+
+
+def job(
+    payload: object,
+    *,
+    attempts: int = 0,
+    is_last_attempt: bool = False,
+    stop_reason: StopReason | None = None,
+    **options: Unpack[MessageOptions],
+) -> Job:
+    """Returns the job that a handler would get. The payload, the options and the errors are as for ``publish``.
+
+    With a `stop_reason`, the job has already been told to stop. To tell it later, call ``job.stop.set()``.
+    """
+    message = _message.encode(payload, options)
+    return Job(
+        id=str(uuid.uuid4()),
+        queue="test",
+        tenant=message.tenant or "default",
+        payload=message.payload,
+        headers=dict(message.headers),
+        attempts=attempts,
+        is_last_attempt=is_last_attempt,
+        published_at=datetime.now(timezone.utc),
+        used={},
+        _signal=StopSignal(stop_reason),
+    )
+
+
+def run(handler: Handler, payload: object, **options: Unpack[MessageOptions]) -> Outcome:
+    """Calls a handler as a worker does, without a broker. What the handler raises is in the outcome.
+
+    The payload and the options are as for ``publish``; or pass the result of `job` alone. An ``async def`` handler runs
+    on a new event loop: in an async test, use `run_async`.
+    """
+    if _handler.is_coroutine_function(handler):
+        return asyncio.run(run_async(handler, payload, **options))
+    _handler.validate(handler, is_async=False)
+    return _handler.run(handler, _job(payload, options))
+
+
+async def run_async(handler: Handler, payload: object, **options: Unpack[MessageOptions]) -> Outcome:
+    """Like `run`, for an ``async def`` handler on the running event loop."""
+    _handler.validate(handler, is_async=True)
+    return await _handler.run_async(handler, _job(payload, options))
+
+
+def _job(payload: object, options: MessageOptions) -> Job:
+    return payload if isinstance(payload, Job) and not options else job(payload, **options)
+
+
+@contextmanager
+def broker(*arguments: str) -> Iterator[Broker]:
+    """Runs an empty broker on free ports during a ``with`` block. It starts in about a second.
+
+    The command is the environment variable ``VEZ``, or else ``vez`` on the PATH. The arguments go to ``vez server
+    --temporary``. Raises RuntimeError if the command is missing, or if the broker does not start within a minute.
+    """
+    command = os.environ.get("VEZ") or "vez"
+    try:
+        process = subprocess.Popen([command, "server", "--temporary", *arguments], stdout=subprocess.PIPE, text=True)
+    except OSError as error:
+        raise RuntimeError(
+            f"Cannot start a broker: {error}. Install Vez as described in its docs/installation.md, or set the "
+            "variable VEZ to the script vez in its source tree."
+        ) from None
+    with process:
+        timer = threading.Timer(_START_SECONDS, process.kill)
+        try:
+            timer.start()
+            printed = {}
+            for line in process.stdout or ():
+                name, _, printed[name] = line.strip().partition(": ")
+                if name == "console":
+                    break
+            else:
+                raise RuntimeError(f"{command} did not start a broker. Its standard error has the reason.")
+            timer.cancel()
+            with Client(printed["address"], api_key="") as client:
+                yield Broker(printed["address"], printed["console"], client)
+        finally:
+            timer.cancel()
+            process.terminate()
+
+
+@dataclass(frozen=True)
+class Broker:
+    """A temporary broker, from `broker` or from the pytest fixture ``vez_broker``.
+
+    Attributes:
+        address: the address for clients.
+        console: the URL of the web console and the JSON API.
+        client: a client of this broker.
+    """
+
+    address: str
+    console: str
+    client: Client
+
+    def drain(self, queue: str, handler: Handler) -> int:
+        """Processes the jobs of a queue one after the other until none can start now, and returns their number.
+
+        It does not wait for delays, retries, rates or pauses. An ``async def`` handler runs on a new event loop: in an
+        async test, use `drain_async`. Raises RuntimeError if the queue does not exist, or has work after a minute.
+        """
+        if _handler.is_coroutine_function(handler):
+            return asyncio.run(self.drain_async(queue, handler))
+        _handler.validate(handler, is_async=False)
+        jobs = []
+
+        def count(job: Job) -> object:
+            jobs.append(job.id)
+            return handler(job)
+
+        with Client(self.address, api_key="", shutdown_timeout=1) as client:
+            client.consume(queue, count)
+            self._await_idle(queue)
+        return len(jobs)
+
+    async def drain_async(self, queue: str, handler: Handler) -> int:
+        """Like `drain`, for an ``async def`` handler on the running event loop."""
+        _handler.validate(handler, is_async=True)
+        jobs = []
+
+        async def count(job: Job) -> object:
+            jobs.append(job.id)
+            return handler(job)  # The worker awaits it.
+
+        async with AsyncClient(self.address, api_key="", shutdown_timeout=1) as client:
+            client.consume(queue, count)
+            await asyncio.to_thread(self._await_idle, queue)
+        return len(jobs)
+
+    def _await_idle(self, queue: str) -> None:
+        deadline = time.monotonic() + _DRAIN_SECONDS
+        while int(self._explain(queue).get("workersWanted", 0)):
+            if time.monotonic() > deadline:
+                raise RuntimeError(f"The queue {queue} still has work after {_DRAIN_SECONDS} s")
+            time.sleep(0.01)
+
+    def _explain(self, queue: str) -> Any:
+        body, headers = json.dumps({"queue": queue}).encode(), {"Content-Type": "application/json"}
+        request = urllib.request.Request(self.console + "/api/vez.v1.VezAdmin/Explain", body, headers)
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as response:
+                return json.load(response)
+        except urllib.error.HTTPError as error:
+            raise RuntimeError(f"Cannot drain the queue {queue}: {error.read().decode()}") from None
