@@ -88,9 +88,9 @@ final class FirstQueue {
 
   private void use() {
     run("queue", "create", "orders", "--on-enqueue", SCRIPT);
-    run("enqueue", "orders", "first", "--header", "tenant=acme");
-    run("enqueue", "orders", "second", "--header", "tenant=acme");
-    run("enqueue", "orders", "third", "--header", "tenant=zenith");
+    run("publish", "orders", "first", "--header", "tenant=acme");
+    run("publish", "orders", "second", "--header", "tenant=acme");
+    run("publish", "orders", "third", "--header", "tenant=zenith");
     assertThat(run("consume", "orders", "--count", "3"))
         .containsSubsequence("first", "third", "second");
   }

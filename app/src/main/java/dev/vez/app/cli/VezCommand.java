@@ -9,13 +9,16 @@ import dev.vez.app.cli.definitions.ExportCommand;
 import dev.vez.app.cli.definitions.ImportCommand;
 import dev.vez.app.cli.queue.CancelCommand;
 import dev.vez.app.cli.queue.ConsumeCommand;
-import dev.vez.app.cli.queue.EnqueueCommand;
 import dev.vez.app.cli.queue.ExplainCommand;
+import dev.vez.app.cli.queue.PublishCommand;
 import dev.vez.app.cli.queue.QueueCommand;
 import dev.vez.app.cli.queue.RedriveCommand;
 import dev.vez.app.cli.queue.StopCommand;
 import dev.vez.app.cli.queue.TopCommand;
 import dev.vez.app.cli.script.ScriptCommand;
+import dev.vez.app.cli.settings.LimitCommand;
+import dev.vez.app.cli.settings.TargetCommand;
+import dev.vez.app.cli.settings.TenantCommand;
 import dev.vez.app.cli.store.StoreCommand;
 import dev.vez.app.cli.support.BrokerOptions;
 import dev.vez.app.cli.support.CommandFailure;
@@ -63,10 +66,10 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  vez demo",
       "  vez server --data-dir data",
-      "  vez queue create orders",
-      "  vez enqueue orders hello --header tenant=acme",
+      "  vez queue create orders --tenant-concurrency 3",
+      "  vez publish orders hello --tenant acme",
       "  vez consume orders --count 1",
-      "  vez config set throttle.provider:slow 10,20",
+      "  vez tenant set orders acme --weight 5",
       "",
       "\"vez help COMMAND\" or \"vez COMMAND --help\" shows the options of a command."
     })
@@ -77,12 +80,14 @@ public final class VezCommand implements Runnable {
           DemoCommand.class,
           ServerCommand.class,
           QueueCommand.class,
+          TenantCommand.class,
+          LimitCommand.class,
           ConfigCommand.class,
           ContextCommand.class,
           AuthCommand.class,
           ClusterCommand.class,
           CertCommand.class,
-          EnqueueCommand.class,
+          PublishCommand.class,
           CancelCommand.class,
           StopCommand.class,
           RedriveCommand.class,
@@ -204,17 +209,20 @@ public final class VezCommand implements Runnable {
     BrokerOptions broker = new BrokerOptions(environment);
     CommandLine line = new CommandLine(new VezCommand(broker), new Factory(broker));
     commands.forEach(line::addSubcommand);
-    showOwnOptionsFirst(line);
+    complete(line);
     return line;
   }
 
   /**
-   * Keeps options in the order of declaration. Sorted by name, the options of the command itself
-   * would be scattered among the connection options.
+   * Adds the options for settings, and keeps options in the order of declaration. Sorted by name,
+   * the options of the command itself would be scattered among the connection options.
    */
-  private static void showOwnOptionsFirst(CommandLine line) {
+  private static void complete(CommandLine line) {
+    if (line.getCommand() instanceof TargetCommand command) {
+      command.complete(line.getCommandSpec());
+    }
     line.getCommandSpec().usageMessage().sortOptions(false).sortSynopsis(false);
-    line.getSubcommands().values().forEach(VezCommand::showOwnOptionsFirst);
+    line.getSubcommands().values().forEach(VezCommand::complete);
   }
 
   /** Prints the help if no command is given. */

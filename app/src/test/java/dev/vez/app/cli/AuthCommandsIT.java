@@ -80,7 +80,7 @@ class AuthCommandsIT {
       String id = key.group(1);
       assertThat(run("auth", "list"))
           .matches(
-              "KEY_ID +NAME +CREATED_AT_MS +EXPIRES_AT_MS +SUPERADMIN\\n"
+              "KEY_ID +NAME +CREATED_AT_MS +EXPIRES_AT_MS +SUPERADMIN +TENANT\\n"
                   + id
                   + " +billing +\\d+ +never +no\\n");
       assertThat(run("auth", "create", "--name", "x", "--superadmin", "--perm", "produce:orders"))
@@ -91,10 +91,10 @@ class AuthCommandsIT {
           .isEqualTo("Key ID : " + id + "\nPermissions:\n  produce:orders\n");
 
       environment.put("VEZ_API_KEY", key.group(2));
-      assertThat(run("enqueue", "orders", "hello")).matches("\\S{36}\\n");
+      assertThat(run("publish", "orders", "hello")).matches("\\S{36}\\n");
       assertThat(run("queue", "create", "other")).contains("admin permission");
       assertThat(run("config", "list")).contains("admin permission");
-      assertThat(run("enqueue", "other", "hello"))
+      assertThat(run("publish", "other", "hello"))
           .contains("no produce permission for queue \"other\"", "grant it produce:other");
       assertThat(run("consume", "orders", "--count", "1")).contains("no consume permission");
 
@@ -109,8 +109,30 @@ class AuthCommandsIT {
       assertThat(run("auth", "revoke", id)).isEqualTo("Revoked API key " + id + "\n");
       assertThat(run("auth", "revoke", id)).contains("does not exist");
       environment.put("VEZ_API_KEY", key.group(2));
-      assertThat(run("enqueue", "orders", "hello")).contains("unknown, revoked or expired");
+      assertThat(run("publish", "orders", "hello")).contains("unknown, revoked or expired");
       assertNowhere(ROOT, key.group(2));
+    }
+  }
+
+  @Test
+  void shouldBindAKeyToATenant() {
+    try (VezServer server = start("VEZ_BOOTSTRAP_APIKEY", ROOT)) {
+      environment.put("VEZ_ADDR", "http://127.0.0.1:" + server.port());
+      environment.put("VEZ_API_KEY", ROOT);
+      run("queue", "create", "orders");
+      assertThat(run("auth", "create", "--name", "a", "--tenant", "acme", "--perm", "view:orders"))
+          .contains("can only have produce");
+      String created =
+          run("auth", "create", "--name", "a", "--tenant", "acme", "--perm", "produce:orders");
+      String token =
+          Pattern.compile("vez_\\S+").matcher(created).results().toList().getFirst().group();
+
+      run("publish", "orders", "hello", "--api-key", token);
+
+      assertThat(run("publish", "orders", "hello", "--tenant", "zenith", "--api-key", token))
+          .startsWith("Error: ");
+      assertThat(run("consume", "orders", "--count", "1")).contains("tenant=acme");
+      assertThat(run("auth", "list").lines()).hasSize(2).last().asString().endsWith(" acme");
     }
   }
 
@@ -158,13 +180,13 @@ class AuthCommandsIT {
           .contains("Token      : vez_", "outside the scope");
 
       environment.put("VEZ_API_KEY", ROOT);
-      run("enqueue", "a.b", "hello");
-      run("enqueue", "b", "hello");
+      run("publish", "a.b", "hello");
+      run("publish", "b", "hello");
       assertThat(run("queue", "inspect", "a.b")).contains("nilpublic");
       assertThat(run("queue", "inspect", "b")).contains("confidentialpublic");
       Conditions.await(() -> isFilled(audit));
       assertThat(Files.readString(audit))
-          .contains("\"event\":\"CreateQueue\"", "\"target\":\"a.b\"", "SHA-256")
+          .contains("\"event\":\"Declare\"", "\"target\":\"a.b\"", "SHA-256")
           .contains("token.provider: unset -> 12 characters")
           .doesNotContain("confidential", "fairness_key", token, ROOT);
     }
@@ -178,20 +200,20 @@ class AuthCommandsIT {
       run("config", "set", "token.provider", "confidential");
       run("config", "set", "shared.name", "public");
       run("queue", "create", "a.b");
-      run("enqueue", "a.b", "hello");
+      run("publish", "a.b", "hello");
       String token = createAdmin("a.*");
 
       environment.put("VEZ_API_KEY", token);
-      assertThat(run("queue", "update", "a.b", "--on-enqueue", READING, "--dry-run"))
+      assertThat(run("queue", "set", "a.b", "--on-enqueue", READING, "--dry-run"))
           .contains("default -> nilpublic");
-      assertThat(run("queue", "update", "a.b", "--on-enqueue", READING)).startsWith("Updated");
+      assertThat(run("queue", "set", "a.b", "--on-enqueue", READING)).startsWith("Updated");
 
       environment.put("VEZ_API_KEY", ROOT);
       // Changes nothing about who wrote the script.
-      run("queue", "update", "a.b", "--visibility-timeout", "1000");
-      run("enqueue", "a.b", "hello");
+      run("queue", "set", "a.b", "--visibility-timeout", "1s");
+      run("publish", "a.b", "hello");
       assertThat(run("queue", "inspect", "a.b")).contains("nilpublic");
-      assertThat(run("queue", "update", "a.b", "--on-enqueue", READING, "--dry-run"))
+      assertThat(run("queue", "set", "a.b", "--on-enqueue", READING, "--dry-run"))
           .contains("default -> confidentialpublic");
     }
   }

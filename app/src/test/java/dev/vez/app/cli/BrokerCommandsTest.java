@@ -5,34 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.fila.v1.CreateQueueRequest;
-import dev.vez.protos.fila.v1.DeleteQueueRequest;
-import dev.vez.protos.fila.v1.GetStatsRequest;
-import dev.vez.protos.fila.v1.GetStatsResponse;
-import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.PerFairnessKeyStats;
-import dev.vez.protos.fila.v1.PerThrottleKeyStats;
-import dev.vez.protos.fila.v1.QueueConfig;
-import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeleteQueueRequest;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
-import dev.vez.protos.vez.v1.GetQueueResponse;
 import dev.vez.protos.vez.v1.LimitStatus;
+import dev.vez.protos.vez.v1.Limits;
+import dev.vez.protos.vez.v1.ListQueuesResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
 import dev.vez.protos.vez.v1.PreviewScriptResponse;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
+import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.QueueState;
 import dev.vez.protos.vez.v1.RedriveRequest;
@@ -41,11 +36,13 @@ import dev.vez.protos.vez.v1.RekeyProgress;
 import dev.vez.protos.vez.v1.Scheduling;
 import dev.vez.protos.vez.v1.ScriptPreview;
 import dev.vez.protos.vez.v1.ScriptState;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.StopJobRequest;
+import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.TenantStatus;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
 import dev.vez.protos.vez.v1.WaitReason;
 import dev.vez.protos.vez.v1.WaitingTenants;
 import dev.vez.protos.vez.v1.Worker;
@@ -85,6 +82,8 @@ final class BrokerCommandsTest {
           .setMessage("no such lease")
           .build();
 
+  private static final Target ORDERS = Target.newBuilder().setQueue("orders").build();
+
   private final CannedBroker broker = new CannedBroker();
 
   @TempDir private Path folder;
@@ -95,42 +94,69 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldCreateAQueue() {
+  void shouldCreateAQueueWithoutReplacingItsDeclaration() {
     assertThat(vez("queue", "create", "orders")).isEqualTo(printed("Created queue \"orders\"\n"));
 
     assertThat(broker.requests)
-        .containsExactly(
-            CreateQueueRequest.newBuilder()
-                .setName("orders")
-                .setConfig(QueueConfig.getDefaultInstance())
-                .build());
+        .containsExactly(DeclareRequest.newBuilder().setTarget(ORDERS).build());
   }
 
   @Test
-  void shouldCreateAQueueWithScriptsAndTimeout() throws IOException {
+  void shouldDeclareSettingsOfEveryType() throws IOException {
     Path script = Files.writeString(folder.resolve("key.lua"), "from a file\n");
 
     vez(
-        "queue",
-        "create",
-        "orders",
-        "--on-enqueue",
-        "@" + script,
-        "--on-failure",
-        "inline",
-        "--visibility-timeout",
-        "1500");
+        ("queue create orders --on-failure inline --visibility-timeout 1500ms --keep-order"
+                + " --require-tenant=false --fair-by time --shared-limits llm,customer:{tenant}"
+                + " --tenant-concurrency 3 --tenant-rate 30/m --tenant-backlog 5000000000"
+                + (" --on-enqueue @" + script))
+            .split(" "));
 
     assertThat(broker.requests)
         .containsExactly(
-            CreateQueueRequest.newBuilder()
-                .setName("orders")
-                .setConfig(
-                    QueueConfig.newBuilder()
-                        .setOnEnqueueScript("from a file\n")
-                        .setOnFailureScript("inline")
-                        .setVisibilityTimeoutMs(1_500))
+            DeclareRequest.newBuilder()
+                .setTarget(ORDERS)
+                .setSettings(
+                    Settings.newBuilder()
+                        .setOnEnqueue("from a file\n")
+                        .setOnFailure("inline")
+                        .setVisibilityTimeoutMs(1_500)
+                        .setKeepOrder(true)
+                        .setRequireTenant(false)
+                        .setFairBy("time")
+                        .addAllSharedLimits(List.of("llm", "customer:{tenant}"))
+                        .setPerTenant(
+                            Limits.newBuilder()
+                                .setConcurrency(3)
+                                .setRate(0.5)
+                                .setBacklog(5_000_000_000L)))
                 .build());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "queue set q --visibility-timeout 5000 | expected a number and a unit",
+        "queue set q --visibility-timeout 5ms  | expected a duration from 1s to 12h, but got 5ms",
+        "queue set q --max-attempts many       | expected a whole number from 0 to 999999, but got many",
+        "queue set q --max-attempts 4294967297 | expected a whole number from 0 to 999999",
+        "queue set q --fair-by size            | expected \"messages\" or \"time\", but got size",
+        "queue set q --keep-order yes          | expected true or false, but got yes",
+        "queue set q --shared-limits a,,b      | expected up to 16 different names",
+        "tenant set q acme --weight 0          | expected a whole number from 1 to",
+        "limit set llm --rate 5/week           | expected 0, or a number from 0.000001 to",
+        "limit set llm --rate 0.01/d           | expected 0, or a number from 0.000001 to",
+        "limit set llm --burst 5/s             | expected 0, or a number from 0.000001 to",
+      })
+  void shouldNameTheOptionAndTheExpectedValue(String line, String problem) {
+    String[] words = line.split(" ", -1);
+
+    Invocation run = vez(words);
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).startsWith("Error: " + words[words.length - 2] + ": " + problem);
+    assertThat(broker.requests).isEmpty();
   }
 
   @Test
@@ -167,8 +193,8 @@ final class BrokerCommandsTest {
     String help = vez("queue", "create", "--help").out();
 
     assertThat(help.lines().map(String::strip).filter(line -> line.startsWith("--")))
-        .extracting(line -> line.replaceFirst("[= ].*", ""))
-        .startsWith("--on-enqueue", "--on-failure", "--visibility-timeout", "--addr");
+        .extracting(line -> line.replaceFirst("[\\[= ].*", ""))
+        .containsSubsequence("--visibility-timeout", "--on-enqueue", "--paused", "--addr");
   }
 
   @ParameterizedTest
@@ -176,11 +202,11 @@ final class BrokerCommandsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "enqeue | Unknown command 'enqeue'; did you mean enqueue?",
+        "publsh | Unknown command 'publsh'; did you mean publish?",
         "queue lst | Unknown command 'lst'; did you mean list?",
         "redrive orders.dlq --cuont 1 | Unknown option '--cuont'; did you mean --count?",
         "server --port 6000 | Unknown option '--port'",
-        "enqueue orders hello world | Unexpected argument 'world'; quote text that contains spaces",
+        "publish orders hello world | Unexpected argument 'world'; quote text that contains spaces",
       })
   void shouldSayWhatMayHaveBeenMeant(String line, String text) {
     Invocation run = Invocation.of(line.split(" "));
@@ -209,7 +235,7 @@ final class BrokerCommandsTest {
 
   @Test
   void shouldNotTakeAValueForACallForHelp() {
-    assertThat(vez("enqueue", "orders", "help").out()).isEqualTo("id-1\n");
+    assertThat(vez("publish", "orders", "help").out()).isEqualTo("id-1\n");
     assertThat(Invocation.in(Map.of("VEZ_ADDR", broker.address()), "config", "get", "help").code())
         .isZero();
   }
@@ -244,8 +270,8 @@ final class BrokerCommandsTest {
 
   @Test
   void shouldSayAsJsonWhatItHasDone() {
-    assertThat(vez("queue", "create", "orders", "--output", "json"))
-        .isEqualTo(printed("{\"queue_id\":\"orders\"}\n"));
+    assertThat(vez("queue", "create", "orders", "--output", "json").out())
+        .startsWith("{\"hidden\":[]");
     assertThat(vez("queue", "delete", "orders", "--yes", "--output", "json"))
         .isEqualTo(printed("{}\n"));
     assertThat(vez("redrive", "orders.dlq", "--output", "json"))
@@ -274,106 +300,44 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldListQueuesOfANodeAlone() {
+  void shouldListQueues() {
     broker.queues =
         ListQueuesResponse.newBuilder()
-            .addQueues(QueueInfo.newBuilder().setName("orders").setDepth(12).setInFlight(3))
-            .addQueues(QueueInfo.newBuilder().setName("orders.dlq").setActiveConsumers(2))
+            .addQueues(
+                QueueInfo.newBuilder()
+                    .setName("orders")
+                    .setPending(12)
+                    .setRunning(3)
+                    .setScheduled(4))
+            .addQueues(QueueInfo.newBuilder().setName("orders.dlq").setWorkers(2))
             .build();
 
     assertThat(vez("queue", "list"))
         .isEqualTo(
             printed(
                 """
-                NAME           DEPTH  IN_FLIGHT  CONSUMERS
-                orders            12          3          0
-                orders.dlq         0          0          2
+                NAME        PENDING  RUNNING  SCHEDULED  WORKERS
+                orders           12        3          4        0
+                orders.dlq        0        0          0        2
                 """));
-    assertThat(vez("queue", "list", "--output", "json"))
-        .isEqualTo(
-            printed(
-                "{\"queues\":[{\"name\":\"orders\",\"depth\":\"12\",\"in_flight\":\"3\",\"active_consumers\":0,\"leader_node_id\":\"0\"},{\"name\":\"orders.dlq\",\"depth\":\"0\",\"in_flight\":\"0\",\"active_consumers\":2,\"leader_node_id\":\"0\"}],\"cluster_node_count\":0}\n"));
+    assertThat(vez("queue", "list", "--output", "json").out())
+        .startsWith("{\"queues\":[{\"name\":\"orders\",\"pending\":\"12\",");
   }
 
   @Test
-  void shouldListQueuesOfACluster() {
+  void shouldInspectAQueueAsJson() {
+    broker.settings = SettingsView.newBuilder().setTarget(ORDERS).build();
     broker.queues =
         ListQueuesResponse.newBuilder()
-            .addQueues(QueueInfo.newBuilder().setName("orders").setLeaderNodeId(2))
-            .setClusterNodeCount(3)
+            .addQueues(QueueInfo.newBuilder().setName("orders"))
+            .addQueues(QueueInfo.newBuilder().setName("other"))
             .build();
 
-    assertThat(vez("queue", "list"))
-        .isEqualTo(
-            printed(
-                """
-                NAME       DEPTH  IN_FLIGHT  CONSUMERS  LEADER
-                orders         0          0          0       2
-                Cluster nodes: 3
-                """));
-  }
-
-  @Test
-  void shouldInspectAQueue() {
-    broker.stats =
-        GetStatsResponse.newBuilder()
-            .setDepth(5)
-            .setInFlight(2)
-            .setActiveFairnessKeys(1)
-            .setActiveConsumers(1)
-            .setQuantum(1)
-            .setLeaderNodeId(3)
-            .setReplicationCount(3)
-            .addPerKeyStats(
-                PerFairnessKeyStats.newBuilder().setKey("acme").setPendingCount(3).setWeight(1))
-            .addPerThrottleStats(
-                PerThrottleKeyStats.newBuilder()
-                    .setKey("provider:slow")
-                    .setTokens(0.4)
-                    .setRatePerSecond(1)
-                    .setBurst(1))
-            .build();
-
-    broker.queue = GetQueueResponse.newBuilder().setVisibilityTimeoutMs(30_000).build();
-    broker.explanation =
-        ExplainResponse.newBuilder()
-            .addTenants(
-                TenantStatus.newBuilder()
-                    .setTenant("acme")
-                    .setRunning(2)
-                    .setReason(WaitReason.WAIT_REASON_TENANT_CONCURRENCY))
-            .build();
-
-    assertThat(vez("queue", "inspect", "orders"))
-        .isEqualTo(
-            printed(
-                """
-                Queue: orders
-                  Depth:                5
-                  In-flight:            2
-                  Active fairness keys: 1
-                  Active consumers:     1
-                  Quantum:              1
-                  Raft leader:          node 3
-                  Replicas:             3
-                  Visibility timeout:   30000 ms
-
-                  KEY      PENDING   IN-FLIGHT   DEFICIT   WEIGHT            WAITING FOR
-                  acme           3           2         0        1  its concurrency limit
-
-                  KEY              TOKENS    RATE/S     BURST
-                  provider:slow       0.4       1.0       1.0
-                """));
     assertThat(vez("queue", "inspect", "orders", "--output", "json").out().lines())
         .satisfiesExactly(
-            stats -> assertThat(stats).startsWith("{\"depth\":\"5\",\"in_flight\":\"2\","),
-            queue ->
-                assertThat(queue)
-                    .startsWith("{\"on_enqueue_script\":\"\"")
-                    .endsWith("\"scripts\":[]}"),
-            settings -> assertThat(settings).startsWith("{\"entries\":[]"),
-            keys -> assertThat(keys).contains("\"tenants\":[{\"tenant\":\"acme\""));
-    assertThat(broker.requests).contains(GetStatsRequest.newBuilder().setQueue("orders").build());
+            counts -> assertThat(counts).startsWith("{\"name\":\"orders\","),
+            settings -> assertThat(settings).startsWith("{\"target\":"),
+            tenants -> assertThat(tenants).contains("\"tenants\":[]"));
   }
 
   @Test
@@ -449,23 +413,20 @@ final class BrokerCommandsTest {
   void shouldChangeOnlyWhatIsGiven() throws IOException {
     Path script = Files.writeString(folder.resolve("key.lua"), "from a file\n");
 
-    assertThat(vez("queue", "update", "orders", "--on-enqueue", "@" + script))
+    assertThat(vez("queue", "set", "orders", "--on-enqueue", "@" + script))
         .isEqualTo(printed("Updated queue \"orders\"\n"));
-    vez("queue", "update", "orders", "--on-failure", "", "--max-attempts", "0");
+    vez("queue", "set", "orders", "--on-failure", "", "--max-attempts", "0");
 
     assertThat(broker.requests)
         .containsExactly(
-            UpdateQueueRequest.newBuilder()
-                .setQueue("orders")
-                .setOnEnqueueScript("from a file\n")
+            override(ORDERS)
+                .setSettings(Settings.newBuilder().setOnEnqueue("from a file\n"))
                 .build(),
-            UpdateQueueRequest.newBuilder()
-                .setQueue("orders")
-                .setOnFailureScript("")
-                .setMaxAttempts(0)
+            override(ORDERS)
+                .setSettings(Settings.newBuilder().setOnFailure("").setMaxAttempts(0))
                 .build());
-    assertThat(vez("queue", "update", "orders").err()).contains("what to change");
-    assertThat(vez("queue", "update", "orders", "--max-per-consumer", "0").code()).isEqualTo(2);
+    assertThat(vez("queue", "set", "orders").err()).contains("what to change");
+    assertThat(vez("queue", "set", "orders", "--max-per-consumer", "0").code()).isEqualTo(2);
   }
 
   @Test
@@ -479,16 +440,16 @@ final class BrokerCommandsTest {
             .addFailures(RekeyFailure.newBuilder().setMessageId("id-7").setReason("no tenant"))
             .build();
 
-    assertThat(vez("queue", "update", "orders", "--rekey"))
+    assertThat(vez("queue", "set", "orders", "--rekey"))
         .isEqualTo(
             printed(
                 """
-                Updated queue "orders": 12 messages have new keys
-                The script failed for 1 messages, which keep their keys:
+                Updated queue "orders": 12 messages have changed
+                The script failed for 1 messages, which are unchanged:
                   id-7  no tenant
                 """));
     broker.rekey = broker.rekey.toBuilder().setId("2.0").build();
-    assertThat(vez("queue", "update", "orders", "--rekey").err()).contains("has replaced this one");
+    assertThat(vez("queue", "set", "orders", "--rekey").err()).contains("has replaced this one");
   }
 
   @Test
@@ -515,7 +476,7 @@ final class BrokerCommandsTest {
             .setDepth(3_010)
             .build();
 
-    assertThat(vez("queue", "update", "orders", "--on-enqueue", "source", "--dry-run"))
+    assertThat(vez("queue", "set", "orders", "--on-enqueue", "source", "--dry-run"))
         .isEqualTo(
             printed(
                 """
@@ -527,16 +488,15 @@ final class BrokerCommandsTest {
                 """));
     assertThat(broker.requests)
         .containsExactly(
-            UpdateQueueRequest.newBuilder()
-                .setQueue("orders")
-                .setOnEnqueueScript("source")
+            override(ORDERS)
+                .setSettings(Settings.newBuilder().setOnEnqueue("source"))
                 .setDryRun(true)
                 .build(),
             PreviewScriptRequest.newBuilder()
                 .setQueue("orders")
                 .setOnEnqueueScript("source")
                 .build());
-    assertThat(vez("queue", "update", "orders", "--dry-run").code()).isEqualTo(2);
+    assertThat(vez("queue", "set", "orders", "--dry-run").code()).isEqualTo(2);
   }
 
   @Test
@@ -729,25 +689,28 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldPauseAndResumeQueuesAndKeys() {
-    assertThat(vez("queue", "pause", "jobs")).isEqualTo(printed("Paused queue \"jobs\"\n"));
-    assertThat(vez("queue", "resume", "jobs", "--key", "acme"))
-        .isEqualTo(printed("Resumed key \"acme\" of queue \"jobs\"\n"));
-    assertThat(vez("queue", "pause", "jobs", "--key", "acme"))
-        .isEqualTo(printed("Paused key \"acme\" of queue \"jobs\"\n"));
+  void shouldPauseAndResumeEveryKindOfTarget() {
+    assertThat(vez("queue", "pause", "orders")).isEqualTo(printed("Paused queue \"orders\"\n"));
+    assertThat(vez("tenant", "resume", "orders", "acme"))
+        .isEqualTo(printed("Resumed tenant \"acme\" of queue \"orders\"\n"));
+    assertThat(vez("limit", "pause", "llm")).isEqualTo(printed("Paused shared limit \"llm\"\n"));
+
+    Settings paused = Settings.newBuilder().setPaused(true).build();
     assertThat(broker.requests)
-        .contains(
-            SetConfigRequest.newBuilder().setKey("paused.jobs").setValue("true").build(),
-            SetConfigRequest.newBuilder().setKey("paused.jobs/acme").build(),
-            SetConfigRequest.newBuilder().setKey("paused.jobs/acme").setValue("true").build());
+        .containsExactly(
+            override(ORDERS).setSettings(paused).build(),
+            override(ORDERS.toBuilder().setTenant("acme").build()).addClear("paused").build(),
+            override(Target.newBuilder().setLimit("llm").build()).setSettings(paused).build());
   }
 
   @Test
   void shouldShowScriptsAndWhetherTheyWork() {
-    broker.queue =
-        GetQueueResponse.newBuilder()
-            .setOnEnqueueScript("-- a\n\treturn '\u001b'")
-            .setOnFailureScript("-- b\n")
+    broker.settings =
+        SettingsView.newBuilder()
+            .setEffective(
+                Settings.newBuilder()
+                    .setOnEnqueue("-- a\n\treturn '\u001b'")
+                    .setOnFailure("-- b\n"))
             .addScripts(
                 QueueScript.newBuilder()
                     .setFunction("on_enqueue")
@@ -760,7 +723,7 @@ final class BrokerCommandsTest {
             .build();
 
     assertThat(vez("queue", "inspect", "orders").out())
-        .contains("\n  on_enqueue script:    broken: line 3: took too long\n")
+        .contains("  on_enqueue script:    broken: line 3: took too long\n")
         .contains("\n  on_failure script:    active\n")
         .endsWith(
             """
@@ -775,26 +738,8 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldNotSpeakOfRaftOnANodeAlone() {
-    broker.stats = GetStatsResponse.newBuilder().setLeaderNodeId(1).setReplicationCount(1).build();
-
-    assertThat(vez("queue", "inspect", "orders"))
-        .isEqualTo(
-            printed(
-                """
-                Queue: orders
-                  Depth:                0
-                  In-flight:            0
-                  Active fairness keys: 0
-                  Active consumers:     0
-                  Quantum:              0
-                  Visibility timeout:   0 ms
-                """));
-  }
-
-  @Test
-  void shouldEnqueueTextWithHeaders() {
-    assertThat(vez("enqueue", "orders", "hällo", "--header", "a=1", "--header", "b=x=y"))
+  void shouldPublishTextWithHeaders() {
+    assertThat(vez("publish", "orders", "hällo", "--header", "a=1", "--header", "b=x=y"))
         .isEqualTo(printed("id-1\n"));
 
     assertThat(broker.requests)
@@ -807,8 +752,21 @@ final class BrokerCommandsTest {
   }
 
   @Test
+  void shouldPublishWithATenantAndLimits() {
+    vez("publish", "orders", "", "--tenant", "acme", "--limit", "llm:tokens=950", "--ttl", "0");
+
+    assertThat(broker.requests)
+        .containsExactly(
+            NewMessage.newBuilder()
+                .setTenant("acme")
+                .putLimits("llm:tokens", 950)
+                .setTtlMs(0)
+                .build());
+  }
+
+  @Test
   void shouldAcceptAQuoteInAHeaderWithoutAWarning() {
-    vez("enqueue", "orders", "text", "--header", "size=5\" wide");
+    vez("publish", "orders", "text", "--header", "size=5\" wide");
 
     assertThat(broker.requests)
         .first()
@@ -819,19 +777,19 @@ final class BrokerCommandsTest {
   }
 
   @Test
-  void shouldEnqueueAFileAsItIs() throws IOException {
+  void shouldPublishAFileAsItIs() throws IOException {
     byte[] bytes = {0, -1, 10, 13};
     Path file = Files.write(folder.resolve("payload"), bytes);
 
-    vez("enqueue", "orders", "--file", file.toString());
+    vez("publish", "orders", "--file", file.toString());
 
     assertThat(broker.requests)
         .containsExactly(NewMessage.newBuilder().setPayload(ByteString.copyFrom(bytes)).build());
   }
 
   @Test
-  void shouldEnqueueManyCopies() {
-    Invocation run = vez("enqueue", "orders", "hello", "--count", "600", "--output", "json");
+  void shouldPublishManyCopies() {
+    Invocation run = vez("publish", "orders", "hello", "--count", "600", "--output", "json");
 
     assertThat(run.out().lines()).hasSize(600).allMatch(line -> line.startsWith("{\"message_id\""));
     assertThat(broker.requests).hasSize(600);
@@ -840,7 +798,7 @@ final class BrokerCommandsTest {
   @ParameterizedTest
   @CsvSource({"no-such-file, no such file", "., Is a directory"})
   void shouldSayWhichFileCannotBeReadAndWhy(String file, String reason) {
-    Invocation run = vez("enqueue", "orders", "--file", file);
+    Invocation run = vez("publish", "orders", "--file", file);
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
@@ -1025,7 +983,7 @@ final class BrokerCommandsTest {
     broker.rekey = RekeyProgress.newBuilder().setId("1.0").setDone(true).build();
     broker.unavailable.set(1);
 
-    Invocation run = vez("queue", "update", "orders", "--rekey");
+    Invocation run = vez("queue", "set", "orders", "--rekey");
 
     assertThat(run.err()).contains("trying again");
     assertThat(run.out()).startsWith("Updated queue");
@@ -1041,9 +999,9 @@ final class BrokerCommandsTest {
 
   @Test
   void shouldTellWhatTheBrokerSays() {
-    broker.failure = Status.ALREADY_EXISTS.withDescription("queue \"orders\" already exists");
+    broker.failure = Status.RESOURCE_EXHAUSTED.withDescription("too many queues");
     assertThat(vez("queue", "create", "orders"))
-        .isEqualTo(new Invocation(1, "", "Error: queue \"orders\" already exists\n"));
+        .isEqualTo(new Invocation(1, "", "Error: too many queues\n"));
 
     broker.failure = Status.UNIMPLEMENTED;
     assertThat(vez("queue", "create", "orders"))
@@ -1192,6 +1150,11 @@ final class BrokerCommandsTest {
       strings = {
         "queue",
         "queue create",
+        "queue reset orders",
+        "queue reset orders --all --paused",
+        "tenant set orders --weight 5",
+        "tenant set orders acme",
+        "limit set llm --weight 5",
         "queue create orders --visibility-timeout -1",
         "queue create orders --visibility-timeout soon",
         "queue list --output yaml",
@@ -1208,12 +1171,14 @@ final class BrokerCommandsTest {
         "config set k v more",
         "config get",
         "config list more",
-        "enqueue",
-        "enqueue orders",
-        "enqueue orders text --file -",
-        "enqueue orders text more",
-        "enqueue orders text --count 0",
-        "enqueue orders text --header novalue",
+        "publish",
+        "publish orders",
+        "publish orders text --file -",
+        "publish orders text more",
+        "publish orders text --count 0",
+        "publish orders text --limit llm=0",
+        "publish orders text --limit llm=much",
+        "publish orders text --header novalue",
         "consume",
         "consume orders --count -1",
         "consume orders --count 0",
@@ -1309,6 +1274,10 @@ final class BrokerCommandsTest {
                 .setTenant("acme")
                 .setWeight(2)
                 .setAttempts(1));
+  }
+
+  private static OverrideRequest.Builder override(Target target) {
+    return OverrideRequest.newBuilder().setTarget(target);
   }
 
   private static SettleRequest.Builder settlement() {

@@ -2,40 +2,31 @@ package dev.vez.app.cli;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.vez.protos.fila.v1.CreateQueueRequest;
-import dev.vez.protos.fila.v1.CreateQueueResponse;
-import dev.vez.protos.fila.v1.DeleteQueueRequest;
-import dev.vez.protos.fila.v1.DeleteQueueResponse;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetConfigRequest;
-import dev.vez.protos.fila.v1.GetConfigResponse;
-import dev.vez.protos.fila.v1.GetStatsRequest;
-import dev.vez.protos.fila.v1.GetStatsResponse;
-import dev.vez.protos.fila.v1.ListConfigRequest;
-import dev.vez.protos.fila.v1.ListConfigResponse;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.RedriveRequest;
-import dev.vez.protos.fila.v1.RedriveResponse;
-import dev.vez.protos.fila.v1.SetConfigRequest;
-import dev.vez.protos.fila.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DeleteQueueRequest;
+import dev.vez.protos.vez.v1.DeleteQueueResponse;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.Failure;
-import dev.vez.protos.vez.v1.GetQueueRequest;
-import dev.vez.protos.vez.v1.GetQueueResponse;
+import dev.vez.protos.vez.v1.GetConfigRequest;
+import dev.vez.protos.vez.v1.GetConfigResponse;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.ListConfigRequest;
+import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.ListQueuesResponse;
 import dev.vez.protos.vez.v1.Message;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekMessagesResponse;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
@@ -47,17 +38,21 @@ import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.ReceiveResponse;
+import dev.vez.protos.vez.v1.RedriveRequest;
+import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.RekeyProgress;
+import dev.vez.protos.vez.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.SetConfigResponse;
+import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.StopJobResponse;
+import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipResponse;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
-import dev.vez.protos.vez.v1.UpdateQueueResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ForwardingServerCall;
@@ -98,9 +93,11 @@ final class CannedBroker implements AutoCloseable {
   volatile String configValue = "";
   volatile ListConfigResponse config = ListConfigResponse.getDefaultInstance();
   volatile long redriven = 1;
-  volatile GetQueueResponse queue = GetQueueResponse.getDefaultInstance();
+
+  /** Settings of all targets; null if the queue does not exist. */
+  volatile @Nullable SettingsView settings;
+
   volatile ExplainResponse explanation = ExplainResponse.getDefaultInstance();
-  volatile GetStatsResponse stats = GetStatsResponse.getDefaultInstance();
 
   /** Cluster statuses to return, one per call; the last one is repeated. */
   final Queue<GetStatusResponse> clusterStatuses = new ConcurrentLinkedQueue<>();
@@ -132,7 +129,6 @@ final class CannedBroker implements AutoCloseable {
     server =
         Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
             .intercept(new Tokens())
-            .addService(new Admin())
             .addService(new VezAdmin())
             .addService(new Cluster())
             .addService(new Streams())
@@ -205,10 +201,25 @@ final class CannedBroker implements AutoCloseable {
     }
   }
 
-  private final class Admin extends FilaAdminGrpc.FilaAdminImplBase {
+  private final class VezAdmin extends VezAdminGrpc.VezAdminImplBase {
     @Override
-    public void createQueue(CreateQueueRequest request, StreamObserver<CreateQueueResponse> to) {
-      answer(request, CreateQueueResponse.newBuilder().setQueueId(request.getName()).build(), to);
+    public void declare(DeclareRequest request, StreamObserver<SettingsView> to) {
+      answer(request, SettingsView.getDefaultInstance(), to);
+    }
+
+    @Override
+    public void override(OverrideRequest request, StreamObserver<SettingsView> to) {
+      answer(request, SettingsView.getDefaultInstance(), to);
+    }
+
+    @Override
+    public void getSettings(Target request, StreamObserver<SettingsView> to) {
+      SettingsView view = settings;
+      if (view == null) {
+        to.onError(Status.NOT_FOUND.asRuntimeException());
+      } else {
+        answer(request, view, to);
+      }
     }
 
     @Override
@@ -227,11 +238,6 @@ final class CannedBroker implements AutoCloseable {
     }
 
     @Override
-    public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> to) {
-      answer(request, stats, to);
-    }
-
-    @Override
     public void setConfig(SetConfigRequest request, StreamObserver<SetConfigResponse> to) {
       answer(request, SetConfigResponse.getDefaultInstance(), to);
     }
@@ -245,9 +251,7 @@ final class CannedBroker implements AutoCloseable {
     public void listConfig(ListConfigRequest request, StreamObserver<ListConfigResponse> to) {
       answer(request, config, to);
     }
-  }
 
-  private final class VezAdmin extends VezAdminGrpc.VezAdminImplBase {
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> to) {
       answer(request, explanation, to);
@@ -257,11 +261,6 @@ final class CannedBroker implements AutoCloseable {
     public void purgeMessages(
         PurgeMessagesRequest request, StreamObserver<PurgeMessagesResponse> to) {
       answer(request, PurgeMessagesResponse.newBuilder().setPurged(redriven).build(), to);
-    }
-
-    @Override
-    public void updateQueue(UpdateQueueRequest request, StreamObserver<UpdateQueueResponse> to) {
-      answer(request, UpdateQueueResponse.getDefaultInstance(), to);
     }
 
     @Override
@@ -292,21 +291,6 @@ final class CannedBroker implements AutoCloseable {
         peeked.remove();
       }
       answer(request, next, to);
-    }
-
-    @Override
-    public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> to) {
-      answer(request, queue, to);
-    }
-
-    @Override
-    public void redrive(
-        dev.vez.protos.vez.v1.RedriveRequest request,
-        StreamObserver<dev.vez.protos.vez.v1.RedriveResponse> to) {
-      answer(
-          request,
-          dev.vez.protos.vez.v1.RedriveResponse.newBuilder().setRedriven(redriven).build(),
-          to);
     }
   }
 

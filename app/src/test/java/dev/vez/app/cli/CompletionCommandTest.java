@@ -32,6 +32,8 @@ final class CompletionCommandTest {
   @CsvSource({
     "que, queue",
     "queue ins, inspect",
+    "tenant pa, pause",
+    "queue set --tenant-c, --tenant-concurrency",
     "config l, list",
     "config list --pre, --prefix",
   })

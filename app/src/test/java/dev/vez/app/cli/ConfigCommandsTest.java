@@ -2,11 +2,11 @@ package dev.vez.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.protos.fila.v1.ConfigEntry;
-import dev.vez.protos.fila.v1.GetConfigRequest;
-import dev.vez.protos.fila.v1.ListConfigRequest;
-import dev.vez.protos.fila.v1.ListConfigResponse;
-import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.ConfigEntry;
+import dev.vez.protos.vez.v1.GetConfigRequest;
+import dev.vez.protos.vez.v1.ListConfigRequest;
+import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.SetConfigRequest;
 import io.grpc.Status;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +58,6 @@ final class ConfigCommandsTest {
         ListConfigResponse.newBuilder()
             .addEntries(ConfigEntry.newBuilder().setKey("a").setValue("1\u001b[31m"))
             .addEntries(ConfigEntry.newBuilder().setKey("throttle.a").setValue("10,20"))
-            .setTotalCount(2)
             .build();
 
     assertThat(vez("config", "list"))
@@ -73,7 +72,7 @@ final class ConfigCommandsTest {
         .isEqualTo(
             printed(
                 "{\"entries\":[{\"key\":\"a\",\"value\":\"1\\u001b[31m\"},"
-                    + "{\"key\":\"throttle.a\",\"value\":\"10,20\"}],\"total_count\":2}\n"));
+                    + "{\"key\":\"throttle.a\",\"value\":\"10,20\"}]}\n"));
     assertThat(broker.requests).containsOnly(ListConfigRequest.getDefaultInstance()).hasSize(2);
   }
 

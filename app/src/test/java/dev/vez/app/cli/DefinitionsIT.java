@@ -36,13 +36,30 @@ final class DefinitionsIT {
     try (VezServer first = start("first");
         VezServer second = start("second")) {
       done(first, "queue", "create", "orders", "--on-enqueue", "@" + script);
-      done(first, "queue", "create", "orders.eu:1", "--visibility-timeout", "5000");
-      done(first, "queue", "update", "orders.dlq", "--visibility-timeout", "60000");
+      done(first, "queue", "create", "orders.eu:1", "--visibility-timeout", "5s");
+      done(first, "queue", "set", "orders.dlq", "--visibility-timeout", "60s");
       for (String comment : List.of("'''", "\r", "'")) {
         String source = SCRIPT.replace("on_enqueue", "on_failure") + "-- \\ " + comment;
         done(first, "queue", "create", "q" + comment.hashCode(), "--on-failure", source);
       }
+      String declared = "--tenant-concurrency 9 --shared-limits llm:tokens,a:* --keep-order";
+      done(first, ("queue create orders " + declared).split(" "));
       done(first, "config", "set", "concurrency.orders/*", "8");
+      done(first, "config", "set", "concurrency.future/*", "2");
+      done(first, "queue", "set", "orders", "--on-failure", "");
+      done(first, "tenant", "set", "orders", "acme/eu.1", "--weight", "5", "--rate", "500/m");
+      done(first, "tenant", "pause", "orders.eu:1.dlq", "acme");
+      done(first, "limit", "set", "llm:tokens", "--rate", "1/d", "--burst", "20000000");
+      done(
+          first,
+          "auth",
+          "create",
+          "--name",
+          "acme",
+          "--tenant",
+          "acme",
+          "--perm",
+          "produce:orders");
       done(first, "config", "set", "queue.orders.max_attempts", "3");
       done(first, "config", "set", "greeting", "a \"b\" = \\");
       done(first, billing.split(" "));
@@ -52,9 +69,11 @@ final class DefinitionsIT {
       String file = Files.writeString(folder.resolve("vez.toml"), exported).toString();
       assertThat(exported)
           .contains("\non_enqueue = '''\n" + SCRIPT + "'''\n")
-          .doesNotContain("vez_", "boss", "eu:1.dlq");
+          .contains(
+              "\n[queues.orders.override]\nmax_attempts = 3\n", "per_tenant.concurrency = 9\n")
+          .doesNotContain("vez_", "boss", "q39.dlq", "concurrency.orders", "fair_by");
       assertThat(done(first, "export", "--output", "json"))
-          .startsWith("{\n  \"format_version\" : 1,\n  \"queues\" : {\n    \"orders\" : {\n")
+          .startsWith("{\n  \"format_version\" : 1,\n  \"limits\" : {\n")
           .endsWith("}\n");
       assertThat(done(first, "import", file)).startsWith("The broker has the definitions");
 
@@ -62,20 +81,22 @@ final class DefinitionsIT {
       Invocation dryRun = vez(second, "import", file, "--dry-run");
       assertThat(dryRun.code()).isZero();
       assertThat(dryRun.out())
-          .contains("config.concurrency.orders/*\n  + 8\n")
+          .contains("queues.orders.override.per_tenant.concurrency\n  + 8\n")
           .contains("queues.orders.on_enqueue\n  + function on_enqueue(msg)\n");
       assertThat(dryRun.err())
           .isEqualTo(
-              "Note: there is no such API key yet; create it: vez auth create --name \"billing\""
+              "Note: there is no such API key yet; create it: vez auth create --name \"acme\""
+                  + " --tenant \"acme\" --perm \"produce:orders\"\n"
+                  + "Note: there is no such API key yet; create it: vez auth create --name \"billing\""
                   + " --perm \"produce:orders.*\" --perm \"consume:invoices\"\n");
       assertThat(done(second, "import", file, "--dry-run", "--output", "json").lines())
-          .hasSize(13)
           .contains(
-              "{\"setting\":\"config.concurrency.orders/*\",\"before\":\"\",\"after\":\"8\"}");
+              "{\"setting\":\"config.concurrency.future/*\",\"before\":\"\",\"after\":\"2\"}");
       assertThat(vez(second, "import", file).err()).contains("add --yes");
       assertThat(done(second, "export")).isEqualTo(empty);
 
       done(second, "auth", "create", "--name", "billing");
+      done(second, "auth", "create", "--name", "acme", "--tenant", "acme");
       done(second, "import", file, "--yes");
       assertThat(done(second, "export")).isEqualTo(exported);
       assertThat(done(second, "import", file)).startsWith("The broker has the definitions");
@@ -86,28 +107,31 @@ final class DefinitionsIT {
   void shouldShowAndApplyOnlyWhatDiffers() throws IOException {
     Path file = folder.resolve("vez.toml");
     try (VezServer server = start("data")) {
-      done(server, "queue", "create", "orders", "--on-enqueue", SCRIPT);
-      done(server, "config", "set", "throttle.llm", "1,2");
-      done(server, "config", "set", "throttle.old", "1,2");
+      done(server, "queue", "create", "orders", "--on-enqueue", SCRIPT, "--max-attempts", "3");
+      done(server, "limit", "set", "llm", "--concurrency", "12");
+      done(server, "config", "set", "plan", "gold");
       Files.writeString(
           file,
           done(server, "export")
               .replace("or ''", "or 'none'")
-              .replace("\"1,2\"", "\"3,4\"")
-              .replace("\"throttle.old\" = \"3,4\"", "\"throttle.old\" = \"\""));
+              .replace("max_attempts = 3\n", "")
+              .replace("12", "34")
+              .replace("gold", ""));
       done(server, "queue", "create", "other");
-      done(server, "config", "set", "weight.other/acme", "5");
+      done(server, "queue", "pause", "orders");
 
       Invocation imported = vez(server, "import", file.toString(), "--yes");
 
       assertThat(imported.out())
           .isEqualTo(
               """
-              config.throttle.llm
-                - 1,2
-                + 3,4
-              config.throttle.old
-                - 1,2
+              config.plan
+                - gold
+              limits.llm.override.concurrency
+                - 12
+                + 34
+              queues.orders.max_attempts
+                - 3
               queues.orders.on_enqueue
                 - \tlocal key = msg.headers["tenant"] or '' -- \\n \""" é
                 + \tlocal key = msg.headers["tenant"] or 'none' -- \\n \""" é
@@ -116,17 +140,28 @@ final class DefinitionsIT {
                   .formatted(file));
       assertThat(imported.err())
           .isEqualTo(
-              "Note: the file does not contain queues.other, config.weight.other/acme;"
+              "Note: the file does not contain queues.orders.override.paused, queues.other;"
                   + " the broker keeps them\n");
-      assertThat(done(server, "config", "list"))
-          .contains("throttle.llm", "3,4", "weight.other/acme")
-          .doesNotContain("throttle.old");
-      assertThat(done(server, "queue", "inspect", "other"))
-          .contains("\n  weight.other/acme      5\n")
-          .doesNotContain("3,4");
-      assertThat(done(server, "queue", "inspect", "orders"))
-          .endsWith("or 'none' -- \\n \"\"\" é\n      return { fairness_key = key }\n    end\n")
-          .doesNotContain("weight.other");
+      assertThat(done(server, "export"))
+          .contains("or 'none'", "concurrency = 34", "paused = true", "[queues.other]")
+          .doesNotContain("plan", "max_attempts");
+    }
+  }
+
+  @Test
+  void shouldImportTheDocumentedFileAndKeepDeclarationsThatAFileOmits() throws IOException {
+    String page = Files.readString(Path.of("..", "docs", "operations.md"));
+    int start = page.indexOf("format_version = 1");
+    Path file = folder.resolve("vez.toml");
+    try (VezServer server = start("data")) {
+      Files.writeString(file, page.substring(start, page.indexOf("```", start)));
+      done(server, "import", file.toString(), "--dry-run");
+      done(server, "import", file.toString(), "--yes");
+      Files.writeString(file, "format_version = 1\nqueues.orders.override.paused = true\n");
+      done(server, "import", file.toString(), "--yes");
+
+      assertThat(done(server, "export"))
+          .contains("max_attempts = 5", "weight = 5", "rate = 1500", "paused = true");
     }
   }
 
@@ -135,13 +170,7 @@ final class DefinitionsIT {
     Path file =
         Files.writeString(
             folder.resolve("vez.toml"),
-"""
- format_version = 1
-[queues]
-[config]
-"concurrency.a/*" = "x"
-[api_keys]
-""");
+            "format_version = 1\nconfig = { 'concurrency.a/*' = 'x' }\n");
     try (VezServer server = start("data")) {
       assertThat(vez(server, "import", file.toString(), "--yes").err())
           .startsWith("Error: config.concurrency.a/*: ")
@@ -157,19 +186,21 @@ final class DefinitionsIT {
             """
             format_version = 1
             [queues]
-            good = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "" }
-            "bad name" = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "" }
-            brief = { visibility_timeout_ms = 5, on_enqueue = "", on_failure = "" }
-            syntax = { visibility_timeout_ms = 1000, on_enqueue = "function (", on_failure = "" }
-            old = { visibility_timeout_ms = 1000, on_enqueue = "", on_failure = "x = 1" }
+            good = { per_tenant.rate = 5, override.per_tenant.burst = 9, tenants.acme.weight = 2 }
+            "bad name" = {}
+            burst = { per_tenant.burst = 5 }
+            syntax = { on_enqueue = "function (" }
+            old = { override.on_failure = "x = 1" }
             [config]
             "concurrency.a/*" = "x"
             [api_keys]
-            billing = ["produce:orders*"]
+            billing.permissions = ["produce:orders*"]
+            unbound = { tenant = "acme", permissions = [] }
             """);
     try (VezServer server = start("data")) {
       done(server, "queue", "create", "old");
       done(server, "auth", "create", "--name", "billing");
+      done(server, "auth", "create", "--name", "unbound");
       String before = done(server, "export");
 
       Invocation run = vez(server, "import", file.toString(), "--dry-run");
@@ -179,16 +210,17 @@ final class DefinitionsIT {
           .containsExactly(
               "Error",
               "config.concurrency.a/*",
-              "queues.syntax",
+              "queues.\"bad name\"",
+              "queues.burst",
               "queues.old",
-              "queues.brief",
-              "queues.bad name",
-              "api_keys.billing");
+              "queues.syntax",
+              "api_keys.billing",
+              "api_keys.unbound");
       assertThat(
               vez(
                       server,
                       "queue",
-                      "update",
+                      "set",
                       "old",
                       "--dry-run",
                       "--on-enqueue",
@@ -207,9 +239,15 @@ final class DefinitionsIT {
       value = {
         "queues = {}                                   | expected format_version = 1",
         "format_version = 2; x = 3                     | expected format_version = 1, but got 2",
-        "format_version = 1; queue = {}                | queue: unknown key (line 2",
-        "format_version = 1; config = { a = 3 }        | config.a: expected a string, found an integer (line 2",
-        "format_version = 1; api_keys = { a = ['b'] }  | Expected produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but got b (line 2",
+        "format_version = 1; queue = {}                | queue: unknown key; did you mean queues? (line 2",
+        "format_version = 1; config = { a = 3 }        | config.a: expected a string (line 2",
+        "format_version = 1; api_keys.a.permissions = ['b'] | Expected produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but got b (line 2",
+        "format_version = 1; api_keys.a = 1            | api_keys.a: expected a table (line 2",
+        "format_version = 1; queues.q = 1              | queues.q: expected a table (line 2",
+        "format_version = 1; queues.q.max_atempts = 1  | did you mean max_attempts? (line 2",
+        "format_version = 1; limits.l.weight = 1       | limits.l.weight: unknown key",
+        "format_version = 1; queues.q.per_tenant.rate = -1 | per_tenant.rate: Expected 0, or a number",
+        "format_version = 1; queues.q.override.timeout_ms = '5m' | timeout_ms: Expected a number of milliseconds",
         "format_version = 1; queues =                  | expected a value (line 2"
       })
   void shouldSayWhatIsWrongWithAFile(String lines, String problem) throws IOException {

@@ -51,20 +51,20 @@ final class DocumentedSessionsIT {
               "DemoIT runs it",
               "./vez server",
               STARTED,
-              "./vez config set 'concurrency.reports/*' 8",
+              "./vez queue set reports --tenant-concurrency 8",
               "there is no queue yet; docs/concepts.md contains the same commands"),
           "docs/tutorial.md",
           Map.of(
               "./vez server --data-dir /tmp/vez-tutorial",
               STARTED,
-              "./vez config set 'concurrency.orders/*' \"\"",
+              "./vez queue reset orders --tenant-concurrency",
               "needs a shell, for a consumer in the background"),
           "docs/cli.md",
           Map.of(
               "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
                   + " --api-key-file staging.key",
               "needs other brokers, see ContextCommandsTest",
-              "vez consume orders --timeout 5 || [ $? -eq 3 ]",
+              "vez consume orders --timeout 5s || [ $? -eq 3 ]",
               "needs a shell, and waits"),
           "docs/security.md",
           Map.of(

@@ -82,7 +82,9 @@ final class HolderIT {
             .contains("jobs")
             .doesNotContain("other");
         assertThat(Invocation.in(viewer, "queue", "inspect", "jobs").out())
-            .contains("concurrency.jobs/acme", "function on_enqueue");
+            .contains("visibility-timeout", "function on_enqueue");
+        assertThat(Invocation.in(viewer, "tenant", "list", "jobs").out())
+            .containsPattern("acme +false +1 ");
         assertThat(Invocation.in(viewer, "queue", "purge", "jobs", "--yes").err())
             .contains("admin permission");
         end.countDown(); // Or closing the consumer would wait for its shutdown timeout.

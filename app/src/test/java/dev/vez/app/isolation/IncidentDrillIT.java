@@ -117,10 +117,10 @@ final class IncidentDrillIT {
         // Which queue, which key, which tenant?
         assertThat(vez("queue list")).containsPattern("orders +\\d{3,}");
         assertThat(vez("explain orders")).containsPattern("LONGEST BACKLOGS +PENDING\n +acme +\\d");
-        assertThat(vez("queue peek orders --key acme --limit 3")).contains("tenant: acme\n");
+        assertThat(vez("queue peek orders --tenant acme --limit 3")).contains("tenant: acme\n");
 
-        vez("queue pause orders --key acme");
-        vez("config set backlog.orders/acme 0");
+        vez("tenant pause orders acme");
+        vez("tenant set orders acme --backlog 0");
         assertThatThrownBy(() -> send(client, "acme", ByteString.EMPTY).join())
             .hasMessageContaining("backlog");
         assertThatThrownBy(() -> send(client, "acme-eu", ByteString.EMPTY).join())
@@ -130,11 +130,11 @@ final class IncidentDrillIT {
         Conditions.await(() -> inFlight(client, "acme") == 0);
         long wrongJobs = deliveriesTo("acme");
 
-        vez("queue update orders --on-enqueue @key.lua --rekey");
+        vez("queue set orders --on-enqueue @key.lua --rekey");
         Conditions.await(() -> deliveriesTo("acme-eu") == ORDERS);
 
         try (Tenant acmeEu = new Tenant(broker, "acme-eu")) {
-          vez("queue purge orders --key acme");
+          vez("queue purge orders --tenant acme");
           awaitAlert(alerts, false);
           acmeEu.assertServed();
         }
@@ -144,8 +144,8 @@ final class IncidentDrillIT {
         assertThat(deliveriesTo("acme")).as("jobs of the flood").isEqualTo(wrongJobs);
 
         flood.end();
-        vez("config set backlog.orders/acme \"\"");
-        vez("queue resume orders --key acme");
+        vez("tenant reset orders acme --backlog");
+        vez("tenant resume orders acme");
         send(client, "acme", ByteString.EMPTY).join();
         Conditions.await(() -> deliveriesTo("acme") > wrongJobs);
         assertThat(deliveriesTo("acme")).isEqualTo(wrongJobs + 1);
@@ -182,7 +182,7 @@ final class IncidentDrillIT {
   private String vez(String command) {
     commands.add(command);
     List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-    words.replaceAll(word -> word.replace("\"\"", "").replace("@", "@" + folder + "/"));
+    words.replaceAll(word -> word.replace("@", "@" + folder + "/"));
     if (command.startsWith("queue purge")) {
       words.add("--yes"); // Operators are asked at their terminal.
     }

@@ -144,8 +144,8 @@ final class SecretLeakIT {
     run("config", "list");
 
     environment.put("VEZ_API_KEY", token);
-    run("enqueue", "orders", "the payload");
-    run("enqueue", "other", "hello");
+    run("publish", "orders", "the payload");
+    run("publish", "other", "hello");
     run("config", "list");
     for (String wrong : List.of(revoked.token(), UNKNOWN, clusterSecret)) {
       environment.put("VEZ_API_KEY", wrong);

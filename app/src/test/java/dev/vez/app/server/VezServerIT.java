@@ -62,14 +62,14 @@ final class VezServerIT {
   }
 
   @Test
-  void shouldTakeAMessageFromEnqueueToAckByCommandLine() {
+  void shouldTakeAMessageFromPublishToAckByCommandLine() {
     assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
     assertThat(vez("queue", "create", "orders", "--on-enqueue", BY_TENANT))
         .isEqualTo(printed("Created queue \"orders\"\n"));
     assertThat(vez("queue", "create", "orders"))
-        .isEqualTo(failed("queue \"orders\" already exists"));
+        .isEqualTo(printed("Nothing changed: queue \"orders\" exists\n"));
 
-    Invocation sent = vez("enqueue", "orders", "hello", "--header", "tenant=acme");
+    Invocation sent = vez("publish", "orders", "hello", "--header", "tenant=acme");
     assertThat(sent.code()).isZero();
     String id = sent.out().strip();
 
@@ -78,32 +78,34 @@ final class VezServerIT {
             printed(
                 """
                 Queue: orders
-                  Depth:                1
-                  In-flight:            0
-                  Active fairness keys: 1
-                  Active consumers:     0
-                  Quantum:              1
-                  Visibility timeout:   30000 ms
+                  Pending:              1
+                  Running:              0
+                  Scheduled:            0
+                  Dead letters:         0
+                  Workers:              0
                   on_enqueue script:    active
 
-                  KEY      PENDING   IN-FLIGHT   DEFICIT   WEIGHT  WAITING FOR
-                  acme           1           0         0        1     its turn
+                  SETTING     EFFECTIVE  DECLARED  OVERRIDDEN
+                  on-enqueue     1 line    1 line           -
+
+                  TENANT  PENDING  RUNNING  WEIGHT  WAITING FOR
+                  acme          1        0       1     its turn
 
                   on_enqueue script:
                     function on_enqueue(msg) return { fairness_key = msg.headers["tenant"] } end
                 """));
     assertThat(vez("consume", "orders", "--count", "1"))
-        .isEqualTo(printed(id + "  key=acme  attempts=0\n  tenant: acme\n  hello\n"));
+        .isEqualTo(printed(id + "  tenant=acme  attempts=0\n  tenant: acme\n  hello\n"));
     assertThat(vez("queue", "list").out().lines().toList())
         .satisfiesExactly(
             head -> assertThat(head).startsWith("NAME"),
-            orders -> assertThat(orders).matches("orders +0 +0 +\\d"),
-            dead -> assertThat(dead).matches("orders\\.dlq +0 +0 +0"));
+            orders -> assertThat(orders).matches("orders +0 +0 +0 +\\d"),
+            dead -> assertThat(dead).matches("orders\\.dlq +0 +0 +0 +0"));
     assertThat(vez("queue", "delete", "orders", "--yes"))
         .isEqualTo(printed("Deleted queue \"orders\"\n"));
     assertThat(vez("queue", "delete", "orders", "--yes"))
         .isEqualTo(failed("queue \"orders\" does not exist"));
-    assertThat(vez("enqueue", "orders", "hello"))
+    assertThat(vez("publish", "orders", "hello"))
         .isEqualTo(failed("queue \"orders\" does not exist"));
     assertThat(vez("consume", "orders")).isEqualTo(failed("queue \"orders\" does not exist"));
   }
@@ -113,7 +115,7 @@ final class VezServerIT {
     Invocation run = vez("queue", "create", "orders", "--on-enqueue", "function on_enqueue(");
 
     assertThat(run.code()).isEqualTo(1);
-    assertThat(run.err()).startsWith("Error: config.on_enqueue_script: line 1: ");
+    assertThat(run.err()).startsWith("Error: settings.on_enqueue: line 1: ");
     assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
   }
 
@@ -132,7 +134,7 @@ final class VezServerIT {
         end
         """;
 
-    assertThat(vez("queue", "update", "orders", "--on-enqueue", script, "--dry-run").out())
+    assertThat(vez("queue", "set", "orders", "--on-enqueue", script, "--dry-run").out())
         .contains("zenith")
         .endsWith("of 111 messages: 1 would change, and it fails for 0\n");
   }
@@ -219,24 +221,46 @@ final class VezServerIT {
   }
 
   @Test
-  void shouldShowTokenBucketsWithTheFiguresOfAQueue() {
+  void shouldKeepOverridesApartFromDeclarations() {
+    vez("queue", "create", "jobs", "--tenant-concurrency", "8", "--timeout", "5m", "--paused");
+    vez("queue", "set", "jobs", "--tenant-concurrency", "3");
+    vez("tenant", "set", "jobs", "acme", "--weight", "5", "--rate", "30/m");
+    vez("queue", "resume", "jobs");
+    assertThat(vez("queue", "set", "jobs", "--timeout", "1s", "--dry-run").out())
+        .containsPattern("\ntimeout +1s +5m +1s\n");
+
+    assertThat(vez("queue", "show", "jobs").out())
+        .containsPattern("\ntimeout +5m +5m +-\n")
+        .containsPattern("\ntenant-concurrency +3 +8 +3\n")
+        .containsPattern("\npaused +false +true +false\n")
+        .containsPattern("\nmax-attempts +20 +- +-\n");
+    assertThat(vez("tenant", "list", "jobs").out())
+        .containsPattern("\nacme +false +3 +0.5/s .* 5\n");
+    Invocation deployed = vez("queue", "create", "jobs", "--tenant-concurrency", "9");
+    assertThat(deployed.out()).startsWith("Replaced the declared settings");
+    assertThat(deployed.err()).contains("hide the declared per_tenant.concurrency");
+
+    vez("queue", "reset", "jobs", "--tenant-concurrency");
+    assertThat(vez("tenant", "reset", "jobs", "acme", "--all").out()).contains("rate", "weight");
+
+    assertThat(vez("tenant", "show", "jobs", "acme").out())
+        .containsPattern("\nconcurrency +9 +- +-\n");
+    assertThat(vez("tenant", "list", "jobs"))
+        .isEqualTo(printed("No tenant has its own settings.\n"));
+    assertThat(vez("tenant", "list", "jbos")).isEqualTo(failed("queue \"jbos\" does not exist"));
+  }
+
+  @Test
+  void shouldShowTheTokensOfSharedLimits() {
     join(client.createQueue(NewQueue.named("orders")));
     assertThat(vez("config", "set", "throttle.provider:slow", "1, 2.5").code()).isZero();
 
-    assertThat(vez("queue", "inspect", "orders"))
+    assertThat(vez("limit", "list"))
         .isEqualTo(
             printed(
                 """
-                Queue: orders
-                  Depth:                0
-                  In-flight:            0
-                  Active fairness keys: 0
-                  Active consumers:     0
-                  Quantum:              1
-                  Visibility timeout:   30000 ms
-
-                  KEY              TOKENS    RATE/S     BURST
-                  provider:slow       2.5       1.0       2.5
+                LIMIT          PAUSED  CONCURRENCY  RATE  BURST  TOKENS
+                provider:slow   false            -   1/s    2.5     2.5
                 """));
     assertThat(vez("config", "set", "throttle.provider:slow", "").code()).isZero();
     assertThat(join(client.queueStats("orders")).getPerThrottleStatsList()).isEmpty();

@@ -2,10 +2,11 @@ package dev.vez.app.cli.auth;
 
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetAclRequest;
-import dev.vez.protos.fila.v1.GetAclResponse;
+import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.ListApiKeysRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,15 +22,24 @@ final class AuthAclGetCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    print(
-        session.call(
-            FilaAdminGrpc.getGetAclMethod(), GetAclRequest.newBuilder().setKeyId(id).build()),
-        this::printForPeople);
+    ApiKey key =
+        session
+            .call(VezAdminGrpc.getListApiKeysMethod(), ListApiKeysRequest.getDefaultInstance())
+            .getKeysList()
+            .stream()
+            .filter(each -> each.getKeyId().equals(id))
+            .findFirst()
+            .orElseThrow(
+                () -> new CommandFailure("API key \"" + TerminalText.of(id) + "\" does not exist"));
+    print(key, this::printForPeople);
   }
 
-  private void printForPeople(GetAclResponse key) {
+  private void printForPeople(ApiKey key) {
     out().println("Key ID : " + TerminalText.of(id));
-    if (key.getIsSuperadmin()) {
+    if (!key.getTenant().isEmpty()) {
+      out().println("Tenant : " + TerminalText.of(key.getTenant()));
+    }
+    if (key.getSuperadmin()) {
       out().println("Superadmin: yes");
     } else {
       out().println("Permissions:");

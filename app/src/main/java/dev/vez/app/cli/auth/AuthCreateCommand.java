@@ -4,11 +4,13 @@ import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.CreateApiKeyRequest;
-import dev.vez.protos.fila.v1.CreateApiKeyResponse;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.vez.v1.CreateApiKeyRequest;
+import dev.vez.protos.vez.v1.CreateApiKeyResponse;
+import dev.vez.protos.vez.v1.Permission;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,6 +22,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  vez auth create --name billing --perm consume:invoices --perm produce:payments.*",
+      "  vez auth create --name acme --tenant acme --perm produce:reports",
       "  vez auth create --name root --superadmin"
     })
 final class AuthCreateCommand extends BrokerCommand {
@@ -35,6 +38,12 @@ final class AuthCreateCommand extends BrokerCommand {
 
   @Option(names = "--superadmin", description = "The key may do everything.")
   private boolean superadmin;
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Bind the key to this tenant: it can only publish, and only as this tenant.")
+  private @Nullable String tenant;
 
   @Option(
       names = "--perm",
@@ -54,18 +63,26 @@ final class AuthCreateCommand extends BrokerCommand {
     if (superadmin && !permissions.isEmpty()) {
       throw usageError("Expected --superadmin or --perm, but got both: a superadmin may do all");
     }
-    Permissions.parse(this, permissions);
+    List<Permission> parsed = Permissions.parse(this, permissions);
+    if ("".equals(tenant)) {
+      throw usageError("--tenant: expected the name of a tenant, but got an empty text");
+    }
+    if (tenant != null && (superadmin || !Permissions.areOnlyProduce(parsed))) {
+      throw usageError(
+          "--tenant: a key that is bound to a tenant can only have produce permissions");
+    }
   }
 
   @Override
   protected void run(BrokerSession session) {
     CreateApiKeyResponse created =
         session.call(
-            FilaAdminGrpc.getCreateApiKeyMethod(),
+            VezAdminGrpc.getCreateApiKeyMethod(),
             CreateApiKeyRequest.newBuilder()
                 .setName(name)
                 .setExpiresAtMs(expiresAtMillis)
-                .setIsSuperadmin(superadmin)
+                .setSuperadmin(superadmin)
+                .setTenant(tenant == null ? "" : tenant)
                 .build());
     if (!permissions.isEmpty()) {
       grant(session, created);
@@ -99,6 +116,6 @@ final class AuthCreateCommand extends BrokerCommand {
                 TerminalText.of(name),
                 created.getKeyId(),
                 created.getKey(),
-                created.getIsSuperadmin() ? "yes" : "no"));
+                superadmin ? "yes" : "no"));
   }
 }

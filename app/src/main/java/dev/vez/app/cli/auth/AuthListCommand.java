@@ -4,10 +4,10 @@ import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.Columns;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.ApiKeyInfo;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.ListApiKeysRequest;
-import dev.vez.protos.fila.v1.ListApiKeysResponse;
+import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.ListApiKeysRequest;
+import dev.vez.protos.vez.v1.ListApiKeysResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 
 /** {@code vez auth list}. */
@@ -20,20 +20,21 @@ final class AuthListCommand extends BrokerCommand {
   @Override
   protected void run(BrokerSession session) {
     print(
-        session.call(FilaAdminGrpc.getListApiKeysMethod(), ListApiKeysRequest.getDefaultInstance()),
+        session.call(VezAdminGrpc.getListApiKeysMethod(), ListApiKeysRequest.getDefaultInstance()),
         this::printForPeople);
   }
 
   private void printForPeople(ListApiKeysResponse keys) {
     Columns columns =
-        Columns.ofTexts("KEY_ID", "NAME", "CREATED_AT_MS", "EXPIRES_AT_MS", "SUPERADMIN");
-    for (ApiKeyInfo key : keys.getKeysList()) {
+        Columns.ofTexts("KEY_ID", "NAME", "CREATED_AT_MS", "EXPIRES_AT_MS", "SUPERADMIN", "TENANT");
+    for (ApiKey key : keys.getKeysList()) {
       columns.row(
           key.getKeyId(),
           TerminalText.of(key.getName()),
           key.getCreatedAtMs(),
           key.getExpiresAtMs() == 0 ? "never" : key.getExpiresAtMs(),
-          key.getIsSuperadmin() ? "yes" : "no");
+          key.getSuperadmin() ? "yes" : "no",
+          TerminalText.of(key.getTenant()));
     }
     columns.print(out(), "No API keys found.");
   }

@@ -3,8 +3,8 @@ package dev.vez.app.cli.auth;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.RevokeApiKeyRequest;
+import dev.vez.protos.vez.v1.RevokeApiKeyRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -28,7 +28,7 @@ final class AuthRevokeCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     print(
         session.call(
-            FilaAdminGrpc.getRevokeApiKeyMethod(),
+            VezAdminGrpc.getRevokeApiKeyMethod(),
             RevokeApiKeyRequest.newBuilder().setKeyId(id).build()),
         "Revoked API key " + TerminalText.of(id));
   }

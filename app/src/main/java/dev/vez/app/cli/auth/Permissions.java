@@ -3,10 +3,10 @@ package dev.vez.app.cli.auth;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.AclPermission;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.SetAclRequest;
-import dev.vez.protos.fila.v1.SetAclResponse;
+import dev.vez.protos.vez.v1.Permission;
+import dev.vez.protos.vez.v1.SetPermissionsRequest;
+import dev.vez.protos.vez.v1.SetPermissionsResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -20,7 +20,7 @@ public final class Permissions {
   private Permissions() {}
 
   /** Parses the permissions on the command line. */
-  static List<AclPermission> parse(BrokerCommand command, List<String> texts) {
+  static List<Permission> parse(BrokerCommand command, List<String> texts) {
     try {
       return texts.stream().map(Permissions::parse).toList();
     } catch (IllegalArgumentException invalid) {
@@ -33,25 +33,30 @@ public final class Permissions {
    *
    * @throws IllegalArgumentException if the text has another form; the message names the valid ones
    */
-  public static AclPermission parse(String text) {
+  public static Permission parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           "Expected produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but got "
               + text);
     }
-    return AclPermission.newBuilder().setKind(parts.group(1)).setPattern(parts.group(2)).build();
+    return Permission.newBuilder().setKind(parts.group(1)).setPattern(parts.group(2)).build();
   }
 
-  public static String text(AclPermission permission) {
+  /** Whether a key that is bound to a tenant can have these permissions. */
+  public static boolean areOnlyProduce(List<Permission> permissions) {
+    return permissions.stream().allMatch(permission -> permission.getKind().equals("produce"));
+  }
+
+  public static String text(Permission permission) {
     return TerminalText.of(permission.getKind() + ":" + permission.getPattern());
   }
 
   /** Replaces the permissions of an API key. */
-  public static SetAclResponse set(
-      BrokerSession session, String keyId, Collection<AclPermission> permissions) {
+  public static SetPermissionsResponse set(
+      BrokerSession session, String keyId, Collection<Permission> permissions) {
     return session.call(
-        FilaAdminGrpc.getSetAclMethod(),
-        SetAclRequest.newBuilder().setKeyId(keyId).addAllPermissions(permissions).build());
+        VezAdminGrpc.getSetPermissionsMethod(),
+        SetPermissionsRequest.newBuilder().setKeyId(keyId).addAllPermissions(permissions).build());
   }
 }

@@ -8,15 +8,14 @@ import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.engine.BuildVersion;
 import dev.vez.engine.DataFormat;
 import dev.vez.engine.catalogue.ConfigView;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetConfigRequest;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.fila.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
+import dev.vez.protos.vez.v1.GetConfigRequest;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.ReadCheckpointRequest;
+import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.io.IOException;
 import java.time.Instant;
@@ -96,7 +95,7 @@ final class BackupCreateCommand extends BrokerCommand {
             VezAdminGrpc.getCreateCheckpointMethod(), CreateCheckpointRequest.getDefaultInstance());
     List<QueueInfo> queues =
         session
-            .call(FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+            .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
             .getQueuesList();
     Map<CheckpointFile, StoredFile> files = sharedFiles(session, checkpoint, backups);
     List<CheckpointFile> missing =
@@ -119,7 +118,9 @@ final class BackupCreateCommand extends BrokerCommand {
             BuildVersion.text(),
             DataFormat.ID,
             queues.size(),
-            queues.stream().mapToLong(QueueInfo::getDepth).sum(),
+            queues.stream()
+                .mapToLong(queue -> queue.getPending() + queue.getRunning() + queue.getScheduled())
+                .sum(),
             checkpoint.getLogIndex(),
             checkpoint.getDigest(),
             checkpoint.getFilesList().stream().map(files::get).toList());
@@ -170,7 +171,7 @@ final class BackupCreateCommand extends BrokerCommand {
     String name =
         session
             .call(
-                FilaAdminGrpc.getGetConfigMethod(),
+                VezAdminGrpc.getGetConfigMethod(),
                 GetConfigRequest.newBuilder().setKey(ConfigView.BACKUP_BROKER).build())
             .getValue();
     if (name.isEmpty()) {
@@ -215,7 +216,7 @@ final class BackupCreateCommand extends BrokerCommand {
 
   private static void setConfig(BrokerSession session, String key, String value) {
     session.call(
-        FilaAdminGrpc.getSetConfigMethod(),
+        VezAdminGrpc.getSetConfigMethod(),
         SetConfigRequest.newBuilder().setKey(key).setValue(value).build());
   }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code vez config}: commands for the runtime configuration. */
 @Command(
     name = "config",
-    description = "Sets and shows the runtime configuration: rate limits and values for scripts.",
+    description = "Sets and shows values that scripts read, and settings under Fila's names.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {ConfigSetCommand.class, ConfigGetCommand.class, ConfigListCommand.class})
 public final class ConfigCommand {

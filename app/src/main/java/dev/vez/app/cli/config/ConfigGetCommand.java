@@ -3,9 +3,9 @@ package dev.vez.app.cli.config;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetConfigRequest;
-import dev.vez.protos.fila.v1.GetConfigResponse;
+import dev.vez.protos.vez.v1.GetConfigRequest;
+import dev.vez.protos.vez.v1.GetConfigResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     description = "Shows the value of a key.",
-    footer = {"", "Example:", "  vez config get throttle.provider:slow"})
+    footer = {"", "Example:", "  vez config get plan.acme"})
 final class ConfigGetCommand extends BrokerCommand {
 
   @Parameters(paramLabel = "KEY", description = "Key.")
@@ -23,7 +23,7 @@ final class ConfigGetCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     GetConfigResponse response =
         session.call(
-            FilaAdminGrpc.getGetConfigMethod(), GetConfigRequest.newBuilder().setKey(key).build());
+            VezAdminGrpc.getGetConfigMethod(), GetConfigRequest.newBuilder().setKey(key).build());
     String value = response.getValue();
     print(
         response,

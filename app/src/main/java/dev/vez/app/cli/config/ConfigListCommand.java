@@ -4,10 +4,10 @@ import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.Columns;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.ConfigEntry;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.ListConfigRequest;
-import dev.vez.protos.fila.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.ConfigEntry;
+import dev.vez.protos.vez.v1.ListConfigRequest;
+import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = "Lists keys and values, sorted by key, at most 10000.",
-    footer = {"", "Example:", "  vez config list --prefix throttle."})
+    footer = {"", "Example:", "  vez config list --prefix plan."})
 final class ConfigListCommand extends BrokerCommand {
 
   @Option(
@@ -28,7 +28,7 @@ final class ConfigListCommand extends BrokerCommand {
   protected void run(BrokerSession session) {
     print(
         session.call(
-            FilaAdminGrpc.getListConfigMethod(),
+            VezAdminGrpc.getListConfigMethod(),
             ListConfigRequest.newBuilder().setPrefix(prefix).build()),
         this::printForPeople);
   }

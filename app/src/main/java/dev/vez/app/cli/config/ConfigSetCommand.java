@@ -3,8 +3,8 @@ package dev.vez.app.cli.config;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.SetConfigRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,26 +15,15 @@ import picocli.CommandLine.Parameters;
     description = "Sets a key; an empty value removes it.",
     footer = {
       "",
-      "Keys that configure the broker:",
-      "  throttle.KEY                 RATE,BURST: messages per second, and at once",
-      "  concurrency.QUEUE/KEY        messages in flight per fairness key; QUEUE/* for each",
-      "  backlog.QUEUE/KEY            pending messages per fairness key; QUEUE/* for each",
-      "  weight.QUEUE/KEY             weight of a fairness key, instead of the script's",
-      "  paused.QUEUE, paused.QUEUE/KEY  true: no deliveries, as with vez queue pause",
-      "  queue.NAME.max_attempts      failed attempts before dead-lettering",
-      "  queue.NAME.max_retry_delay_ms  longest delay before a retry, if no script decides",
-      "  queue.NAME.fair_by           messages or time: what tenants share equally",
-      "  queue.NAME.max_per_consumer  unsettled messages per fila.v1 consumer",
-      "  idempotency.window_ms        how long idempotency keys are remembered",
-      "  idempotency.max_keys         number of idempotency keys",
-      "All other keys are for scripts, which read them with fila.get(key). Keys that differ from"
-          + " those above only by a typing error are rejected.",
+      "Scripts read the value with vez.get(key). These keys configure the broker:",
+      "  idempotency.window_ms   how long idempotency keys are remembered",
+      "  idempotency.max_keys    number of idempotency keys",
+      "Fila's names of settings, such as throttle.NAME, work as well; vez queue set, vez tenant set"
+          + " and vez limit set do the same. A key that looks like a typing error is rejected.",
       "",
       "Examples:",
-      "  vez config set throttle.provider:slow 10,20",
-      "  vez config set throttle.provider:slow \"\"",
-      "  vez config set 'concurrency.orders/*' 8",
-      "  vez config set weight.orders/acme 5"
+      "  vez config set plan.acme gold",
+      "  vez config set plan.acme \"\""
     })
 final class ConfigSetCommand extends BrokerCommand {
 
@@ -58,7 +47,7 @@ final class ConfigSetCommand extends BrokerCommand {
     String name = "\"" + TerminalText.of(key) + "\"";
     print(
         session.call(
-            FilaAdminGrpc.getSetConfigMethod(),
+            VezAdminGrpc.getSetConfigMethod(),
             SetConfigRequest.newBuilder().setKey(key).setValue(value).build()),
         value.isEmpty()
             ? "Removed " + name

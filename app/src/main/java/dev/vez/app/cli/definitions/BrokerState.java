@@ -1,73 +1,59 @@
 package dev.vez.app.cli.definitions;
 
-import dev.vez.app.cli.definitions.Definitions.Queue;
+import dev.vez.app.cli.definitions.Definitions.Layers;
+import dev.vez.app.cli.settings.SettingValues;
+import dev.vez.app.cli.settings.SettingsLists;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.hooks.ScriptConfig;
-import dev.vez.protos.fila.v1.AclPermission;
-import dev.vez.protos.fila.v1.ApiKeyInfo;
-import dev.vez.protos.fila.v1.ConfigEntry;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetAclRequest;
-import dev.vez.protos.fila.v1.ListApiKeysRequest;
-import dev.vez.protos.fila.v1.ListConfigRequest;
-import dev.vez.protos.fila.v1.ListConfigResponse;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.vez.v1.GetQueueRequest;
-import dev.vez.protos.vez.v1.GetQueueResponse;
+import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.ConfigEntry;
+import dev.vez.protos.vez.v1.ListApiKeysRequest;
+import dev.vez.protos.vez.v1.ListConfigRequest;
+import dev.vez.protos.vez.v1.ListConfigResponse;
+import dev.vez.protos.vez.v1.ListSettingsRequest;
+import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
  * What a broker has of everything that {@link Definitions} can contain.
  *
- * @param queues all queues by name, including dead-letter queues
- * @param config values of the runtime configuration by key
- * @param apiKeys API keys except those of superadmins, who need no permissions; the oldest first
+ * @param targets all queues including dead-letter queues, and other targets that have settings
+ * @param config values of the runtime configuration by key, including settings under Fila's names
+ * @param apiKeys API keys except superadmins, who need no permissions; the oldest first
  */
 record BrokerState(
-    SortedMap<String, Queue> queues, SortedMap<String, String> config, List<ApiKey> apiKeys) {
-
-  /** An API key. Several keys can have the same name. */
-  record ApiKey(String id, String name, List<AclPermission> permissions) {}
+    NavigableMap<Target, Layers> targets,
+    NavigableMap<String, String> config,
+    List<ApiKey> apiKeys) {
 
   static BrokerState read(BrokerSession session) {
-    return new BrokerState(queues(session), config(session), apiKeys(session));
+    return new BrokerState(targets(session), config(session), apiKeys(session));
   }
 
-  private static SortedMap<String, Queue> queues(BrokerSession session) {
-    SortedMap<String, Queue> queues = new TreeMap<>();
-    for (QueueInfo queue :
-        session
-            .call(FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
-            .getQueuesList()) {
-      GetQueueResponse config =
-          session.call(
-              VezAdminGrpc.getGetQueueMethod(),
-              GetQueueRequest.newBuilder().setQueue(queue.getName()).build());
-      queues.put(
-          queue.getName(),
-          new Queue(
-              config.getVisibilityTimeoutMs(),
-              config.getOnEnqueueScript(),
-              config.getOnFailureScript()));
+  private static NavigableMap<Target, Layers> targets(BrokerSession session) {
+    NavigableMap<Target, Layers> targets = new TreeMap<>();
+    for (SettingsView view : SettingsLists.read(session, ListSettingsRequest.newBuilder())) {
+      var target = view.getTarget();
+      targets.put(
+          new Target(target.getQueue(), target.getTenant() + target.getLimit()),
+          new Layers(SettingValues.of(view.getDeclared()), SettingValues.of(view.getOverridden())));
     }
-    return queues;
+    return targets;
   }
 
-  private static SortedMap<String, String> config(BrokerSession session) {
+  private static NavigableMap<String, String> config(BrokerSession session) {
     ListConfigResponse list =
-        session.call(FilaAdminGrpc.getListConfigMethod(), ListConfigRequest.getDefaultInstance());
+        session.call(VezAdminGrpc.getListConfigMethod(), ListConfigRequest.getDefaultInstance());
     int longestEntry = ScriptConfig.KEY_BYTES_MAX + ConfigAdmin.VALUE_BYTES_MAX;
     if (list.getEntriesCount() == ConfigAdmin.ENTRIES_MAX
         || list.getSerializedSize() > ConfigAdmin.LIST_BYTES_MAX - longestEntry) {
@@ -76,7 +62,7 @@ record BrokerState(
                   .formatted(ConfigAdmin.ENTRIES_MAX)
               + " entries, and less than 3 MiB");
     }
-    SortedMap<String, String> config = new TreeMap<>();
+    NavigableMap<String, String> config = new TreeMap<>();
     for (ConfigEntry entry : list.getEntriesList()) {
       config.put(entry.getKey(), entry.getValue());
     }
@@ -84,47 +70,42 @@ record BrokerState(
   }
 
   private static List<ApiKey> apiKeys(BrokerSession session) {
-    List<ApiKey> keys = new ArrayList<>();
-    for (ApiKeyInfo key :
-        session
-            .call(FilaAdminGrpc.getListApiKeysMethod(), ListApiKeysRequest.getDefaultInstance())
-            .getKeysList()) {
-      if (!key.getIsSuperadmin()) {
-        keys.add(
-            new ApiKey(
-                key.getKeyId(),
-                key.getName(),
-                session
-                    .call(
-                        FilaAdminGrpc.getGetAclMethod(),
-                        GetAclRequest.newBuilder().setKeyId(key.getKeyId()).build())
-                    .getPermissionsList()));
-      }
-    }
-    return keys;
+    return session
+        .call(VezAdminGrpc.getListApiKeysMethod(), ListApiKeysRequest.getDefaultInstance())
+        .getKeysList()
+        .stream()
+        .filter(key -> !key.getSuperadmin())
+        .toList();
   }
 
   /**
    * Returns the definitions from which another broker can be set up. Dead-letter queues are created
-   * with their queues, so they are missing unless their configuration has been changed. If several
-   * API keys have the same name, the newest one counts.
+   * with their queues, so they are missing unless they have settings. If several API keys have the
+   * same name, the newest one counts.
    */
   Definitions definitions() {
-    SortedMap<String, Queue> defined = new TreeMap<>(queues);
-    defined.entrySet().removeIf(queue -> isCreatedWithAnother(queue.getKey(), queue.getValue()));
-    SortedMap<String, List<AclPermission>> permissions = new TreeMap<>();
-    apiKeys.forEach(key -> permissions.put(key.name(), key.permissions()));
-    Map<String, String> portable = new TreeMap<>(config);
+    Definitions portable =
+        new Definitions(new TreeMap<>(targets), new TreeMap<>(config), new TreeMap<>());
+    portable.targets().keySet().removeIf(this::isCreatedWithAnother);
+    apiKeys.forEach(key -> portable.apiKeys().put(key.getName(), key));
+    for (Target target : targets.keySet()) {
+      Setting.all().stream()
+          .map(setting -> setting.configKey(target))
+          .filter(Objects::nonNull)
+          .forEach(portable.config()::remove);
+    }
     // An import would make another broker look like this one, and as if it had been backed up.
-    portable.remove(ConfigView.BACKUP_BROKER);
-    portable.remove(ConfigView.LATEST_BACKUP);
-    return new Definitions(defined, portable, permissions);
+    portable.config().remove(ConfigView.BACKUP_BROKER);
+    portable.config().remove(ConfigView.LATEST_BACKUP);
+    return portable;
   }
 
-  private boolean isCreatedWithAnother(String name, Queue queue) {
+  private boolean isCreatedWithAnother(Target target) {
+    String name = target.queue();
     return name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)
-        && queues.containsKey(
-            name.substring(0, name.length() - Catalogue.DEAD_LETTER_SUFFIX.length()))
-        && queue.equals(new Queue(Settings.NONE.number(Setting.VISIBILITY_TIMEOUT), "", ""));
+        && targets.containsKey(
+            Target.ofQueue(
+                name.substring(0, name.length() - Catalogue.DEAD_LETTER_SUFFIX.length())))
+        && Layers.NONE.equals(targets.get(target));
   }
 }

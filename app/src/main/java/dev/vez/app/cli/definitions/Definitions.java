@@ -1,41 +1,30 @@
 package dev.vez.app.cli.definitions;
 
 import dev.vez.app.cli.auth.Permissions;
-import dev.vez.app.cli.support.CommandFailure;
-import dev.vez.app.cli.support.FileReadFailure;
-import dev.vez.protos.fila.v1.AclPermission;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Target;
+import dev.vez.protos.vez.v1.ApiKey;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.tomlj.Toml;
-import org.tomlj.TomlBindException;
-import org.tomlj.TomlBindOptions;
-import org.tomlj.TomlParseError;
-import org.tomlj.TomlParseResult;
 
 /**
- * The queues, runtime configuration and permissions of a broker. Their file is a TOML table with a
- * key for each component, such as {@code api_keys}.
+ * The settings, runtime configuration and permissions of a broker, and their TOML file. {@link
+ * DefinitionsReader} reads the file.
  *
- * @param formatVersion version of the file format
- * @param queues queues by name
+ * @param targets all queues, and the tenants and shared limits that have settings
  * @param config values of the runtime configuration by key
- * @param apiKeys permissions of API keys by the name of the key
+ * @param apiKeys API keys by name; only their tenants and permissions count
  */
 record Definitions(
-    long formatVersion,
-    Map<String, Queue> queues,
-    Map<String, String> config,
-    Map<String, List<AclPermission>> apiKeys) {
+    NavigableMap<Target, Layers> targets,
+    NavigableMap<String, String> config,
+    NavigableMap<String, ApiKey> apiKeys) {
 
-  private static final long VERSION = 1;
+  static final long VERSION = 1;
 
   private static final String HEADER =
       "# Written by \"vez export\". To apply it to a broker: vez import FILE\n";
@@ -44,100 +33,68 @@ record Definitions(
   private static final Pattern LITERAL =
       Pattern.compile("(?s)(?!.*''')[\\t\\n -~\\xa0-\\x{10ffff}]+(?<!')");
 
-  private static final TomlBindOptions FORMAT =
-      TomlBindOptions.defaults()
-          .withKeyNaming(TomlBindOptions.KeyNaming.SNAKE_CASE)
-          .withConverter(
-              AclPermission.class, text -> Permissions.parse(text.toString()), Permissions::text);
+  /** Both layers of a target's settings, with values as in {@code SettingValues}. */
+  record Layers(Map<Setting, Object> declared, Map<Setting, Object> overridden) {
 
-  Definitions(
-      Map<String, Queue> queues,
-      Map<String, String> config,
-      Map<String, List<AclPermission>> apiKeys) {
-    this(VERSION, queues, config, apiKeys);
+    static final Layers NONE = new Layers(Map.of(), Map.of());
   }
 
-  /**
-   * The configuration of a queue.
-   *
-   * @param visibilityTimeoutMs duration of a lease, in milliseconds
-   * @param onEnqueue Lua source, empty for no script
-   * @param onFailure Lua source, empty for no script
-   */
-  record Queue(long visibilityTimeoutMs, String onEnqueue, String onFailure) {
-
-    /** All settings as text, by their keys in the file. */
-    SortedMap<String, String> settings() {
-      return new TreeMap<>(
-          Map.of(
-              "visibility_timeout_ms",
-              String.valueOf(visibilityTimeoutMs),
-              "on_enqueue",
-              onEnqueue,
-              "on_failure",
-              onFailure));
-    }
+  /** Creates empty definitions. */
+  Definitions() {
+    this(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
   }
 
-  /**
-   * Reads a file.
-   *
-   * @throws CommandFailure if it cannot be read or is invalid; names the lines and what is expected
-   */
-  static Definitions read(Path file) {
-    TomlParseResult parsed;
-    try {
-      parsed = Toml.parse(Files.readString(file));
-    } catch (IOException e) {
-      throw FileReadFailure.failure("the definitions in " + file, e);
-    }
-    if (parsed.hasErrors()) {
-      throw invalid(
-          file,
-          parsed.errors().stream().map(TomlParseError::toString).collect(Collectors.joining("\n")));
-    }
-    // Checked first, because other versions may have other keys.
-    Object version = parsed.get("format_version");
-    if (!Objects.equals(version, VERSION)) {
-      throw invalid(
-          file,
-          "expected format_version = " + VERSION + (version == null ? "" : ", but got " + version));
-    }
-    try {
-      return parsed.as(Definitions.class, FORMAT);
-    } catch (TomlBindException mismatch) {
-      throw invalid(file, String.valueOf(mismatch.getMessage()));
-    }
-  }
-
-  private static CommandFailure invalid(Path file, String problems) {
-    return new CommandFailure("the definitions in " + file + " are invalid:\n" + problems);
+  /** Returns the name of a target's table, such as {@code queues.orders.tenants.acme}. */
+  static String tableOf(Target target) {
+    return Toml.joinKeyPath(
+        switch (target.kind()) {
+          case QUEUE -> List.of("queues", target.queue());
+          case TENANT -> List.of("queues", target.queue(), "tenants", target.key());
+          case LIMIT -> List.of("limits", target.key());
+        });
   }
 
   /** Returns the content of a file with these definitions. */
   String toToml() {
-    StringBuilder toml = new StringBuilder(HEADER);
-    toml.append("format_version = ").append(formatVersion).append("\n\n[queues]\n");
-    queues.forEach(
-        (name, queue) ->
-            toml.append("\n[queues.")
-                .append(Toml.joinKeyPath(List.of(name)))
-                .append("]\nvisibility_timeout_ms = ")
-                .append(queue.visibilityTimeoutMs())
-                .append('\n')
-                .append(script("on_enqueue", queue.onEnqueue()))
-                .append(script("on_failure", queue.onFailure())));
-    return toml.append("\n[config]\n")
-        .append(Toml.toToml(config))
-        .append("\n[api_keys]\n")
-        .append(Toml.toToml(apiKeys, FORMAT))
-        .toString();
+    StringBuilder toml = new StringBuilder(HEADER + "format_version = " + VERSION + "\n");
+    targets.forEach(
+        (target, layers) -> {
+          if (target.kind() == Target.Kind.QUEUE || !layers.declared().isEmpty()) {
+            append(toml, tableOf(target), layers.declared());
+          }
+          if (!layers.overridden().isEmpty()) {
+            append(toml, tableOf(target) + ".override", layers.overridden());
+          }
+        });
+    if (!config.isEmpty()) {
+      toml.append("\n[config]\n").append(Toml.toToml(config));
+    }
+    apiKeys.forEach(
+        (name, key) -> {
+          toml.append("\n[").append(Toml.joinKeyPath(List.of("api_keys", name))).append("]\n");
+          if (!key.getTenant().isEmpty()) {
+            toml.append(line("tenant", key.getTenant()));
+          }
+          toml.append(
+              line(
+                  "permissions",
+                  key.getPermissionsList().stream().map(Permissions::text).toList()));
+        });
+    return toml.toString();
   }
 
-  /** Without escapes if possible, so that people can read the script and copy it. */
-  private static String script(String key, String source) {
-    return LITERAL.matcher(source).matches()
-        ? key + " = '''\n" + source + "'''\n"
-        : Toml.toToml(Map.of(key, source));
+  private static void append(StringBuilder toml, String table, Map<Setting, Object> values) {
+    toml.append("\n[").append(table).append("]\n");
+    values.forEach((setting, value) -> toml.append(line(setting.path(), value)));
+  }
+
+  /** Writes scripts without escapes if possible, so that people can read and copy them. */
+  private static String line(String path, Object value) {
+    if (value instanceof String text && text.contains("\n") && LITERAL.matcher(text).matches()) {
+      return path + " = '''\n" + text + "'''\n";
+    }
+    // The library would quote a key that contains a dot.
+    int last = path.lastIndexOf('.') + 1;
+    return path.substring(0, last) + Toml.toToml(Map.of(path.substring(last), value));
   }
 }

@@ -16,6 +16,10 @@ import java.util.Map;
  */
 record Difference(String setting, String before, String after) {
 
+  boolean isChange() {
+    return !before.equals(after);
+  }
+
   String toJson() {
     Map<String, String> members = new LinkedHashMap<>();
     members.put("setting", setting);

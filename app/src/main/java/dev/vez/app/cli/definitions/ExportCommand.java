@@ -9,8 +9,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "export",
     description = {
-      "Prints the definitions of a broker, for vez import: queues with their scripts, the runtime"
-          + " configuration, and the permissions of API keys.",
+      "Prints the definitions of a broker, for vez import: the declared and overridden"
+          + " settings of queues, tenants and shared limits, the runtime configuration, and the"
+          + " permissions of API keys.",
       "Contains no messages, and no secrets of API keys."
     },
     footer = {"", "Example:", "  vez export > vez.toml"})

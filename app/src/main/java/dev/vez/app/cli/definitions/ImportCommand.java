@@ -1,8 +1,6 @@
 package dev.vez.app.cli.definitions;
 
 import dev.vez.app.cli.auth.Permissions;
-import dev.vez.app.cli.definitions.BrokerState.ApiKey;
-import dev.vez.app.cli.definitions.Definitions.Queue;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
@@ -12,18 +10,15 @@ import dev.vez.app.cli.support.TerminalText;
 import dev.vez.engine.admin.ConfigService;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.ports.result.Rejection.InvalidArgument;
-import dev.vez.protos.fila.v1.AclPermission;
-import dev.vez.protos.fila.v1.CreateQueueRequest;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.QueueConfig;
-import dev.vez.protos.fila.v1.SetConfigRequest;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
+import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.Permission;
+import dev.vez.protos.vez.v1.SetConfigRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +32,7 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Shows how a broker differs from the definitions in a file, and applies them.",
-      "Deletes nothing: what only the broker has remains."
+      "Deletes no queue, override or API key: what only the broker has remains."
     },
     footer = {
       "",
@@ -47,9 +42,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImportCommand extends BrokerCommand {
 
-  private static final Queue NO_QUEUE = new Queue(0, "", "");
-
-  @Parameters(paramLabel = "FILE", description = "File that vez export has written.")
+  @Parameters(paramLabel = "FILE", description = "File in the format of vez export.")
   private Path file = Path.of("");
 
   @Option(
@@ -59,31 +52,42 @@ public final class ImportCommand extends BrokerCommand {
 
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  private Definitions wanted = new Definitions(Map.of(), Map.of(), Map.of());
+  private Definitions wanted = new Definitions();
   private final List<Change> changes = new ArrayList<>();
+
+  /** What only the broker has, as the file would name it. */
+  private final List<String> remaining = new ArrayList<>();
 
   /**
    * A call that removes some differences.
    *
-   * @param name the queue, setting or API key, as in the file
+   * @param name the target, key or API key, as in the file
    * @param check throws {@link CommandFailure} if the broker would reject the call
    */
   private record Change(String name, List<Difference> differences, Runnable check, Runnable call) {}
 
   @Override
   protected void check() {
-    wanted = Definitions.read(file);
+    wanted = DefinitionsReader.read(file);
   }
 
   @Override
   protected void run(BrokerSession session) {
     BrokerState present = BrokerState.read(session);
-    // First, because scripts read the configuration, and limits must apply to new queues at once.
+    // First, because scripts read the configuration.
     wanted.config().forEach((key, value) -> compareEntry(session, present, key, value));
-    // In descending order, because a new queue also creates its dead-letter queue if there is none.
-    new TreeMap<>(wanted.queues())
-        .descendingMap()
-        .forEach((name, queue) -> compareQueue(session, present.queues().get(name), name, queue));
+    wanted
+        .targets()
+        .forEach(
+            (target, layers) -> {
+              TargetChange change = new TargetChange(target, layers, present);
+              change.remainingOverrides().forEach(remaining::add);
+              compare(
+                  Definitions.tableOf(target),
+                  change.differences(),
+                  () -> change.check(session),
+                  () -> change.apply(session));
+            });
     present.apiKeys().forEach(key -> compareApiKey(session, key));
 
     changes.stream().flatMap(change -> change.differences().stream()).forEach(this::print);
@@ -107,77 +111,44 @@ public final class ImportCommand extends BrokerCommand {
         () -> requireNoProblem(ConfigService.check(key, value)),
         () ->
             session.call(
-                FilaAdminGrpc.getSetConfigMethod(),
+                VezAdminGrpc.getSetConfigMethod(),
                 SetConfigRequest.newBuilder().setKey(key).setValue(value).build()));
   }
 
-  private void compareQueue(
-      BrokerSession session, @Nullable Queue before, String name, Queue after) {
-    Map<String, String> present = before == null ? Map.of() : before.settings();
-    compare(
-        "queues." + name,
-        after.settings().entrySet().stream()
-            .map(
-                setting ->
-                    new Difference(
-                        "queues." + name + "." + setting.getKey(),
-                        present.getOrDefault(setting.getKey(), ""),
-                        setting.getValue())),
-        () -> {
-          requireNoProblem(before == null ? RequestValidator.newQueueName("name", name) : null);
-          update(session, name, before == null ? NO_QUEUE : before, after, /* isDryRun= */ true);
-        },
-        before == null
-            ? () -> create(session, name, after)
-            : () -> update(session, name, before, after, /* isDryRun= */ false));
-  }
-
-  private static void create(BrokerSession session, String name, Queue queue) {
-    session.call(
-        FilaAdminGrpc.getCreateQueueMethod(),
-        CreateQueueRequest.newBuilder()
-            .setName(name)
-            .setConfig(
-                QueueConfig.newBuilder()
-                    .setVisibilityTimeoutMs(queue.visibilityTimeoutMs())
-                    .setOnEnqueueScript(queue.onEnqueue())
-                    .setOnFailureScript(queue.onFailure()))
-            .build());
-  }
-
-  /** Sends only what differs, because a new script gets the rights of the caller. */
-  private static void update(
-      BrokerSession session, String name, Queue before, Queue after, boolean isDryRun) {
-    UpdateQueueRequest.Builder update =
-        UpdateQueueRequest.newBuilder().setQueue(name).setDryRun(isDryRun);
-    if (after.visibilityTimeoutMs() != before.visibilityTimeoutMs()) {
-      update.setVisibilityTimeoutMs(after.visibilityTimeoutMs());
-    }
-    if (!after.onEnqueue().equals(before.onEnqueue())) {
-      update.setOnEnqueueScript(after.onEnqueue());
-    }
-    if (!after.onFailure().equals(before.onFailure())) {
-      update.setOnFailureScript(after.onFailure());
-    }
-    session.call(VezAdminGrpc.getUpdateQueueMethod(), update.build());
-  }
-
   private void compareApiKey(BrokerSession session, ApiKey key) {
-    List<AclPermission> permissions = wanted.apiKeys().get(key.name());
-    if (permissions != null) {
-      compare(
-          "api_keys." + key.name(),
-          Stream.of(
-              new Difference("api_keys." + key.name(), text(key.permissions()), text(permissions))),
-          () ->
-              requireNoProblem(
-                  RequestValidator.permissions(
-                      permissions.stream().distinct().map(AclPermission::getPattern).toList())),
-          () -> Permissions.set(session, key.id(), permissions));
+    ApiKey after = wanted.apiKeys().get(key.getName());
+    if (after == null) {
+      return;
     }
+    String name = "api_keys." + key.getName();
+    List<Permission> permissions = after.getPermissionsList();
+    Runnable check =
+        () -> {
+          if (!after.getTenant().equals(key.getTenant())) {
+            throw new CommandFailure(
+                "the tenant of an API key cannot change; revoke the key first");
+          }
+          if (!key.getTenant().isEmpty() && !Permissions.areOnlyProduce(permissions)) {
+            throw new CommandFailure("a key that is bound to a tenant can only produce");
+          }
+          requireNoProblem(
+              RequestValidator.permissions(
+                  permissions.stream().distinct().map(Permission::getPattern).toList()));
+        };
+    compare(
+        name,
+        Stream.of(
+            new Difference(name + ".tenant", key.getTenant(), after.getTenant()),
+            new Difference(
+                name + ".permissions", text(key.getPermissionsList()), text(permissions))),
+        check,
+        () -> {
+          check.run();
+          Permissions.set(session, key.getKeyId(), permissions);
+        });
   }
 
-  private static String text(List<AclPermission> permissions) {
+  private static String text(List<Permission> permissions) {
     return permissions.stream()
         .map(Permissions::text)
         .distinct()
@@ -186,8 +157,7 @@ public final class ImportCommand extends BrokerCommand {
   }
 
   private void compare(String name, Stream<Difference> settings, Runnable check, Runnable call) {
-    List<Difference> differences =
-        settings.filter(each -> !each.before().equals(each.after())).toList();
+    List<Difference> differences = settings.filter(Difference::isChange).toList();
     if (!differences.isEmpty()) {
       changes.add(new Change(name, differences, check, call));
     }
@@ -201,39 +171,32 @@ public final class ImportCommand extends BrokerCommand {
   }
 
   private void noteWhatRemains(Definitions present) {
-    String remaining =
-        Stream.of(
-                missing("queues.", present.queues(), wanted.queues()),
-                missing("config.", present.config(), wanted.config()),
-                missing("api_keys.", present.apiKeys(), wanted.apiKeys()))
-            .flatMap(names -> names)
-            .collect(Collectors.joining(", "));
+    missing(present.targets(), wanted.targets())
+        .forEach(it -> remaining.add(Definitions.tableOf(it)));
+    missing(present.config(), wanted.config()).forEach(key -> remaining.add("config." + key));
+    missing(present.apiKeys(), wanted.apiKeys()).forEach(name -> remaining.add("api_keys." + name));
     if (!remaining.isEmpty()) {
-      note("Note: the file does not contain %s; the broker keeps them".formatted(remaining));
+      note(
+          "Note: the file does not contain %s; the broker keeps them"
+              .formatted(TerminalText.of(String.join(", ", remaining))));
     }
   }
 
-  private static Stream<String> missing(String section, Map<String, ?> all, Map<String, ?> from) {
-    return all.keySet().stream()
-        .filter(name -> !from.containsKey(name))
-        .map(name -> TerminalText.of(section + name));
+  private static <K> Stream<K> missing(Map<K, ?> all, Map<K, ?> from) {
+    return all.keySet().stream().filter(name -> !from.containsKey(name));
   }
 
   private void noteMissingApiKeys(Definitions present) {
-    wanted
-        .apiKeys()
-        .forEach(
-            (name, permissions) -> {
-              if (!present.apiKeys().containsKey(name)) {
-                note(
-                    "Note: there is no such API key yet; create it: vez auth create --name \"%s\"%s"
-                        .formatted(
-                            TerminalText.of(name),
-                            permissions.stream()
-                                .map(each -> " --perm \"" + Permissions.text(each) + "\"")
-                                .collect(Collectors.joining())));
-              }
-            });
+    for (String name : missing(wanted.apiKeys(), present.apiKeys()).toList()) {
+      ApiKey key = Objects.requireNonNull(wanted.apiKeys().get(name));
+      StringBuilder command = new StringBuilder("vez auth create --name \"" + name + "\"");
+      if (!key.getTenant().isEmpty()) {
+        command.append(" --tenant \"").append(key.getTenant()).append('"');
+      }
+      key.getPermissionsList()
+          .forEach(each -> command.append(" --perm \"").append(Permissions.text(each)).append('"'));
+      note("Note: there is no such API key yet; create it: " + TerminalText.of(command.toString()));
+    }
   }
 
   private void report(String text) {

@@ -1,5 +1,9 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.settings.PauseCommand;
+import dev.vez.app.cli.settings.ResetCommand;
+import dev.vez.app.cli.settings.ResumeCommand;
+import dev.vez.app.cli.settings.ShowCommand;
 import dev.vez.app.cli.support.BrokerOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -8,18 +12,20 @@ import picocli.CommandLine.Mixin;
 /** {@code vez queue}: commands for queues. */
 @Command(
     name = "queue",
-    description = "Creates, deletes, pauses, shows and repairs queues.",
+    description = "Creates, configures, pauses, shows and repairs queues.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       QueueCreateCommand.class,
       QueueDeleteCommand.class,
       QueueListCommand.class,
       QueueInspectCommand.class,
-      QueueUpdateCommand.class,
+      ShowCommand.class,
+      QueueSetCommand.class,
+      ResetCommand.class,
       QueuePeekCommand.class,
       QueuePurgeCommand.class,
-      QueuePauseCommand.class,
-      QueueResumeCommand.class
+      PauseCommand.class,
+      ResumeCommand.class
     })
 public final class QueueCommand {
 

@@ -1,68 +1,71 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.settings.TargetCommand;
 import dev.vez.app.cli.support.BrokerSession;
-import dev.vez.protos.fila.v1.CreateQueueRequest;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.QueueConfig;
+import dev.vez.app.cli.support.CommandFailure;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code vez queue create}. */
 @Command(
     name = "create",
-    description = "Creates a queue and its dead-letter queue.",
+    description = {
+      "Creates a queue and its dead-letter queue, and declares their settings as an application does.",
+      "If the queue exists, the given settings replace all its declared settings, except for scripts"
+          + " that are not given. To change single settings, use vez queue set."
+    },
     footer = {
       "",
       "Examples:",
       "  vez queue create orders",
-      "  vez queue create orders --on-enqueue @key.lua --visibility-timeout 60000"
+      "  vez queue create reports --tenant-concurrency 3 --require-tenant --timeout 5m"
     })
-final class QueueCreateCommand extends QueueSubcommand {
+final class QueueCreateCommand extends TargetCommand {
 
-  @Parameters(paramLabel = "NAME", description = "Name of the queue.")
-  private String name = "";
+  private Settings given = Settings.getDefaultInstance();
 
-  @Option(
-      names = "--on-enqueue",
-      paramLabel = "SRC",
-      description = "Lua script that defines on_enqueue(msg), or @FILE to read it from a file.")
-  private String onEnqueue = "";
-
-  @Option(
-      names = "--on-failure",
-      paramLabel = "SRC",
-      description = "Lua script that defines on_failure(msg), or @FILE to read it from a file.")
-  private String onFailure = "";
-
-  @Option(
-      names = "--visibility-timeout",
-      paramLabel = "MS",
-      description = "Duration of a lease, in milliseconds (default: 30000).")
-  private long visibilityTimeoutMillis;
+  @Override
+  protected void addOptions(CommandSpec command) {
+    addSettingOptions(command);
+  }
 
   @Override
   protected void check() {
-    if (visibilityTimeoutMillis < 0) {
-      throw usageError("--visibility-timeout: expected 0 or more milliseconds");
-    }
-    // Read the files before calling the broker, to report a missing file first.
-    onEnqueue = source("--on-enqueue", onEnqueue);
-    onFailure = source("--on-failure", onFailure);
+    given = givenSettings();
   }
 
   @Override
   protected void run(BrokerSession session) {
-    QueueConfig config =
-        QueueConfig.newBuilder()
-            .setOnEnqueueScript(onEnqueue)
-            .setOnFailureScript(onFailure)
-            .setVisibilityTimeoutMs(visibilityTimeoutMillis)
-            .build();
-    print(
-        session.call(
-            FilaAdminGrpc.getCreateQueueMethod(),
-            CreateQueueRequest.newBuilder().setName(name).setConfig(config).build()),
-        "Created queue \"" + name + "\"");
+    DeclareRequest.Builder request = DeclareRequest.newBuilder().setTarget(target());
+    String ifExists = "Nothing changed: %s exists";
+    if (!given.equals(Settings.getDefaultInstance())) {
+      request.setSettings(given);
+      ifExists = "Replaced the declared settings of %s";
+    }
+    String done = exists(session) ? ifExists.formatted(targetText()) : "Created " + targetText();
+    SettingsView view = session.call(VezAdminGrpc.getDeclareMethod(), request.build());
+    print(view, done);
+    if (view.getHiddenCount() > 0) {
+      note(
+          "Note: overrides hide the declared %s; see vez queue show and vez queue reset"
+              .formatted(String.join(", ", view.getHiddenList())));
+    }
+  }
+
+  /** Only chooses the text. If the call fails for another reason, Declare reports that reason. */
+  private boolean exists(BrokerSession session) {
+    try {
+      view(session);
+      return true;
+    } catch (CommandFailure failure) {
+      if (BrokerSession.isTemporary(failure)) {
+        throw failure;
+      }
+      return false;
+    }
   }
 }

@@ -1,10 +1,11 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.Confirmation;
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.protos.fila.v1.DeleteQueueRequest;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.vez.v1.DeleteQueueRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -14,9 +15,9 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = "Permanently deletes a queue, its dead-letter queue and all their messages.",
     footer = {"", "Example:", "  vez queue delete orders --yes"})
-final class QueueDeleteCommand extends QueueSubcommand {
+final class QueueDeleteCommand extends BrokerCommand {
 
-  @Parameters(paramLabel = "NAME", description = "Name of the queue.")
+  @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String name = "";
 
   @Mixin private Confirmation confirmation = new Confirmation();
@@ -35,7 +36,7 @@ final class QueueDeleteCommand extends QueueSubcommand {
   protected void run(BrokerSession session) {
     print(
         session.call(
-            FilaAdminGrpc.getDeleteQueueMethod(),
+            VezAdminGrpc.getDeleteQueueMethod(),
             DeleteQueueRequest.newBuilder().setQueue(name).build()),
         "Deleted queue \"" + name + "\"");
     if (name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)) {

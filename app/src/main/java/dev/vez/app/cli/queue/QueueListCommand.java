@@ -1,12 +1,12 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.Columns;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.ListQueuesResponse;
-import dev.vez.protos.fila.v1.QueueInfo;
-import java.util.ArrayList;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.ListQueuesResponse;
+import dev.vez.protos.vez.v1.QueueInfo;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,33 +15,26 @@ import picocli.CommandLine.Command;
     name = "list",
     description = "Lists all queues, including dead-letter queues.",
     footer = {"", "Example:", "  vez queue list --output json"})
-final class QueueListCommand extends QueueSubcommand {
+final class QueueListCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
     print(
-        session.call(FilaAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance()),
+        session.call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance()),
         this::printForPeople);
   }
 
   private void printForPeople(ListQueuesResponse list) {
-    boolean isCluster = list.getClusterNodeCount() > 0;
-    List<String> titles = new ArrayList<>(List.of("NAME", "DEPTH", "IN_FLIGHT", "CONSUMERS"));
-    if (isCluster) {
-      titles.add("LEADER");
-    }
-    Columns columns = new Columns("", titles, 8, 9, 9);
+    Columns columns =
+        new Columns("", List.of("NAME", "PENDING", "RUNNING", "SCHEDULED", "WORKERS"));
     for (QueueInfo queue : list.getQueuesList()) {
       columns.row(
           queue.getName(),
-          queue.getDepth(),
-          queue.getInFlight(),
-          queue.getActiveConsumers(),
-          queue.getLeaderNodeId());
+          queue.getPending(),
+          queue.getRunning(),
+          queue.getScheduled(),
+          queue.getWorkers());
     }
     columns.print(out(), "No queues found.");
-    if (isCluster) {
-      out().println("Cluster nodes: " + list.getClusterNodeCount());
-    }
   }
 }

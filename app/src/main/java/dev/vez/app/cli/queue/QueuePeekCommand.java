@@ -1,5 +1,6 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.OutputFormat;
 import dev.vez.app.cli.support.TerminalText;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  vez queue peek orders.dlq --payload",
       "  vez queue peek orders --state running --output json"
     })
-final class QueuePeekCommand extends QueueSubcommand {
+final class QueuePeekCommand extends BrokerCommand {
 
   private static final int PAGE_MAX = 100;
 

@@ -1,5 +1,6 @@
 package dev.vez.app.cli.queue;
 
+import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.Confirmation;
 import dev.vez.app.cli.support.DurationConverter;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "  vez queue purge orders --tenant acme",
       "  vez queue purge orders --older-than 7d --yes"
     })
-final class QueuePurgeCommand extends QueueSubcommand {
+final class QueuePurgeCommand extends BrokerCommand {
 
   @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";

@@ -79,7 +79,7 @@ final class ScriptRunCommand extends ScriptSubcommand {
   @Option(
       names = "--error",
       paramLabel = "TEXT",
-      description = "For on_failure: error text of the consumer.")
+      description = "For on_failure: error text of the worker.")
   private String error = "";
 
   @Option(

@@ -6,8 +6,8 @@ import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -87,7 +87,7 @@ public final class BrokerSession implements AutoCloseable {
           .exceptionallyComposeAsync(
               _ ->
                   start(
-                          FilaAdminGrpc.getListQueuesMethod(),
+                          VezAdminGrpc.getListQueuesMethod(),
                           ListQueuesRequest.getDefaultInstance(),
                           Duration.ofSeconds(1))
                       .thenApply(_ -> null))

@@ -28,19 +28,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code vez enqueue}. */
+/** {@code vez publish}. */
 @Command(
-    name = "enqueue",
-    description = "Sends a message and prints its ID once the message is durable.",
+    name = "publish",
+    description = "Publishes a message and prints its ID once the message is durable.",
     footer = {
       "",
       "Examples:",
-      "  vez enqueue orders 'hello' --header tenant=acme",
-      "  vez enqueue mail 'invoice 42 is due' --delay 2h --name acme/invoice-42",
-      "  vez enqueue mail 'your code is 1234' --ttl 5m",
-      "  vez enqueue reports 'nightly report' --idempotency-key report-2026-12-24"
+      "  vez publish orders 'hello' --tenant acme",
+      "  vez publish llm 'summarize 42' --tenant acme --limit llm:tokens=950",
+      "  vez publish mail 'invoice 42 is due' --delay 2h --tenant acme --name invoice-42",
+      "  vez publish mail 'your code is 1234' --ttl 5m",
+      "  vez publish reports 'nightly report' --idempotency-key report-2026-12-24"
     })
-public final class EnqueueCommand extends BrokerCommand {
+public final class PublishCommand extends BrokerCommand {
 
   /** Maximum number of concurrent calls with {@code --count}. */
   private static final int PIPELINE = 256;
@@ -61,12 +62,21 @@ public final class EnqueueCommand extends BrokerCommand {
       description = "Read the payload from a file instead; - for standard input.")
   private @Nullable Path file;
 
+  @Option(names = "--tenant", paramLabel = "TENANT", description = "Whose message it is.")
+  private @Nullable String tenant;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "NAME=AMOUNT",
+      description = "How much the message takes from a shared limit of the queue; repeatable.")
+  private Map<String, Long> limits = new LinkedHashMap<>();
+
   @Option(names = "--header", paramLabel = "NAME=VALUE", description = "Header; repeatable.")
   private Map<String, String> headers = new LinkedHashMap<>();
 
   @Option(
       names = "--delay",
-      paramLabel = "TIME",
+      paramLabel = "DURATION",
       converter = DurationConverter.class,
       description = "Deliver the message after this time at the earliest, such as 2h.")
   private @Nullable Duration delay;
@@ -83,10 +93,11 @@ public final class EnqueueCommand extends BrokerCommand {
 
   @Option(
       names = "--ttl",
-      paramLabel = "TIME",
+      paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Remove it if nobody has received it this long after its delay, such as 5m.")
-  private Duration ttl = Duration.ZERO;
+      description =
+          "Remove it if nobody has received it this long after its delay, such as 5m; 0 for never.")
+  private @Nullable Duration ttl;
 
   @Option(
       names = "--name",
@@ -96,7 +107,7 @@ public final class EnqueueCommand extends BrokerCommand {
 
   @Option(
       names = "--max-delay",
-      paramLabel = "TIME",
+      paramLabel = "DURATION",
       converter = DurationConverter.class,
       description = "Deliver it after this time at the latest, however often it is replaced.")
   private Duration maxDelay = Duration.ZERO;
@@ -104,7 +115,7 @@ public final class EnqueueCommand extends BrokerCommand {
   @Option(
       names = "--idempotency-key",
       paramLabel = "KEY",
-      description = "Enqueue nothing if a message with this key was already accepted.")
+      description = "Publish nothing if a message with this key was already accepted.")
   private String idempotencyKey = "";
 
   @Option(names = "--count", paramLabel = "N", description = "Number of copies (default: 1).")
@@ -114,6 +125,9 @@ public final class EnqueueCommand extends BrokerCommand {
   protected void check() {
     if ((text == null) == (file == null)) {
       throw usageError("expected either PAYLOAD or --file FILE (- for standard input)");
+    }
+    if ("".equals(tenant)) {
+      throw usageError("--tenant: expected the name of a tenant, but got an empty text");
     }
     if (count < 1) {
       throw usageError("--count: expected 1 or more");
@@ -136,7 +150,17 @@ public final class EnqueueCommand extends BrokerCommand {
             .idempotencyKey(idempotencyKey)
             .name(name)
             .maxDelay(maxDelay);
-    if (!ttl.isZero()) {
+    if (tenant != null) {
+      message = message.tenant(tenant);
+    }
+    for (Map.Entry<String, Long> limit : limits.entrySet()) {
+      try {
+        message = message.limit(limit.getKey(), limit.getValue());
+      } catch (IllegalArgumentException invalid) {
+        throw usageError("--limit: " + invalid.getMessage());
+      }
+    }
+    if (ttl != null) {
       message = message.ttl(ttl);
     }
     if (delay != null) {
@@ -183,7 +207,7 @@ public final class EnqueueCommand extends BrokerCommand {
     Published sent = session.await(underWay.remove());
     print(
         PublishResult.newBuilder().setMessageId(sent.id()).setDuplicate(sent.isDuplicate()).build(),
-        sent.id() + (sent.isDuplicate() ? "  duplicate: nothing was enqueued" : ""));
+        sent.id() + (sent.isDuplicate() ? "  duplicate: nothing was published" : ""));
   }
 
   private ByteString payload() {

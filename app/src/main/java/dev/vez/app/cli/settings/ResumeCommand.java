@@ -1,0 +1,28 @@
+package dev.vez.app.cli.settings;
+
+import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.domain.config.Setting;
+import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.SettingsView;
+import picocli.CommandLine.Command;
+
+/** {@code vez queue resume}, {@code vez tenant resume} and {@code vez limit resume}. */
+@Command(
+    name = "resume",
+    description = "Ends the pause of a TARGET, whoever has started it.",
+    footer = {"", "Example:", "  EXAMPLE"})
+public final class ResumeCommand extends TargetCommand {
+
+  @Override
+  protected void run(BrokerSession session) {
+    SettingsView view =
+        override(session, OverrideRequest.newBuilder().addClear(Setting.PAUSED.path()));
+    if (view.getEffective().getPaused()) {
+      // The pause is declared, or inherited from a prefix.
+      Settings.Builder running = Settings.newBuilder().setPaused(false);
+      view = override(session, OverrideRequest.newBuilder().setSettings(running));
+    }
+    print(view, "Resumed " + targetText());
+  }
+}

@@ -1,0 +1,138 @@
+package dev.vez.app.cli.settings;
+
+import dev.vez.app.cli.support.BrokerCommand;
+import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.app.cli.support.TerminalText;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Target.Kind;
+import dev.vez.protos.vez.v1.OverrideRequest;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.Target;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Base class of the commands for the settings of one target. The same class can be a subcommand of
+ * {@code vez queue}, {@code vez tenant} and {@code vez limit}; its parent decides the kind of the
+ * target. In its help, {@code TARGET} stands for this kind, and {@code EXAMPLE} for the command
+ * with a sample target.
+ */
+public abstract class TargetCommand extends BrokerCommand {
+
+  private Kind kind = Kind.QUEUE;
+
+  /** Adds the parameters and options that depend on the parent. Call it once, before parsing. */
+  public final void complete(CommandSpec command) {
+    kind = Kind.valueOf(command.parent().name().toUpperCase(Locale.ROOT));
+    if (kind == Kind.LIMIT) {
+      addParameter(command, "LIMIT", "Name of the shared limit, or a prefix such as customer:*.");
+    } else {
+      addParameter(command, "QUEUE", "Name of the queue.");
+    }
+    if (kind == Kind.TENANT) {
+      addParameter(command, "TENANT", "Name of the tenant.");
+    }
+    addOptions(command);
+    UsageMessageSpec help = command.usageMessage();
+    help.description(fillIn(help.description(), command)).footer(fillIn(help.footer(), command));
+  }
+
+  private static void addParameter(CommandSpec command, String label, String description) {
+    command.addPositional(
+        PositionalParamSpec.builder()
+            .index(String.valueOf(command.positionalParameters().size()))
+            .arity("1")
+            .required(true)
+            .paramLabel(label)
+            .description(description)
+            .build());
+  }
+
+  private String[] fillIn(String[] lines, CommandSpec command) {
+    String noun = kind == Kind.LIMIT ? "shared limit" : command.parent().name();
+    String example =
+        command.qualifiedName()
+            + switch (kind) {
+              case QUEUE -> " reports";
+              case TENANT -> " reports acme";
+              case LIMIT -> " llm:tokens";
+            };
+    return Arrays.stream(lines)
+        .map(line -> line.replace("TARGET", noun).replace("EXAMPLE", example))
+        .toArray(String[]::new);
+  }
+
+  /** Adds the options that derive from the table of settings; none by default. */
+  protected void addOptions(CommandSpec command) {}
+
+  /** Adds an option with a value for each setting of the target. */
+  protected final void addSettingOptions(CommandSpec command) {
+    settings().forEach(setting -> command.addOption(SettingOptions.withValue(setting)));
+  }
+
+  /** Validates and returns the values of the options of {@link #addSettingOptions}. */
+  protected final Settings givenSettings() {
+    Map<Setting, Object> values = new EnumMap<>(Setting.class);
+    for (Setting setting : settings()) {
+      String option = SettingOptions.option(setting);
+      String text = spec().findOption(option).getValue();
+      try {
+        if (text != null) {
+          values.put(setting, SettingOptions.parse(setting, text));
+        }
+      } catch (TypeConversionException invalid) {
+        throw usageError(option + ": " + invalid.getMessage());
+      }
+    }
+    return SettingValues.toMessage(values);
+  }
+
+  /** The settings that the target has. */
+  final List<Setting> settings() {
+    return settingsOf(kind);
+  }
+
+  static List<Setting> settingsOf(Kind kind) {
+    return Setting.all().stream().filter(setting -> setting.appliesTo(kind)).toList();
+  }
+
+  protected final Target target() {
+    Target.Builder target = Target.newBuilder();
+    return switch (kind) {
+      case QUEUE -> target.setQueue(parameter(0)).build();
+      case TENANT -> target.setQueue(parameter(0)).setTenant(parameter(1)).build();
+      case LIMIT -> target.setLimit(parameter(0)).build();
+    };
+  }
+
+  /** The target for people, such as {@code queue "reports"}. */
+  protected final String targetText() {
+    return TerminalText.of(
+        switch (kind) {
+          case QUEUE -> "queue \"%s\"".formatted(parameter(0));
+          case TENANT -> "tenant \"%s\" of queue \"%s\"".formatted(parameter(1), parameter(0));
+          case LIMIT -> "shared limit \"%s\"".formatted(parameter(0));
+        });
+  }
+
+  private String parameter(int index) {
+    return spec().positionalParameters().get(index).getValue();
+  }
+
+  protected final SettingsView override(BrokerSession session, OverrideRequest.Builder request) {
+    return session.call(VezAdminGrpc.getOverrideMethod(), request.setTarget(target()).build());
+  }
+
+  protected final SettingsView view(BrokerSession session) {
+    return session.call(VezAdminGrpc.getGetSettingsMethod(), target());
+  }
+}
