@@ -10,8 +10,8 @@ import dev.vez.client.Message;
 import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
-import dev.vez.protos.fila.v1.FilaAdminGrpc;
-import dev.vez.protos.fila.v1.GetStatsRequest;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.Channel;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -38,28 +38,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Demo {
 
-  /** Header with the tenant of a message. */
-  static final String TENANT = "tenant";
+  /** Header that names the tenant for the statistics, also in the queue that has no tenants. */
+  private static final String TENANT = "customer";
 
   private static final String TURNS = "turns";
   private static final String ARRIVAL = "arrival";
-
-  /** Makes each tenant a fairness key. Without this script, all messages have the same key. */
-  private static final String SCRIPT =
-      "function on_enqueue(msg) return { fairness_key = msg.headers[\"tenant\"] } end";
 
   private static final int WORKERS = 4;
 
   /** Processing time of a message. */
   private static final Duration WORK = Duration.ofMillis(5);
 
-  /** Time after which no more noisy messages are enqueued. */
-  private static final Duration ENQUEUE_LIMIT = Duration.ofSeconds(8);
+  /** Time after which no more noisy messages are published. */
+  private static final Duration PUBLISH_LIMIT = Duration.ofSeconds(8);
 
   /** Maximum duration of the work on all messages; twice as long in a cluster. */
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  /** Maximum number of concurrent enqueue calls. */
+  /** Maximum number of concurrent publish calls. */
   private static final int PIPELINE = 512;
 
   private static final long FRAME_MILLIS = 150;
@@ -80,7 +76,7 @@ public final class Demo {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   /**
-   * @param noisyMessages messages of the noisy tenant, which are enqueued first
+   * @param noisyMessages messages of the noisy tenant, which are published first
    * @param terminal whether {@code out} supports ANSI escape sequences
    */
   public Demo(int noisyMessages, PrintWriter out, boolean terminal) {
@@ -103,7 +99,7 @@ public final class Demo {
       showConsole(server.httpPort());
       long _ = work(client, send(client), LIMIT, () -> "");
       if (!sharing.isZero()) {
-        new WorkerTimeDemo(client, out, sharing).run(SCRIPT);
+        new WorkerTimeDemo(client, out, sharing).run();
       }
     }
   }
@@ -132,16 +128,15 @@ public final class Demo {
 
   private void explain() {
     out.println(
-        "A noisy tenant enqueues %s messages. Then %d quiet tenants enqueue %d each."
+        "A noisy tenant publishs %s messages. Then %d quiet tenants publish %d each."
             .formatted(DemoTable.number(noisyMessages), Lane.QUIET_TENANTS, Lane.QUIET_MESSAGES));
     out.println(
         "Two queues get the same messages. Each queue has %d workers, which need %d ms per"
                 .formatted(WORKERS, WORK.toMillis())
             + " message.");
-    out.println(
-        "One queue schedules fairly between tenants, with this script. The other has none:");
+    out.println("The only difference is that the messages of the first queue name their tenant:");
     out.println();
-    out.println("  " + SCRIPT);
+    out.println("  client.publish(queue, payload, tenant=\"noisy\")");
     out.println();
     out.flush();
   }
@@ -157,12 +152,12 @@ public final class Demo {
   /** Creates the queues and sends all messages. Returns the number of noisy ones. */
   private int send(VezClient client) throws InterruptedException {
     Settings settings = Settings.of().visibilityTimeout(VISIBILITY);
-    client.declareQueue(TURNS, settings.onEnqueue(SCRIPT));
+    client.declareQueue(TURNS, settings);
     client.declareQueue(ARRIVAL, settings);
     long start = System.nanoTime();
-    int noisy = enqueueAll(client, start);
+    int noisy = publishAll(client, start);
     out.println(
-        "Enqueued 2 x %s messages in %s, each durable before it was acknowledged."
+        "Published 2 x %s messages in %s, each durable before it was acknowledged."
             .formatted(
                 DemoTable.number(noisy + Lane.QUIET_TENANTS * Lane.QUIET_MESSAGES),
                 DemoTable.seconds(System.nanoTime() - start)));
@@ -172,21 +167,21 @@ public final class Demo {
   }
 
   /**
-   * Enqueues all messages of the noisy tenant, then those of the quiet ones in turn.
+   * Publishs all messages of the noisy tenant, then those of the quiet ones in turn.
    *
    * @return the number of noisy messages, which is lower than planned if the time limit was reached
    */
-  private int enqueueAll(VezClient client, long start) throws InterruptedException {
+  private int publishAll(VezClient client, long start) throws InterruptedException {
     Semaphore room = new Semaphore(PIPELINE);
     int noisy = 0;
     while (noisy < noisyMessages
-        && (noisy < Lane.FIRST_DELIVERIES || System.nanoTime() - start < ENQUEUE_LIMIT.toNanos())) {
-      enqueue(client, room, Lane.NOISY, noisy);
+        && (noisy < Lane.FIRST_DELIVERIES || System.nanoTime() - start < PUBLISH_LIMIT.toNanos())) {
+      publish(client, room, Lane.NOISY, noisy);
       noisy++;
     }
     for (int i = 0; i < Lane.QUIET_MESSAGES; i++) {
       for (int tenant = 1; tenant <= Lane.QUIET_TENANTS; tenant++) {
-        enqueue(client, room, Lane.QUIET + tenant, i);
+        publish(client, room, Lane.QUIET + tenant, i);
       }
     }
     room.acquire(PIPELINE);
@@ -194,13 +189,14 @@ public final class Demo {
     return noisy;
   }
 
-  private void enqueue(VezClient client, Semaphore room, String tenant, int number)
+  private void publish(VezClient client, Semaphore room, String tenant, int number)
       throws InterruptedException {
     Message message = Message.of(tenant + " " + number).header(TENANT, tenant);
     for (String queue : List.of(TURNS, ARRIVAL)) {
       room.acquire();
       failIfAnyFailed();
-      CompletionStage<Published> sent = client.send(queue, message);
+      CompletionStage<Published> sent =
+          client.send(queue, queue.equals(TURNS) ? message.tenant(tenant) : message);
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);
@@ -264,12 +260,15 @@ public final class Demo {
   }
 
   private static long lost(VezClient client, Lane lane) {
-    GetStatsRequest request = GetStatsRequest.newBuilder().setQueue(lane.queue()).build();
     long depth =
-        FilaAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
+        VezAdminGrpc.newBlockingStub(client.unwrap(Channel.class))
             .withDeadlineAfter(Duration.ofSeconds(30))
-            .getStats(request)
-            .getDepth();
+            .listQueues(ListQueuesRequest.getDefaultInstance())
+            .getQueuesList()
+            .stream()
+            .filter(queue -> queue.getName().equals(lane.queue()))
+            .mapToLong(queue -> queue.getPending() + queue.getRunning() + queue.getScheduled())
+            .sum();
     return Math.max(0, lane.left() - depth);
   }
 

@@ -78,7 +78,7 @@ final class Lane {
    * Statistics of one tenant.
    *
    * @param tenant name of the tenant
-   * @param sent messages enqueued
+   * @param sent messages published
    * @param early deliveries among the first ones of the queue
    * @param waitNanos sum of the waiting times of all delivered messages
    * @param taken messages delivered to workers

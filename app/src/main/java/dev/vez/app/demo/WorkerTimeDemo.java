@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The second part of {@code vez demo}: a tenant with long jobs and one with short jobs share ten
- * workers. First they take turns by messages, then by worker time.
+ * workers. First they take turns by messages, then by worker time, and finally the slow tenant gets
+ * a concurrency limit.
  */
 final class WorkerTimeDemo {
 
@@ -31,6 +32,7 @@ final class WorkerTimeDemo {
   private static final String SLOW = "slow";
   private static final String FAST = "fast";
   private static final int WORKERS = 10;
+  private static final int SLOW_LIMIT = 2;
   private static final Duration SLOW_JOB = Duration.ofSeconds(1);
   private static final Duration FAST_JOB = Duration.ofMillis(10);
 
@@ -54,7 +56,7 @@ final class WorkerTimeDemo {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   /**
-   * @param measured duration of each of the two measurements
+   * @param measured duration of each measurement
    */
   WorkerTimeDemo(VezClient client, PrintWriter out, Duration measured) {
     this.client = client;
@@ -62,7 +64,7 @@ final class WorkerTimeDemo {
     this.measured = measured;
   }
 
-  void run(String script) throws InterruptedException {
+  void run() throws InterruptedException {
     out.println();
     out.println(
         "Now two tenants share %d workers. Each job of \"%s\" takes 1 s, each job of \"%s\" 10 ms."
@@ -70,12 +72,11 @@ final class WorkerTimeDemo {
     out.println("This is how much of the time the workers work for each of them:");
     out.println();
     out.flush();
-    Settings settings = Settings.of().onEnqueue(script);
-    client.declareQueue(QUEUE, settings);
+    client.declareQueue(QUEUE);
     long seconds = SETTLING.plus(measured).toSeconds() + 1;
     // Enough that neither tenant runs out of jobs, even if it had all workers.
-    enqueue(SLOW, 2 * seconds * WORKERS);
-    enqueue(FAST, seconds * WORKERS * SLOW_JOB.dividedBy(FAST_JOB));
+    publish(SLOW, 3 * seconds * WORKERS);
+    publish(FAST, 2 * seconds * WORKERS * SLOW_JOB.dividedBy(FAST_JOB));
     List<Consumer> workers = new ArrayList<>();
     for (int i = 0; i < WORKERS; i++) {
       int worker = i;
@@ -83,23 +84,26 @@ final class WorkerTimeDemo {
     }
     try {
       print("fair by messages", share());
-      client.declareQueue(QUEUE, settings.fairBy(Settings.FairBy.TIME));
+      client.declareQueue(QUEUE, Settings.of().fairBy(Settings.FairBy.TIME));
       print("fair by time", share());
+      client.declareTenant(QUEUE, SLOW, Settings.of().concurrency(SLOW_LIMIT));
+      print("slow limited", share());
     } finally {
       workers.forEach(Consumer::close);
     }
     out.println();
-    out.println(
-        "One setting makes the difference: vez config set queue.%s.fair_by time".formatted(QUEUE));
+    out.println("Each step took one setting, which the application declares or an operator sets:");
+    out.println();
+    out.println("  vez queue set %s --fair-by time".formatted(QUEUE));
+    out.println("  vez tenant set %s %s --concurrency %d".formatted(QUEUE, SLOW, SLOW_LIMIT));
     out.flush();
   }
 
-  private void enqueue(String tenant, long jobs) throws InterruptedException {
+  private void publish(String tenant, long jobs) throws InterruptedException {
     Semaphore room = new Semaphore(PIPELINE);
     for (long i = 0; i < jobs; i++) {
       room.acquire();
-      CompletionStage<Published> sent =
-          client.send(QUEUE, Message.of("").header(Demo.TENANT, tenant));
+      CompletionStage<Published> sent = client.send(QUEUE, Message.of("").tenant(tenant));
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);
@@ -114,7 +118,7 @@ final class WorkerTimeDemo {
   }
 
   private void work(int worker, Job job) {
-    String tenant = job.headers().getOrDefault(Demo.TENANT, "");
+    String tenant = job.tenant();
     busy.set(worker, tenant);
     LockSupport.parkNanos((tenant.equals(SLOW) ? SLOW_JOB : FAST_JOB).toNanos());
     busy.set(worker, null);

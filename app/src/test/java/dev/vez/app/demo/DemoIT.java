@@ -36,7 +36,7 @@ final class DemoIT {
     assertThat(run.code()).isZero();
     assertThat(run.out())
         .containsPattern("Watch it in a browser: http://localhost:\\d+\n")
-        .contains("Enqueued 2 x 580 messages")
+        .contains("Published 2 x 580 messages")
         .doesNotContain("\u001b");
     List<String> rows =
         run.out().lines().filter(line -> line.matches("(noisy|quiet-\\d) .*")).toList();
@@ -55,6 +55,7 @@ final class DemoIT {
     assertThat(run.out()).containsPattern("last noisy message +done after \\d");
     assertThat(fastShare(run, "fair by messages")).isLessThan(10);
     assertThat(fastShare(run, "fair by time")).isBetween(25, 75);
+    assertThat(fastShare(run, "slow limited")).isGreaterThan(60);
     assertThat(DemoFolders.list()).isEqualTo(before);
   }
 
