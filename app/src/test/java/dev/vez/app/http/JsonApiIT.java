@@ -76,6 +76,35 @@ final class JsonApiIT {
   }
 
   @Test
+  void shouldFollowVerdictsAndRejectOnlyInvalidOnes() throws IOException, InterruptedException {
+    try (VezServer server = start();
+        ApiClient client = new ApiClient(server.httpPort())) {
+      client.call(
+          "vez.v1.VezAdmin/Declare",
+          "{'target': {'queue': 'jobs'}, 'settings': {'maxAttempts': 1}}");
+      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+      JsonObject job = receive(client, "{'queue': 'jobs', 'waitMs': 20000}");
+      assertThat(job.get("lastAttempt").getAsBoolean()).isTrue();
+      String nacks =
+          ("{'queue': 'jobs', 'nacks': [{'leaseId': %1$s, 'pause': {'limit': 'llm'}},"
+                  + " {'leaseId': %1$s, 'snooze': {'delayMs': 604800001}}, {'leaseId': %1$s, 'permanent': {}}]}")
+              .formatted(job.get("leaseId"));
+
+      assertThat(client.call(SETTLE, nacks).toString())
+          .containsSubsequence(
+              "SETTLE_STATUS_FAILED",
+              "SETTLE_STATUS_FAILED",
+              "SETTLE_STATUS_SETTLED",
+              "pause.limit",
+              "snooze.delay_ms",
+              "604800000");
+
+      assertThat(client.call("vez.v1.VezAdmin/Explain", "{'queue': 'jobs.dlq'}").toString())
+          .contains("\"workersWanted\":\"1\"");
+    }
+  }
+
+  @Test
   void shouldStopAJobAndCancelATenant() throws IOException, InterruptedException {
     try (VezServer server = start();
         ApiClient client = new ApiClient(server.httpPort())) {

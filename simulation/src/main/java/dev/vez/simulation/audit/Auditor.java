@@ -3,6 +3,7 @@ package dev.vez.simulation.audit;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.simulation.audit.Event.Answered;
 import dev.vez.simulation.audit.Event.Called;
 import dev.vez.simulation.audit.Event.CancelCalled;
@@ -174,6 +175,7 @@ public final class Auditor {
         slots.scheduled(scheduled);
         starvation.scheduled(scheduled);
         pauses.scheduled(scheduled);
+        leases.scheduled(scheduled);
         cost.scheduled(scheduled);
         keys.scheduled(scheduled);
         scheduled.leases().forEach(lease -> queuesOfLeases.put(lease.lease(), lease.queue()));
@@ -231,8 +233,16 @@ public final class Auditor {
       }
       case SubscribeCalled call ->
           consumers.put(call.call(), new ConsumerStory(call, log.lastTerm()));
-      case SettleCalled call -> leases.called(message(call.message()), call);
-      case CreateCalled call -> queues.created(call, at);
+      case SettleCalled call -> {
+        leases.called(message(call.message()), call);
+        if (call.verdict() instanceof Verdict.Pause) {
+          fairness.paused(call.queue(), message(call.message()).call.key());
+        }
+      }
+      case CreateCalled call -> {
+        queues.created(call, at);
+        fairness.created(call);
+      }
       case DeleteCalled call -> {
         queues.deleted(call, at);
         order.spoil(call.queue(), log.lastTerm(), log.lastTerm());

@@ -9,6 +9,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
+import dev.vez.ports.delivery.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +44,8 @@ public sealed interface Event {
   }
 
   /** Creates a queue whose leases last {@code visibilityMillis}. */
-  record CreateCalled(long call, int incarnation, String queue, long visibilityMillis)
+  record CreateCalled(
+      long call, int incarnation, String queue, long visibilityMillis, boolean keepsOrder)
       implements Called {}
 
   /** Deletes a queue. */
@@ -92,6 +94,7 @@ public sealed interface Event {
    *
    * @param lease {@link LeaseId#NONE} for the current lease, whichever it is
    * @param durationMillis of an extension, else 0
+   * @param verdict of a nack, or null
    */
   record SettleCalled(
       long call,
@@ -100,7 +103,8 @@ public sealed interface Event {
       Verb verb,
       long message,
       LeaseId lease,
-      long durationMillis)
+      long durationMillis,
+      @Nullable Verdict verdict)
       implements Called {}
 
   /**

@@ -26,10 +26,13 @@ final class FairnessAudit extends EntryAudit {
   private final Map<KeyOf, Integer> weights = new HashMap<>();
 
   /**
-   * Keys with throttled messages, or that scripts pause. It cannot be known from outside when these
-   * are eligible, so they are not checked.
+   * Keys with throttled messages, or that workers or scripts pause. It cannot be known from outside
+   * when these are eligible, so they are not checked.
    */
   private final Set<KeyOf> throttled = new HashSet<>();
+
+  /** Queues in which every retry may pause a key. */
+  private final Set<String> ordered = new HashSet<>();
 
   private final Map<QueueId, String> names = new HashMap<>();
 
@@ -45,6 +48,18 @@ final class FairnessAudit extends EntryAudit {
     FailurePlan failure = call.failure();
     if (!call.amounts().isEmpty() || (failure != null && failure.paused() != null)) {
       throttled.add(key);
+    }
+  }
+
+  /** A worker may pause a key. */
+  void paused(String queue, String key) {
+    throttled.add(new KeyOf(queue, key));
+  }
+
+  /** A queue is being created. */
+  void created(Event.CreateCalled call) {
+    if (call.keepsOrder()) {
+      ordered.add(call.queue());
     }
   }
 
@@ -81,6 +96,7 @@ final class FairnessAudit extends EntryAudit {
             // keys miss turns, and weights can change: a model covers these queues.
             if (name != null
                 && !changed.contains(queue)
+                && !ordered.contains(name)
                 && !name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)) {
               queues
                   .computeIfAbsent(queue, _ -> new Turns(name))

@@ -20,7 +20,7 @@ public enum Invariant {
           + " job was stopped or cancelled."),
   ATTEMPTS_ONLY_GROW(
       "A nack, and a failure that the leader has counted, increase the attempts of a message,"
-          + " also after a leader change; only a redrive resets them to 0."),
+          + " also after a leader change; only a redrive resets them to 0. A snooze and the pause of a shared limit do not count."),
   DELAY_KEPT(
       "In log time, a message with a delay of its own or of a retry is not leased before the delay"
           + " has passed, also after a leader change. Replacing a message again and again does not"
@@ -32,8 +32,12 @@ public enum Invariant {
       "A name belongs to the newest message that was published with it. A message that was replaced"
           + " or cancelled is not leased again, also after a leader change."),
   DEAD_LETTERS_MOVE(
-      "A message with too many failed attempts, or one that its script gives up, moves to"
+      "A message with too many failed attempts, or one that its worker or script gives up, moves to"
           + " the dead-letter queue and returns only by a redrive."),
+  INVALID_VERDICT_REJECTED(
+      "A nack is rejected if its duration is out of range, or if it pauses a shared limit that its message does not have."),
+  ORDER_KEPT(
+      "In a queue with keep_order, a message that is retried or snoozed keeps its position."),
   PURGE_EXACT(
       "A purge removes the ready and delayed messages that it concerns, also after a leader"
           + " change, and no others."),
@@ -62,7 +66,7 @@ public enum Invariant {
       "No lease of a fairness key or throttle key begins while the key is paused or has reached"
           + " its concurrency limit, also after a leader change."),
   PAUSE_KEPT(
-      "In log time, a fairness key or throttle key that a script has paused delivers nothing until"
+      "In log time, a fairness key or throttle key that a worker or script has paused delivers nothing until"
           + " the pause has ended, also after a leader change."),
   ACCEPTED_CONFIG_STAYS(
       "The broker lists and applies only configuration that was set, and an accepted value"
@@ -100,7 +104,7 @@ public enum Invariant {
       "The work for scheduling grows with the number of messages and changes of limits, but not"
           + " with the number of fairness keys that are at their limits."),
   WAITING_EXPLAINED(
-      "The broker reports the same reason why a fairness key waits as the one it acts on."),
+      "The broker reports the same reason why a fairness key waits as the one it acts on, and wants no workers for keys that are paused or at their concurrency limit."),
   JOB_DONE_ONCE(
       "A job whose worker stays alive is done once, also if the worker or the broker is suspended"
           + " for a while, or the connection breaks."),

@@ -1,10 +1,14 @@
 package dev.vez.simulation.audit;
 
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.record.LeaseRecord;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.simulation.audit.Event.Delivered;
 import dev.vez.simulation.audit.Event.SettleCalled;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +16,16 @@ import org.jspecify.annotations.Nullable;
 /** Checks leases: whether each may begin, and the answers to calls that refer to one. */
 final class LeaseAudit {
 
+  private static final long VERDICT_MILLIS_MAX = TimeUnit.DAYS.toMillis(7);
+
   private final RunFacts facts;
   private final QueueStories queues;
   private final Findings findings;
+
+  /**
+   * Log time at which a tenant of any queue was last resumed, which ends the wait of its messages.
+   */
+  private final Map<String, Long> resumedMicros = new HashMap<>();
 
   /** The queues in which jobs may have been stopped or cancelled. */
   private final Set<String> stopping = new HashSet<>();
@@ -128,7 +139,7 @@ final class LeaseAudit {
     }
   }
 
-  /** Checks that the script's decision was followed, and that the message is in the right queue. */
+  /** Checks that the verdict was followed, and that the message is in the right queue. */
   private void checkWay(MessageStory message, LeaseStory earlier, LeaseStory lease) {
     String queue = message.call.queue();
     if (!lease.queue.equals(queue) || mayBeRedriven(message, earlier, lease)) {
@@ -142,10 +153,11 @@ final class LeaseAudit {
       findings.breach(
           Invariant.DEAD_LETTERS_MOVE,
           message
-              + " was made a dead letter by its script after "
+              + " was given up by its worker or script after "
               + earlier.id
               + ", but remained in its queue");
-    } else if (lease.beginMicros < earlier.retryMicros) {
+    } else if (lease.beginMicros < earlier.retryMicros
+        && resumedMicros.getOrDefault(message.call.key(), -1L) < earlier.beginMicros) {
       findings.breach(
           Invariant.DELAY_KEPT,
           message
@@ -160,6 +172,14 @@ final class LeaseAudit {
   private boolean mayBeRedriven(MessageStory message, LeaseStory earlier, LeaseStory lease) {
     return lease.queue.equals(message.call.queue())
         && queues.mayBeRedriven(message.call.queue(), earlier.seenAt);
+  }
+
+  /** Notes the tenants that an entry has resumed. */
+  void scheduled(Event.Scheduled entry) {
+    entry.keySettings().stream()
+        .flatMap(change -> change.values().stream())
+        .filter(each -> each.setting() == Setting.PAUSED)
+        .forEach(each -> resumedMicros.put(each.fairnessKey(), entry.logTimeMicros()));
   }
 
   /** A call that settles a message or extends its lease starts. */
@@ -256,9 +276,17 @@ final class LeaseAudit {
         message.ackedUpToIndex = log.lastIndex();
       }
       case NACK -> {
-        if (lease != null) {
+        Verdict verdict = call.verdict();
+        if (verdict != null && !isValid(message, verdict)) {
+          findings.breach(
+              Invariant.INVALID_VERDICT_REJECTED, verdict + " was accepted for " + message);
+        } else if (lease != null) {
           lease.nacked = true;
-          decide(message, lease, calledAtMicros);
+          if (verdict == null) {
+            decide(message, lease, calledAtMicros);
+          } else {
+            decide(verdict, lease, calledAtMicros);
+          }
         }
       }
       case EXTEND -> {
@@ -267,6 +295,34 @@ final class LeaseAudit {
               Math.max(lease.deadlineMicros, calledAtMicros + millis(call.durationMillis()));
         }
       }
+    }
+  }
+
+  private static boolean isValid(MessageStory message, Verdict verdict) {
+    return switch (verdict) {
+      case Verdict.RetryAfter(var millis) -> millis <= VERDICT_MILLIS_MAX;
+      case Verdict.Snooze(var millis) -> millis <= VERDICT_MILLIS_MAX;
+      case Verdict.Permanent() -> true;
+      case Verdict.Pause(var millis, var limit) ->
+          millis <= VERDICT_MILLIS_MAX
+              && (limit.isEmpty()
+                  || message.call.amounts().stream()
+                      .anyMatch(each -> each.throttleKey().equals(limit)));
+    };
+  }
+
+  /** Records what the verdict of a worker demands, whatever a script would decide. */
+  private static void decide(Verdict verdict, LeaseStory lease, long calledAtMicros) {
+    switch (verdict) {
+      case Verdict.RetryAfter(var delay) -> lease.retryMicros = calledAtMicros + millis(delay);
+      case Verdict.Snooze(var delay) -> {
+        lease.isExcused = true;
+        lease.retryMicros = calledAtMicros + millis(Math.max(1_000, delay));
+      }
+      case Verdict.Permanent() -> lease.isDeadLetter = true;
+      case Verdict.Pause(var duration, var limit) when limit.isEmpty() ->
+          lease.retryMicros = calledAtMicros + millis(Math.max(1_000, duration));
+      case Verdict.Pause _ -> lease.isExcused = true; // PauseAudit checks the pause.
     }
   }
 

@@ -22,10 +22,10 @@ final class LeaseStory {
   /** Event number of the delivery. */
   final long seenAt;
 
-  /** Earliest log time of the next lease in this queue, according to the script. */
+  /** Earliest log time of the next lease in this queue, according to the verdict. */
   long retryMicros;
 
-  /** Whether the script has made the message a dead letter. */
+  /** Whether the verdict has made the message a dead letter. */
   boolean isDeadLetter;
 
   /** Log time before which the lease has certainly not expired. */
@@ -39,7 +39,7 @@ final class LeaseStory {
 
   boolean nacked;
 
-  /** Whether the nack does not count as an attempt, because a limit has paused instead. */
+  /** Whether the nack does not count as an attempt, because it snoozes or pauses a limit. */
   boolean isExcused;
 
   /** Nacks for this lease that may still take effect, or may have done so. */

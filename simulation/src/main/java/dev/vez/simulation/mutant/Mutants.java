@@ -20,6 +20,7 @@ public final class Mutants {
             ConcurrencyMutants.all(),
             SchedulingMutants.all(),
             FailureMutants.all(),
+            VerdictMutants.all(),
             FairnessMutants.all(),
             IdempotencyMutants.all(),
             TimingMutants.all(),

@@ -9,6 +9,7 @@ import dev.vez.simulation.world.SeededRandom;
  * @param takeMicrosMax longest time that the transport needs for a delivery
  * @param workMicrosMax longest time that a consumer works on a message
  * @param nackPercent messages that are nacked
+ * @param verdictPercent nacks that have a verdict
  * @param silentPercent messages that are never settled
  * @param extendPercent messages whose lease is extended first
  * @param zombiePercent messages that are settled long after the deadline
@@ -22,6 +23,7 @@ record ConsumerBehaviour(
     long takeMicrosMax,
     long workMicrosMax,
     int nackPercent,
+    int verdictPercent,
     int silentPercent,
     int extendPercent,
     int zombiePercent,
@@ -32,14 +34,16 @@ record ConsumerBehaviour(
 
   /** Processes and acks every message. */
   static final ConsumerBehaviour HEALTHY =
-      new ConsumerBehaviour(50, 1_000, 1_000, 0, 0, 0, 0, 0, 0, 0, true);
+      new ConsumerBehaviour(50, 1_000, 1_000, 0, 0, 0, 0, 0, 0, 0, 0, true);
 
   static ConsumerBehaviour draw(SeededRandom chance) {
+    boolean hasVerdicts = chance.percent(40);
     return new ConsumerBehaviour(
         chance.skewed(1, 200),
         chance.skewed(0L, 20_000L),
         chance.skewed(0L, 3_000_000L),
-        sometimes(chance, 60, 40),
+        hasVerdicts ? chance.between(10, 50) : sometimes(chance, 60, 40),
+        hasVerdicts ? chance.between(30, 100) : 0,
         sometimes(chance, 50, 30),
         sometimes(chance, 40, 30),
         sometimes(chance, 50, 50),

@@ -1,6 +1,7 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.id.LeaseId;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event.Verb;
 import dev.vez.simulation.cluster.SimulatedCluster;
@@ -22,6 +23,7 @@ final class ConsumerClient {
 
   private static final long RETRY_MICROS_MAX = 500_000;
   private static final long EXTENSION_MILLIS_MAX = 30_000;
+  private static final long VERDICT_MILLIS_MAX = 5_000;
   private static final long HALF_OPEN_MICROS_MAX = 20_000_000;
 
   /** Time after which the client considers a call lost. */
@@ -216,11 +218,27 @@ final class ConsumerClient {
         verb,
         lease,
         durationMillis,
+        verb == Verb.NACK && chance().percent(manners.verdictPercent()) ? drawVerdict(held) : null,
         answer -> {
           if (answer == AuditedAnswer.REFUSED || answer == AuditedAnswer.UNKNOWN) {
             settleAgain(verb, held, durationMillis);
           }
         });
+  }
+
+  /** Draws a verdict. Some are invalid. */
+  private Verdict drawVerdict(ConsumerMessage held) {
+    long millis = chance().percent(3) ? Long.MAX_VALUE : chance().skewed(0, VERDICT_MILLIS_MAX);
+    return switch (chance().between(0, 9)) {
+      case 0, 1 -> new Verdict.RetryAfter(millis);
+      case 2, 3 -> new Verdict.Snooze(millis);
+      case 4 -> new Verdict.Permanent();
+      case 5 -> new Verdict.Pause(millis, "foreign");
+      case 6, 7 -> new Verdict.Pause(millis, "");
+      default ->
+          new Verdict.Pause(
+              millis, held.amounts().isEmpty() ? "" : chance().any(held.amounts()).throttleKey());
+    };
   }
 
   private void settleAgain(Verb verb, ConsumerMessage held, long durationMillis) {

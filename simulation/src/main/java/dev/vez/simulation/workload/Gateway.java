@@ -4,6 +4,7 @@ import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
@@ -13,6 +14,7 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
@@ -103,7 +105,19 @@ final class Gateway {
       LeaseId lease,
       long durationMillis,
       Consumer<AuditedAnswer> onAnswer) {
-    Called called =
+    settle(connection, held, verb, lease, durationMillis, null, onAnswer);
+  }
+
+  /** Settles a message, with a verdict if it is a nack. */
+  void settle(
+      Connection connection,
+      ConsumerMessage held,
+      Verb verb,
+      LeaseId lease,
+      long durationMillis,
+      @Nullable Verdict verdict,
+      Consumer<AuditedAnswer> onAnswer) {
+    Event.SettleCalled called =
         new Event.SettleCalled(
             world.nextNumber(),
             connection.incarnation(),
@@ -111,34 +125,25 @@ final class Gateway {
             verb,
             held.number(),
             lease,
-            durationMillis);
+            durationMillis,
+            verdict);
     connection.toNode(
-        () ->
-            call(
-                connection,
-                called,
-                () -> settle(connection, held, verb, lease, durationMillis, held.queue()),
-                onAnswer));
+        () -> call(connection, called, () -> settle(connection, held, called), onAnswer));
   }
 
   private static CompletionStage<Result<Settled>> settle(
-      Connection connection,
-      ConsumerMessage held,
-      Verb verb,
-      LeaseId lease,
-      long durationMillis,
-      String queue) {
-    LeasedMessage message = new LeasedMessage(held.id(), lease);
+      Connection connection, ConsumerMessage held, Event.SettleCalled call) {
+    LeasedMessage message = new LeasedMessage(held.id(), call.lease());
     Settlement settlement =
-        switch (verb) {
+        switch (call.verb()) {
           case ACK -> new Settlement.Ack(message, held.report());
-          case NACK -> new Settlement.Nack(message, "");
-          case EXTEND -> new Settlement.Extend(message, durationMillis);
+          case NACK -> new Settlement.Nack(message, "", WorkReport.NONE, call.verdict());
+          case EXTEND -> new Settlement.Extend(message, call.durationMillis());
         };
     return connection
         .node()
         .messaging()
-        .settleBatch(SettleBatch.of(queue, settlement))
+        .settleBatch(SettleBatch.of(call.queue(), settlement))
         .thenApply(Result::single);
   }
 
@@ -162,7 +167,11 @@ final class Gateway {
   void create(Connection connection, QueuePlan queue, Consumer<AuditedAnswer> onAnswer) {
     Called called =
         new Event.CreateCalled(
-            world.nextNumber(), connection.incarnation(), queue.name(), queue.visibilityMillis());
+            world.nextNumber(),
+            connection.incarnation(),
+            queue.name(),
+            queue.visibilityMillis(),
+            queue.keepsOrder());
     SettingsChange creation =
         SettingsChange.of(
             Target.ofQueue(queue.name()), SettingsChange.Mode.CREATE, queue.settings());

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param visibilityMillis duration of its leases
  * @param hasScript whether a script chooses keys and weights
  * @param hasFailureScript whether a script decides on failed attempts
+ * @param keepsOrder whether it has the setting keep_order
  * @param keys fairness keys that producers use
  * @param tenants how producers name the keys as tenants; null if a script chooses them, or if there
  *     is only the default key
@@ -25,6 +26,7 @@ record QueuePlan(
     long visibilityMillis,
     boolean hasScript,
     boolean hasFailureScript,
+    boolean keepsOrder,
     List<KeyPlan> keys,
     @Nullable TenantPlan tenants) {
 
@@ -57,17 +59,19 @@ record QueuePlan(
         chance.skewed(1_000L, 20_000L),
         hasScript,
         chance.percent(60),
+        chance.percent(25),
         keys,
         tenants);
   }
 
-  /** Returns a similar queue without limits and failure script. */
+  /** Returns a similar queue without limits, failure script and keep_order. */
   QueuePlan withLeases(long newVisibilityMillis) {
     return new QueuePlan(
         name,
         newVisibilityMillis,
         hasScript,
         false,
+        /* keepsOrder= */ false,
         keys.stream().map(each -> new KeyPlan(each.key(), each.weight(), List.of())).toList(),
         tenants == null ? null : TenantPlan.PLAIN);
   }
@@ -80,6 +84,7 @@ record QueuePlan(
         visibilityMillis,
         true,
         hasFailureScript,
+        keepsOrder,
         IntStream.range(0, 2 * needs.size())
             .mapToObj(i -> new KeyPlan("key-" + i, 1, needs.get(i % needs.size())))
             .toList(),
@@ -106,6 +111,7 @@ record QueuePlan(
     return (tenants == null ? Settings.NONE : tenants.settings())
         .with(Setting.ON_ENQUEUE, hasScript ? Scripts.BY_HEADERS : "")
         .with(Setting.ON_FAILURE, hasFailureScript ? Scripts.FAILURE_BY_HEADERS : "")
+        .with(Setting.KEEP_ORDER, keepsOrder)
         .with(Setting.VISIBILITY_TIMEOUT, visibilityMillis);
   }
 }

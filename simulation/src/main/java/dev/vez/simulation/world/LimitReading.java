@@ -61,7 +61,9 @@ final class LimitReading {
           }
         }
       } else if (command instanceof NackMessage nack) {
-        Standing held = end(nack.message(), nack.lease());
+        Standing leased = ledger.leased(nack.message());
+        Standing held =
+            leased == null || leased.rejects(nack) ? null : end(nack.message(), nack.lease());
         if (held != null && nack.verdict() instanceof NackVerdict.Pause pause) {
           pause(held, pause);
         }

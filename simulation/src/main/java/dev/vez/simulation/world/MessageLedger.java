@@ -9,6 +9,7 @@ import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +93,14 @@ final class MessageLedger {
     boolean isFailed() {
       return leaseState == LeaseRecord.State.FAILED_BY_EXPIRY
           || leaseState == LeaseRecord.State.FAILED_BY_DISCONNECT;
+    }
+
+    /** Whether a worker's nack has no effect, because it pauses a limit of other messages. */
+    boolean rejects(NackMessage nack) {
+      return nack.verdict() instanceof NackVerdict.Pause(_, var limit, var isFromWorker)
+          && isFromWorker
+          && limit != null
+          && !message.throttleKeys().contains(limit);
     }
 
     Lifetime lifetime() {
@@ -438,7 +448,10 @@ final class MessageLedger {
             }
           } else {
             Standing now = step.now.values().iterator().next();
-            List<NackMessage> nacks = nacked.getOrDefault(message, List.of());
+            List<NackMessage> nacks =
+                nacked.getOrDefault(message, List.of()).stream()
+                    .filter(nack -> !now.rejects(nack))
+                    .toList();
             if (nacks.stream().noneMatch(nack -> isExcused(now, nack.verdict()))) {
               judgeCounted(step.before, now, counted, released, detached);
             }
@@ -499,11 +512,14 @@ final class MessageLedger {
     }
   }
 
-  /** Whether one of the message's limits pauses instead, so that its attempt does not count. */
+  /**
+   * Whether the attempt does not count, because the message snoozes or one of its limits pauses.
+   */
   private static boolean isExcused(Standing standing, NackVerdict verdict) {
-    return verdict instanceof NackVerdict.Pause(_, var throttleKey, _)
-        && throttleKey != null
-        && standing.message().throttleKeys().contains(throttleKey);
+    return verdict instanceof NackVerdict.Snooze
+        || (verdict instanceof NackVerdict.Pause(_, var throttleKey, _)
+            && throttleKey != null
+            && standing.message().throttleKeys().contains(throttleKey));
   }
 
   /** Whether nobody had the message, or its lease may have ended in this entry. */
@@ -674,6 +690,51 @@ final class MessageLedger {
     if (hasFailed && !now.isDeadLetter()) {
       judgeRetry(before, now, nacks);
     }
+    if (before.state() == State.LEASED
+        && !now.isDeadLetter()
+        && versionsOf(now.queue()).allMatch(MessageLedger::keepsOrder)
+        && !now.position().equals(before.position())) {
+      misstep(Invariant.ORDER_KEPT, before, now);
+    }
+  }
+
+  /** Returns the records of a queue before and after this entry. */
+  private Stream<QueueRecord> versionsOf(QueueId queue) {
+    return Stream.of(earlierQueues, queues).map(all -> all.get(queue)).filter(Objects::nonNull);
+  }
+
+  private static boolean keepsOrder(QueueRecord queue) {
+    return queue.settings().flag(Setting.KEEP_ORDER);
+  }
+
+  /**
+   * Whether a message is at its position, in a queue that may have kept the order in this entry.
+   */
+  private boolean isHeldInOrder(Standing before, Standing now) {
+    return now.position().equals(before.position())
+        && versionsOf(now.queue()).anyMatch(MessageLedger::keepsOrder);
+  }
+
+  /** Whether a message has a lease, although this entry has not resumed any tenant of its queue. */
+  private boolean isLeasedDespitePause(Standing now) {
+    return now.state() == State.LEASED
+        && commands.stream()
+            .flatMap(each -> each.changes().stream())
+            .noneMatch(
+                change ->
+                    change instanceof CatalogueChange.SetKeySettings(var queue, var values)
+                        && queue.equals(now.queue())
+                        && values.stream().anyMatch(each -> each.setting() == Setting.PAUSED));
+  }
+
+  /** Whether the leader has also counted the attempt in this entry, perhaps before a nack. */
+  private boolean isCountedByLeader(Standing before) {
+    return commands.stream()
+        .anyMatch(
+            each ->
+                each.command() instanceof FailLeases fail
+                    && !fail.awaitsVerdict()
+                    && fail.messages().stream().anyMatch(it -> it.lease().equals(before.lease())));
   }
 
   /** Checks a message that has failed and remains in its queue. */
@@ -686,10 +747,16 @@ final class MessageLedger {
             .map(NackMessage::verdict)
             .orElse(new NackVerdict.Backoff());
     // If the lease may have expired in this entry, the nack may have come too late. Only a pause
-    // certainly has not: it alone leaves the message at its position.
+    // certainly has not: without keep_order, it alone leaves the message at its position.
+    boolean mayBeLate =
+        nowMicros >= before.untilMicros()
+            || stops.mayBeStopped(before)
+            || (!nacks.isEmpty() && isCountedByLeader(before));
     boolean isPaused =
         verdict instanceof NackVerdict.Pause && now.position().equals(before.position());
-    if ((nowMicros >= before.untilMicros() || stops.mayBeStopped(before)) && !isPaused) {
+    if (mayBeLate && isPaused && isHeldInOrder(before, now)) {
+      return;
+    } else if (mayBeLate && !isPaused) {
       verdict = NackVerdict.Retry.AT_ONCE;
     }
     switch (verdict) {
@@ -701,8 +768,13 @@ final class MessageLedger {
       case NackVerdict.Retry(long delayMillis) -> judgeRetry(before, now, delayMillis);
       case NackVerdict.Backoff() -> judgeRetry(before, now, backoffMillisMin(now.attempts()));
       case NackVerdict.Snooze _ -> misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
-      case NackVerdict.Pause(long delayMillis, _, _) -> {
-        if (delayMillis > 0 && now.state() == State.LEASED) {
+      case NackVerdict.Pause(long delayMillis, var limit, boolean isFromWorker) -> {
+        if (isFromWorker && limit != null && !stops.mayBeStopped(before)) {
+          misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
+        } else if (isFromWorker && hasTooManyAttempts(now) && hasDeadLetterQueue(before.queue())) {
+          misstep(Invariant.DEAD_LETTERS_MOVE, before, now);
+        }
+        if (delayMillis > 0 && isLeasedDespitePause(now)) {
           misstep(Invariant.DELAY_KEPT, before, now);
         }
       }
@@ -714,7 +786,12 @@ final class MessageLedger {
       misstep(Invariant.DEAD_LETTERS_MOVE, before, now);
     }
     long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(delayMillisMin);
-    if (delayMillisMin > 0 && (now.state() != State.DELAYED || now.untilMicros() < dueMicros)) {
+    // LeaseAudit checks how long the pause of a queue that keeps the order lasts.
+    boolean isWaiting =
+        isHeldInOrder(before, now)
+            ? !isLeasedDespitePause(now)
+            : now.state() == State.DELAYED && now.untilMicros() >= dueMicros;
+    if (delayMillisMin > 0 && !isWaiting) {
       misstep(Invariant.DELAY_KEPT, before, now);
     }
   }

@@ -187,6 +187,22 @@ final class Recount {
             .flatMap(status -> status.keys().stream())
             .filter(key -> isWrong(key.reason(), flows.get(new FlowOf(queue, key.fairnessKey()))))
             .forEach(key -> misexplained.add("queue " + queue + " says " + key));
+        long wanted = machine.queries().load(queue, 0).workersWanted();
+        long running = 0;
+        long unblocked = 0;
+        for (FlowRecord flow : flows.values()) {
+          if (flow.queue().equals(queue)) {
+            DeliveryStatus.WaitReason reason = reason(flow);
+            running += flow.leased();
+            unblocked +=
+                reason == null || reason == DeliveryStatus.WaitReason.TURN ? flow.pending() : 0;
+          }
+        }
+        if (wanted < running || wanted > running + unblocked) {
+          misexplained.add(
+              "queue %s wants %d workers for %d running and %d unblocked messages"
+                  .formatted(queue, wanted, running, unblocked));
+        }
       }
     }
     return misexplained;

@@ -156,6 +156,11 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
         : group.settings().maxAttempts();
   }
 
+  /** Whether a retried or snoozed message keeps its position, and pauses its flow. */
+  public boolean keepsOrder() {
+    return settings().flag(Setting.KEEP_ORDER);
+  }
+
   /** Whether this number of failed attempts reaches {@link #maxAttempts}. */
   public boolean areUsedUp(int attempts) {
     int max = maxAttempts();

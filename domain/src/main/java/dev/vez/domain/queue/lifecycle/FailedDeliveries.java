@@ -236,16 +236,21 @@ public final class FailedDeliveries {
     long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
     if (verdict instanceof NackVerdict.Pause) {
       waiting.putBack(lease, message);
-    } else if (queue.settings().flag(Setting.KEEP_ORDER)) {
-      // Nothing has to wait for a message that is dropped.
-      if (delayMillis > 0 && !message.lifetime().isOver(group.logTimeMicros())) {
-        lease.flow.pauseUntil(dueMicros);
-      }
+    } else if (queue.keepsOrder()) {
+      holdBack(lease, dueMicros);
       waiting.putBack(lease, message);
     } else if (delayMillis > 0) {
       waiting.put(lease.flow, new Place.Delayed(dueMicros, false), positionOfDelay(lease), message);
     } else {
       waiting.putBack(lease.flow, lease.id.index(), /* position= */ null, message);
+    }
+  }
+
+  /** Pauses the flow of a message until its retry, unless the message has expired. */
+  private void holdBack(Lease lease, long dueMicros) {
+    long now = group.logTimeMicros();
+    if (dueMicros > now && !lease.message.lifetime().isOver(now)) {
+      lease.flow.pauseUntil(dueMicros);
     }
   }
 
