@@ -153,7 +153,33 @@ public final class SampleRecords {
     records.add(new MemberRecord(1, "", "", "", MemberRecord.Role.VOTER, /* isAway= */ true));
     records.add(new CatalogueRecord("a", queue, "key-1"));
     records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "key-1", List.of()));
+    records.addAll(ofCancellation(queue));
     return records;
+  }
+
+  private static List<StateRecord> ofCancellation(QueueId queue) {
+    MessagePosition position = new MessagePosition(11, 12);
+    Sweep cancellation =
+        new Sweep(
+            SweepTask.Purge.cancelling("tenant-6"),
+            new SweepId(105, 106),
+            MessageState.LEASED,
+            142);
+    return List.of(
+        new QueueRecord(queue, Settings.NONE, QueueId.NONE, "", List.of(cancellation)),
+        new LeaseRecord(
+            queue,
+            new LeaseId(9, 10),
+            "tenant-6",
+            position,
+            info(position),
+            new ConsumerId(13, 14),
+            15,
+            LeaseRecord.State.ACTIVE,
+            110,
+            0,
+            LeaseRecord.Fate.CANCELLED,
+            143));
   }
 
   /** Returns records with the smallest and greatest allowed values. */

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -199,6 +200,8 @@ public final class Auditor {
           message(dropped).mayBeDropped = true;
         }
       }
+      case Event.Releasing(var message, var lease) ->
+          Objects.requireNonNull(message(message).lease(lease)).returned = true;
       case Event.StopUnreported(var lease) ->
           findings.breach(
               Invariant.STOPPED_JOB_ENDS,

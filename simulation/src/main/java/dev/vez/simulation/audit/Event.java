@@ -146,6 +146,9 @@ public sealed interface Event {
    */
   record Stopping(String queue, long dropped) implements Event {}
 
+  /** A call is about to release the lease of a stopped job. */
+  record Releasing(long message, LeaseId lease) implements Event {}
+
   /** A job was stopped, but a later extension of its lease did not say so. */
   record StopUnreported(LeaseId lease) implements Event {}
 

@@ -253,7 +253,7 @@ final class Gateway {
         });
   }
 
-  /** Stops a job. If that succeeds, extends its lease as a worker would that ignores the stop. */
+  /** Stops a job. If that succeeds, its worker extends the lease or releases it. */
   void stop(Connection connection, ConsumerMessage job, boolean isDropped, long extensionMillis) {
     Called called =
         new Event.UpdateCalled(world.nextNumber(), connection.incarnation(), job.queue());
@@ -265,10 +265,23 @@ final class Gateway {
               called,
               () -> connection.node().maintenance().stopJob(job.queue(), job.id(), isDropped),
               answer -> {
-                if (answer == AuditedAnswer.ACCEPTED) {
+                if (answer == AuditedAnswer.ACCEPTED && world.chance().percent(50)) {
                   extendStopped(connection, job, extensionMillis);
+                } else if (answer == AuditedAnswer.ACCEPTED) {
+                  releaseStopped(connection, job);
                 }
               });
+        });
+  }
+
+  private void releaseStopped(Connection connection, ConsumerMessage job) {
+    Settlement release = new Settlement.Release(new LeasedMessage(job.id(), job.lease()));
+    connection.toNode(
+        () -> {
+          world.happened(new Event.Releasing(job.number(), job.lease()));
+          world.listen(
+              connection.node().messaging().settleBatch(SettleBatch.of(job.queue(), release)),
+              _ -> {});
         });
   }
 

@@ -71,6 +71,10 @@ final class Janitor {
       gateway.settle(connection, job, Verb.EXTEND, job.lease(), EXTENSION_MILLIS_MAX, _ -> {});
     }
     if (chance.percent(25)) {
+      if (chance.percent(50)) {
+        // The retry may be due, and have a consumer, just as the cancellation begins.
+        gateway.settle(connection, job, Verb.NACK, job.lease(), 0, _ -> {});
+      }
       gateway.cancelAll(connection, job.queue(), job.tenant());
     } else {
       gateway.stop(connection, job, chance.percent(40), chance.skewed(1, EXTENSION_MILLIS_MAX));
