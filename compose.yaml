@@ -32,7 +32,7 @@ services:
     command:
       - >-
         vez queue inspect jobs ||
-        vez queue create jobs --on-enqueue 'function on_enqueue(msg) return { fairness_key = msg.headers.tenant } end'
+        vez queue create jobs
     environment: &address
       VEZ_ADDR: http://broker:5555
     depends_on:
@@ -60,7 +60,7 @@ services:
         import time, vez
         client = vez.Client()
         while True:
-            client.publish_all("jobs", [vez.Message(b"report", headers={"tenant": "noisy"})] * 900)
+            client.publish_all("jobs", [vez.Message("report", tenant="noisy")] * 900)
             time.sleep(20)
 
   # A job per second. It never waits behind those of the noisy tenant.
@@ -73,7 +73,7 @@ services:
         import time, vez
         client = vez.Client()
         while True:
-            client.publish("jobs", vez.Message(b"invoice", headers={"tenant": "quiet"}))
+            client.publish("jobs", "invoice", tenant="quiet")
             time.sleep(1)
 
   worker:
