@@ -69,13 +69,7 @@ final class SqsClientsIT {
         VezServer.start(TestConfig.with(folder.resolve("data"), "http.listen_addr=127.0.0.1:0"));
     environment.put("AWS_ENDPOINT_URL_SQS", "http://127.0.0.1:" + server.httpPort());
     try (ApiClient client = new ApiClient(server.httpPort())) {
-      client.call(
-          ApiClient.CREATE_QUEUE,
-          """
-          {"name": "jobs", "config": {"onEnqueueScript":
-            "function on_enqueue(msg) return { fairness_key = msg.headers['sqs.message_group_id'] } end"}}
-          """
-              .replace("'", "\\u0027"));
+      client.call(ApiClient.CREATE_QUEUE, "{'name': 'jobs'}");
     }
     return server;
   }

@@ -4,9 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.fila.v1.EnqueueRequest;
+import dev.vez.protos.fila.v1.FilaServiceGrpc;
+import dev.vez.protos.vez.v1.NewMessage;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -372,5 +382,135 @@ final class SqsIT {
               SdkServiceException.class,
               failure -> assertThat(failure.statusCode()).isEqualTo(403));
     }
+  }
+
+  @Test
+  void shouldDeclareAttributesAsSettingsAndKeepTheOthers() throws Exception {
+    String url = createQueue("jobs.fifo", Map.of(QueueAttributeName.DELAY_SECONDS, "5"));
+    client.setQueueAttributes(
+        it ->
+            it.queueUrl(url).attributes(Map.of(QueueAttributeName.MESSAGE_RETENTION_PERIOD, "60")));
+
+    try (ApiClient admin = api(KEY)) {
+      assertThat(
+              admin.call("vez.v1.VezAdmin/GetSettings", "{'queue': 'jobs.fifo'}").get("declared"))
+          .isEqualTo(
+              JsonParser.parseString(
+                  """
+              {"delayMs": "5000", "ttlMs": "60000", "idempotencyScope": "queue", "keepOrder": true,
+               "maxRetryDelayMs": "60000", "perTenant": {"concurrency": 1}}
+              """));
+    }
+    assertThatThrownBy(
+            () ->
+                client.setQueueAttributes(
+                    it -> it.queueUrl(url.replace("jobs", "missing")).attributes(Map.of())))
+        .isInstanceOf(QueueDoesNotExistException.class);
+  }
+
+  @Test
+  void shouldConfineABoundKeyToItsTenantInEveryProtocol() throws Exception {
+    String url = createQueue("jobs", Map.of());
+    String key;
+    try (ApiClient admin = api(KEY)) {
+      admin.call(
+          "vez.v1.VezAdmin/Override",
+          "{'target': {'queue': 'jobs'}, 'settings': {'sharedLimits': ['customer:{tenant}']}}");
+      JsonObject created =
+          admin.call("vez.v1.VezAdmin/CreateApiKey", "{'name': 'customer', 'tenant': 'acme'}");
+      key = created.get("key").getAsString();
+      admin.call(
+          "vez.v1.VezAdmin/SetPermissions",
+          "{'keyId': %s, 'permissions': [{'kind': 'produce', 'pattern': '*'}]}"
+              .formatted(created.get("keyId")));
+    }
+    String ofZenith =
+        client
+            .sendMessage(
+                it ->
+                    it.queueUrl(url)
+                        .messageBody("z")
+                        .messageGroupId("zenith")
+                        .messageDeduplicationId("1"))
+            .messageId();
+
+    try (SqsClient acme = client(key)) {
+      assertThat(
+              acme.sendMessage(it -> it.queueUrl(url).messageBody("a").messageDeduplicationId("1"))
+                  .messageId())
+          .isNotEqualTo(ofZenith);
+      List<ThrowingCallable> forbidden =
+          List.of(
+              () ->
+                  acme.sendMessage(
+                      it -> it.queueUrl(url).messageBody("a").messageGroupId("zenith")),
+              () -> acme.receiveMessage(it -> it.queueUrl(url)),
+              () ->
+                  acme.getQueueAttributes(
+                      it -> it.queueUrl(url).attributeNames(QueueAttributeName.ALL)),
+              () -> acme.setQueueAttributes(it -> it.queueUrl(url).attributes(Map.of())),
+              () -> acme.createQueue(it -> it.queueName("jobs")),
+              () -> acme.purgeQueue(it -> it.queueUrl(url)),
+              acme::listQueues);
+      for (ThrowingCallable call : forbidden) {
+        assertThatThrownBy(call)
+            .isInstanceOfSatisfying(
+                SdkServiceException.class,
+                failure -> assertThat(failure.statusCode()).isEqualTo(403));
+      }
+    }
+    try (ApiClient acme = api(key)) {
+      acme.call("fila.v1.FilaService/Enqueue", "{'queue': 'jobs'}");
+      assertThat(
+              acme.call(
+                      "vez.v1.VezService/PublishMessages",
+                      "{'queue': 'jobs', 'messages': [{'tenant': 'zenith'}]}")
+                  .toString())
+          .contains("bound to the tenant");
+    }
+    // The fields 11 and 12 would be the tenant and the limits in vez.v1.
+    Metadata authorization = new Metadata();
+    authorization.put(
+        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + key);
+    ManagedChannel channel =
+        Grpc.newChannelBuilderForAddress(
+                "127.0.0.1", server.port(), InsecureChannelCredentials.create())
+            .build();
+    try {
+      byte[] forged =
+          NewMessage.newBuilder()
+              .setTenant("zenith")
+              .putLimits("customer:zenith", 9)
+              .build()
+              .toByteArray();
+      var _ =
+          FilaServiceGrpc.newBlockingStub(channel)
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(authorization))
+              .enqueue(EnqueueRequest.parseFrom(forged).toBuilder().setQueue("jobs").build());
+    } finally {
+      channel.shutdownNow();
+    }
+
+    try (ApiClient admin = api(KEY)) {
+      assertThat(
+              admin
+                  .call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs'}")
+                  .getAsJsonArray("messages"))
+          .extracting(each -> each.getAsJsonObject().getAsJsonObject("message"))
+          .extracting(
+              each ->
+                  each.get("tenant").getAsString()
+                      + " "
+                      + each.getAsJsonObject("metadata").get("sharedLimits").getAsString())
+          .containsExactly(
+              "acme customer:acme",
+              "acme customer:acme",
+              "acme customer:acme",
+              "zenith customer:zenith");
+    }
+  }
+
+  private ApiClient api(String apiKey) {
+    return new ApiClient(server.httpPort(), "Authorization", "Bearer " + apiKey);
   }
 }

@@ -24,8 +24,7 @@ record CheckedConfigAdmin(AdminAccess access, Caller caller, ConfigAdmin config)
       Pattern.compile(
           "(?:backlog|concurrency|paused|throttle|weight)\\.([^/]+)/.+"
               + "|paused\\.([^/]+)"
-              + "|queue\\.(.+)\\.(?:fair_by|max_attempts|max_per_consumer|max_retry_delay_ms"
-              + "|delay_seconds|retention_seconds)"); // The last two are attributes of SQS.
+              + "|queue\\.(.+)\\.(?:fair_by|max_attempts|max_per_consumer|max_retry_delay_ms)");
 
   @Override
   public CompletionStage<Result<Done>> setConfig(String key, String value) {

@@ -34,9 +34,6 @@ import java.util.stream.Collectors;
 /** The operations of SQS that concern messages, for one client. */
 final class MessageOperations {
 
-  /** Header with the message group, for scripts. */
-  private static final String GROUP = MessageAttributes.OWN_PREFIX + "message_group_id";
-
   private static final String DEDUPLICATION = MessageAttributes.OWN_PREFIX + "deduplication_id";
 
   /** Header with the trace of AWS X-Ray, the only system attribute that producers can send. */
@@ -101,7 +98,7 @@ final class MessageOperations {
         new SqsRequest(new SqsRequest(request.map("MessageSystemAttributes")).map(TRACE_ATTRIBUTE))
             .text("StringValue");
     String deduplication = request.text("MessageDeduplicationId");
-    Map.of(GROUP, request.text("MessageGroupId"), DEDUPLICATION, deduplication, TRACE, trace)
+    Map.of(DEDUPLICATION, deduplication, TRACE, trace)
         .forEach(
             (name, value) -> {
               if (!value.isEmpty()) {
@@ -216,7 +213,10 @@ final class MessageOperations {
         String.valueOf(Timestamps.toMillis(message.getTimestamps().getLeasedAt())));
     system.addProperty(
         "ApproximateReceiveCount", String.valueOf(message.getMetadata().getAttempts() + 1));
-    Map.of("MessageGroupId", GROUP, "MessageDeduplicationId", DEDUPLICATION, TRACE_ATTRIBUTE, TRACE)
+    if (!message.getTenant().isEmpty()) {
+      system.addProperty("MessageGroupId", message.getTenant());
+    }
+    Map.of("MessageDeduplicationId", DEDUPLICATION, TRACE_ATTRIBUTE, TRACE)
         .forEach(
             (name, header) -> {
               if (headers.containsKey(header)) {

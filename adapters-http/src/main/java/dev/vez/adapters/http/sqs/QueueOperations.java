@@ -2,22 +2,19 @@ package dev.vez.adapters.http.sqs;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.vez.protos.fila.v1.ConfigEntry;
-import dev.vez.protos.fila.v1.CreateQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
 import dev.vez.protos.fila.v1.GetStatsRequest;
 import dev.vez.protos.fila.v1.GetStatsResponse;
-import dev.vez.protos.fila.v1.ListConfigRequest;
 import dev.vez.protos.fila.v1.ListQueuesRequest;
-import dev.vez.protos.fila.v1.QueueConfig;
 import dev.vez.protos.fila.v1.QueueInfo;
-import dev.vez.protos.fila.v1.SetConfigRequest;
-import dev.vez.protos.vez.v1.GetQueueRequest;
+import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.RedriveRequest;
+import dev.vez.protos.vez.v1.Settings;
+import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
+import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Channel;
@@ -26,11 +23,9 @@ import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
 
 /** The operations of SQS that concern queues, for one client. */
 final class QueueOperations {
@@ -39,38 +34,11 @@ final class QueueOperations {
   private static final String DEAD_LETTERS = ".dlq";
   private static final String ARN = "arn:aws:sqs:vez:000000000000:";
 
-  /** Gives each message group its share, and applies the {@link #DURATIONS} of the queue. */
-  private static final String FAIR =
-      """
-      -- Each message group of SQS gets its fair share.
-      function on_enqueue(msg)
-        local function ms(setting)
-          return 1000 * (tonumber(vez.get("queue." .. msg.queue .. "." .. setting)) or 0)
-        end
-        return {
-          fairness_key = msg.headers["sqs.message_group_id"],
-          delay_ms = ms("delay_seconds"),
-          ttl_ms = ms("retention_seconds"),
-        }
-      end
-      """;
+  private static final String DELAY = "DelaySeconds";
+  private static final String RETENTION = "MessageRetentionPeriod";
 
-  /** Keeps the order of a message group: a failed message returns to its old position. */
-  private static final String IN_ORDER =
-      """
-      -- Keeps the order of each message group, as FIFO queues of SQS do.
-      function on_failure(msg)
-        local max = tonumber(vez.get("queue." .. msg.queue .. ".max_attempts")) or 20
-        if max > 0 and msg.attempts >= max then
-          return { action = "dlq" }
-        end
-        return { action = "pause", delay_ms = math.min(1000 * (2 ^ (msg.attempts - 1) - 1), 60000) }
-      end
-      """;
-
-  /** Attributes of a queue in seconds, with the queue settings that its script reads. */
-  private static final Map<String, String> DURATIONS =
-      Map.of("DelaySeconds", "delay_seconds", "MessageRetentionPeriod", "retention_seconds");
+  /** A failed message of a FIFO queue blocks its group until the retry. */
+  private static final long FIFO_RETRY_DELAY_MILLIS_MAX = 60_000;
 
   private static final int DURATION_SECONDS_MAX = 1_209_600;
 
@@ -104,33 +72,29 @@ final class QueueOperations {
     String name = request.required("QueueName");
     SqsRequest attributes = new SqsRequest(request.map("Attributes"));
     check(attributes);
+    Settings.Builder settings;
     try {
-      var _ =
-          queues.createQueue(
-              CreateQueueRequest.newBuilder()
-                  .setName(name)
-                  .setConfig(
-                      QueueConfig.newBuilder()
-                          .setOnEnqueueScript(FAIR)
-                          .setOnFailureScript(isFifo(name) ? IN_ORDER : ""))
-                  .build());
+      settings = declared(name);
     } catch (StatusRuntimeException failure) {
-      // An earlier attempt may have failed before it had set all attributes.
-      if (failure.getStatus().getCode() != Status.Code.ALREADY_EXISTS) {
+      if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
         throw failure;
       }
+      settings = Settings.newBuilder().setIdempotencyScope("queue");
     }
     if (isFifo(name)) {
-      set("concurrency." + name + "/*", 1);
+      settings.setKeepOrder(true).getPerTenantBuilder().setConcurrency(1);
+      if (!settings.hasMaxRetryDelayMs()) {
+        settings.setMaxRetryDelayMs(FIFO_RETRY_DELAY_MILLIS_MAX);
+      }
     }
-    update(name, attributes);
+    declare(name, settings, attributes);
     return url(name);
   }
 
   JsonObject setAttributes(SqsRequest request) {
     SqsRequest attributes = new SqsRequest(request.map("Attributes"));
     check(attributes);
-    update(request.queue(), attributes);
+    declare(request.queue(), declared(request.queue()), attributes);
     return new JsonObject();
   }
 
@@ -142,36 +106,49 @@ final class QueueOperations {
     }
   }
 
-  /** Applies the attributes that Vez has. The others are ignored. */
-  private void update(String queue, SqsRequest attributes) {
-    UpdateQueueRequest.Builder update = UpdateQueueRequest.newBuilder().setQueue(queue);
-    int seconds = attributes.number(VISIBILITY, 43_200, -1);
-    if (seconds >= 0) {
-      update.setVisibilityTimeoutMs(TimeUnit.SECONDS.toMillis(Math.max(1, seconds)));
-    }
+  /**
+   * Returns the declared settings of a queue, to be declared again with changes. They lack the
+   * scripts, which remain if a declaration omits them.
+   */
+  private Settings.Builder declared(String queue) {
+    return admin.getSettings(target(queue)).getDeclared().toBuilder()
+        .clearOnEnqueue()
+        .clearOnFailure();
+  }
+
+  /** Declares the settings with the attributes that Vez has. The others are ignored. */
+  private void declare(String queue, Settings.Builder settings, SqsRequest attributes) {
+    ifPresent(
+        attributes,
+        VISIBILITY,
+        43_200,
+        millis -> settings.setVisibilityTimeoutMs(Math.max(1_000, millis)));
+    ifPresent(attributes, DELAY, DURATION_SECONDS_MAX, settings::setDelayMs);
+    ifPresent(attributes, RETENTION, DURATION_SECONDS_MAX, settings::setTtlMs);
     if (!attributes.text(REDRIVE).isEmpty()) {
       SqsRequest policy = SqsRequest.parse(attributes.text(REDRIVE));
       var _ = policy.required(MAX_RECEIVES);
-      update.setMaxAttempts(policy.number(MAX_RECEIVES, 1_000, 0));
+      settings.setMaxAttempts(policy.number(MAX_RECEIVES, 1_000, 0));
     }
-    var _ = admin.updateQueue(update.build());
-    DURATIONS.forEach(
-        (name, setting) -> {
-          int duration = attributes.number(name, DURATION_SECONDS_MAX, -1);
-          if (duration >= 0) {
-            set(key(queue, setting), duration);
-          }
-        });
-  }
-
-  private void set(String key, int value) {
     var _ =
-        queues.setConfig(
-            SetConfigRequest.newBuilder().setKey(key).setValue(Integer.toString(value)).build());
+        admin.declare(
+            DeclareRequest.newBuilder().setTarget(target(queue)).setSettings(settings).build());
   }
 
-  private static String key(String queue, String setting) {
-    return "queue." + queue + "." + setting;
+  private static void ifPresent(
+      SqsRequest attributes, String name, int secondsMax, LongConsumer millis) {
+    int seconds = attributes.number(name, secondsMax, -1);
+    if (seconds >= 0) {
+      millis.accept(TimeUnit.SECONDS.toMillis(seconds));
+    }
+  }
+
+  private static Target target(String queue) {
+    return Target.newBuilder().setQueue(queue).build();
+  }
+
+  private static String seconds(long millis) {
+    return Long.toString(TimeUnit.MILLISECONDS.toSeconds(millis));
   }
 
   JsonObject attributes(SqsRequest request) {
@@ -183,28 +160,19 @@ final class QueueOperations {
         "ApproximateNumberOfMessages", Long.toString(stats.getDepth() - stats.getInFlight()));
     all.addProperty("ApproximateNumberOfMessagesNotVisible", Long.toString(stats.getInFlight()));
     all.addProperty("ApproximateNumberOfMessagesDelayed", "0");
-    Map<String, String> settings =
-        queues
-            .listConfig(ListConfigRequest.newBuilder().setPrefix(key(queue, "")).build())
-            .getEntriesList()
-            .stream()
-            .collect(Collectors.toMap(ConfigEntry::getKey, ConfigEntry::getValue));
-    DURATIONS.forEach(
-        (name, setting) -> all.addProperty(name, settings.getOrDefault(key(queue, setting), "0")));
+    SettingsView settings = admin.getSettings(target(queue));
+    Settings effective = settings.getEffective();
+    all.addProperty(DELAY, seconds(effective.getDelayMs()));
+    all.addProperty(RETENTION, seconds(effective.getTtlMs()));
     all.addProperty("ReceiveMessageWaitTimeSeconds", "0");
-    long millis =
-        admin
-            .getQueue(GetQueueRequest.newBuilder().setQueue(queue).build())
-            .getVisibilityTimeoutMs();
-    all.addProperty(VISIBILITY, Long.toString(TimeUnit.MILLISECONDS.toSeconds(millis)));
+    all.addProperty(VISIBILITY, seconds(effective.getVisibilityTimeoutMs()));
     if (isFifo(queue)) {
       all.addProperty("FifoQueue", "true");
     }
-    @Nullable String attempts = settings.get(key(queue, "max_attempts"));
-    if (attempts != null) {
+    if (settings.getDeclared().hasMaxAttempts() || settings.getOverridden().hasMaxAttempts()) {
       JsonObject policy = new JsonObject();
       policy.addProperty("deadLetterTargetArn", ARN + queue + DEAD_LETTERS);
-      policy.addProperty(MAX_RECEIVES, Integer.parseInt(attempts));
+      policy.addProperty(MAX_RECEIVES, effective.getMaxAttempts());
       all.addProperty(REDRIVE, policy.toString());
     }
     List<String> names = request.texts("AttributeNames");
