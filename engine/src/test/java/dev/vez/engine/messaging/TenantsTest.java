@@ -7,6 +7,8 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
@@ -25,6 +27,8 @@ import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewApiKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueVerdict;
@@ -263,6 +267,54 @@ class TenantsTest {
     node.accepted(node.nack(QUEUE, message.id(), LeaseId.NONE, "failed"));
 
     assertThat(seen).containsExactly("acme{llm:tokens=950}");
+  }
+
+  @Test
+  void shouldApplyChangedSharedLimitsInARekeyWithoutAScript() {
+    node.createQueue(QUEUE, LIMITS);
+    publish(of("acme", Map.of("llm:tokens", 950, "endpoint:a", 3)), of(""));
+    declare(
+        Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens", "region:{tenant}"))
+            .with(Setting.REQUIRE_TENANT, true));
+    ScriptPreview preview =
+        node.accepted(node.engine().maintenance().previewScript(QUEUE, "", false))
+            .previews()
+            .getFirst();
+
+    node.accepted(node.engine().maintenance().startRekey(QUEUE));
+    node.scheduler.advanceMillis(1_000);
+
+    assertThat(preview.next())
+        .isEqualTo(
+            new EnqueueVerdict("acme", 1, List.of("llm:tokens", "region:acme"), List.of(950, 1)));
+    assertThat(limits())
+        .containsExactly(
+            Map.of("llm:tokens", 950, "region:acme", 1),
+            Map.of("llm:tokens", 1, "region:default", 1));
+    assertThat(peek(null, ""))
+        .extracting(PeekedMessage::fairnessKey)
+        .containsExactly("acme", "default");
+  }
+
+  @Test
+  void shouldGiveRedrivenMessagesTheLimitsThatTheQueueRequiresNow() {
+    node.createQueue(
+        QUEUE,
+        Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens")).with(Setting.MAX_ATTEMPTS, 1));
+    EnqueuedMessage message = accepted(of("acme", Map.of("llm:tokens", 950)));
+    RecordingSink sink = node.consume(QUEUE, 1);
+    node.accepted(node.nack(QUEUE, message.id(), LeaseId.NONE, "failed"));
+    sink.close();
+    declare(LIMITS);
+
+    node.accepted(
+        node.engine().admin().redrive(new Redrive(QUEUE + ".dlq", 0, null, null, 0, false)));
+
+    assertThat(limits()).containsExactly(Map.of("llm:tokens", 950, "customer:acme", 1));
+  }
+
+  private void declare(Settings settings) {
+    node.accepted(node.change(SettingsChange.declare(Target.ofQueue(QUEUE), settings)));
   }
 
   @Test
