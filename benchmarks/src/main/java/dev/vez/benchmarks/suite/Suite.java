@@ -70,6 +70,7 @@ public final class Suite extends BaseCommand {
           new Security(),
           new Fairness(),
           new LuaHook(),
+          new TenantField(),
           new Memory(),
           new Compaction(),
           new KeyCardinality(),
