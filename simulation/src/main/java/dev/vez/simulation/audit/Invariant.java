@@ -29,7 +29,7 @@ public enum Invariant {
       "In log time, no lease of a message begins after its time to live has ended, also after a"
           + " leader change."),
   NAME_OF_NEWEST(
-      "A name belongs to the newest message that was published with it. A message that was replaced"
+      "A name belongs to the newest message that its tenant has published with it. A message that was replaced"
           + " or cancelled is not leased again, also after a leader change."),
   DEAD_LETTERS_MOVE(
       "A message with too many failed attempts, or one that its worker or script gives up, moves to"
@@ -83,7 +83,8 @@ public enum Invariant {
           + " there by a valid transition; each payload belongs to one message, and all counts are"
           + " correct."),
   MESSAGE_UNCHANGED(
-      "A delivery has the body, headers, queue and keys with which the message was stored."),
+      "A delivery has the body, headers, queue and keys with which the message was stored. Its keys"
+          + " are those that its script, its tenant and its queue's shared limits give it."),
   SCRIPT_FAILURE_REFUSED(
       "If so configured, a message on which its script fails is rejected, so that a"
           + " defective script cannot disable rate limits."),

@@ -30,6 +30,7 @@ import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.UnkeyedMessageRecord;
+import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.KeyStep;
 import dev.vez.simulation.audit.Event.Misstep;
@@ -136,6 +137,9 @@ final class MessageLedger {
   private final Map<QueueId, Integer> attemptsMax = new HashMap<>();
 
   private int maxAttemptsOfGroup;
+
+  /** The tenant that first used each name in the log. */
+  private final Map<String, String> tenantsOfNames = new HashMap<>();
 
   private final Purges purges = new Purges();
   private final StopRules stops = new StopRules(this::misstep);
@@ -635,6 +639,12 @@ final class MessageLedger {
     }
     if (!now.lifetime().name().equals(timing.name())) {
       misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
+    }
+    if (sent != null && !timing.name().isEmpty()) {
+      String tenant = new MessageContent(sent.payload()).tenant();
+      if (!tenantsOfNames.computeIfAbsent(timing.name(), _ -> tenant).equals(tenant)) {
+        misstep(Invariant.NAME_OF_NEWEST, "a new message has the name of another tenant: " + now);
+      }
     }
   }
 
