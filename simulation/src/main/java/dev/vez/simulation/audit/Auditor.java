@@ -253,7 +253,7 @@ public final class Auditor {
       case SetConfigCalled call -> config.called(call, at);
       case RedriveCalled call -> queues.redriven(call, at);
       case PurgeCalled call -> queues.purged(call, at);
-      case UpdateCalled _ -> {}
+      case UpdateCalled call -> config.declared(call.declared());
     }
   }
 

@@ -2,9 +2,12 @@ package dev.vez.simulation.audit;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.record.ConfigRecord;
 import dev.vez.simulation.audit.Event.LimitStep;
 import dev.vez.simulation.audit.Event.Scheduled;
 import dev.vez.simulation.audit.Event.SetConfigCalled;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,9 @@ final class ConfigAudit {
   private final Findings findings;
   private final ConfigStories stories;
 
+  /** Values that may have been declared. A key without an override lists its declared value. */
+  private final Set<ConfigRecord> declared = new HashSet<>();
+
   ConfigAudit(boolean isReplicated, ThrottleAudit throttles, Findings findings) {
     this.throttles = throttles;
     this.findings = findings;
@@ -29,6 +35,10 @@ final class ConfigAudit {
 
   void called(SetConfigCalled call, long at) {
     stories.called(call, at);
+  }
+
+  void declared(List<ConfigRecord> values) {
+    declared.addAll(values);
   }
 
   void over(SetConfigCalled call, AuditedAnswer answer, long at) {
@@ -59,7 +69,8 @@ final class ConfigAudit {
     for (String key : stories.keys()) {
       String shown = entries.getOrDefault(key, "");
       Set<String> expected = stories.values(key);
-      if (!expected.contains(shown)) {
+      if (!expected.contains(shown)
+          && !(expected.contains("") && declared.contains(new ConfigRecord(key, shown)))) {
         findings.breach(
             Invariant.ACCEPTED_CONFIG_STAYS,
             "The value of " + key + " is listed as " + shown + ", but must be one of " + expected);

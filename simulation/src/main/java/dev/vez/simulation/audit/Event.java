@@ -9,6 +9,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
+import dev.vez.domain.record.ConfigRecord;
 import dev.vez.ports.delivery.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,14 @@ public sealed interface Event {
   record PurgeCalled(long call, int incarnation, String queue) implements Called {}
 
   /** Changes the configuration of a queue. */
-  record UpdateCalled(long call, int incarnation, String queue) implements Called {}
+  record UpdateCalled(long call, int incarnation, String queue, List<ConfigRecord> declared)
+      implements Called {
+
+    /** A call that declares no value that the runtime configuration lists. */
+    public UpdateCalled(long call, int incarnation, String queue) {
+      this(call, incarnation, queue, List.of());
+    }
+  }
 
   /** Sets an entry of the runtime configuration. An empty value removes it. */
   record SetConfigCalled(long call, int incarnation, String key, String value) implements Called {

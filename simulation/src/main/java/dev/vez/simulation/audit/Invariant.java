@@ -71,6 +71,8 @@ public enum Invariant {
   ACCEPTED_CONFIG_STAYS(
       "The broker lists and applies only configuration that was set, and an accepted value"
           + " until the next change."),
+  OVERRIDES_WIN(
+      "A declaration replaces the previous one and leaves all overrides. An override takes precedence over a declaration, for a tenant and for each tenant."),
   LOG_TIME_MONOTONIC("Log index and log time never decrease."),
   LOG_TIME_KEEPS_PACE(
       "Log time follows the clocks of the leaders and is never ahead of all of them."),

@@ -28,6 +28,7 @@ public final class Mutants {
             AccessMutants.all(),
             MaintenanceMutants.all(),
             StopMutants.all(),
+            SettingsMutants.all(),
             FastPathMutants.all())
         .flatMap(List::stream)
         .toList();

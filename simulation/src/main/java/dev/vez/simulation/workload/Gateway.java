@@ -5,16 +5,19 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
+import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
@@ -219,6 +222,36 @@ final class Gateway {
                 called,
                 () -> connection.node().settings().change(update, false),
                 _ -> {}));
+  }
+
+  /** Declares settings, unless the queue is missing, which the declaration might create. */
+  void declare(Connection connection, SettingsChange change, Consumer<AuditedAnswer> onAnswer) {
+    Target target = change.target();
+    Called called =
+        new Event.UpdateCalled(
+            world.nextNumber(),
+            connection.incarnation(),
+            target.queue(),
+            SettingsRecord.empty(target).with(change).configEntries());
+    Runnable declare =
+        () ->
+            call(
+                connection,
+                called,
+                () -> connection.node().settings().change(change, false),
+                onAnswer);
+    connection.toNode(
+        () ->
+            world.listen(
+                connection.node().settings().get(target),
+                result -> {
+                  if (result instanceof Result.Accepted<SettingsAdmin.View>) {
+                    connection.toClient(() -> connection.toNode(declare));
+                  } else if (result
+                      instanceof Result.Rejected<SettingsAdmin.View>(Rejection.QueueNotFound _)) {
+                    connection.toClient(() -> onAnswer.accept(AuditedAnswer.QUEUE_NOT_FOUND));
+                  }
+                }));
   }
 
   void rekey(Connection connection, String queue) {

@@ -30,6 +30,7 @@ final class KeySettingAdministrator {
   private final World world;
   private final SimulatedCluster cluster;
   private final Gateway gateway;
+  private final Declarer declarer;
   private final List<String> names = new ArrayList<>();
 
   /** Names of entries that are removed for good. */
@@ -40,6 +41,7 @@ final class KeySettingAdministrator {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
+    this.declarer = new Declarer(world, cluster, gateway, scenario);
     if (scenario.hasKeySettings()) {
       scenario.queues().forEach(this::addNames);
       scenario.limitNames().forEach(key -> names.add("concurrency." + key));
@@ -73,6 +75,11 @@ final class KeySettingAdministrator {
 
   /** Changes settings until faults end. */
   void start() {
+    declarer.start();
+    changeLater();
+  }
+
+  private void changeLater() {
     if (!names.isEmpty()) {
       world.afterMicros(chance().between(1, CHANGE_MICROS_MAX), this::changeNext);
     }
@@ -80,6 +87,7 @@ final class KeySettingAdministrator {
 
   /** Removes all settings, so that all queues drain. */
   void calmDown() {
+    declarer.calmDown();
     names.forEach(this::calmDown);
   }
 
@@ -90,7 +98,7 @@ final class KeySettingAdministrator {
   }
 
   boolean isCalm() {
-    return calm.size() == names.size();
+    return calm.size() == names.size() && declarer.isCalm();
   }
 
   private void calmDown(String name) {
@@ -111,7 +119,7 @@ final class KeySettingAdministrator {
     if (!world.faults().areOver()) {
       String name = chance().any(names);
       set(name, draw(name), _ -> {});
-      start();
+      changeLater();
     }
   }
 

@@ -14,6 +14,7 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.ports.storage.RecordImage;
+import dev.vez.simulation.audit.Event.Misstep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,9 +31,11 @@ final class CatalogueReading {
 
   private final Map<String, QueueId> queues = new HashMap<>();
   private final SettingsTable settings = new SettingsTable();
+  private final LayerRules layers;
 
   /** Starts from the contents of a store. */
   CatalogueReading(RecordImage image) {
+    layers = new LayerRules(image);
     image.all(RecordKey.Type.CATALOGUE).forEach(each -> put(queues, (CatalogueRecord) each));
     image.all(RecordKey.Type.SETTINGS).forEach(each -> settings.put((SettingsRecord) each));
   }
@@ -52,6 +55,11 @@ final class CatalogueReading {
         .toList();
   }
 
+  /** Returns the settings that are wrong after the entry that was read last. */
+  List<Misstep> check(long index, List<Mutation> mutations) {
+    return layers.check(index, mutations, queues);
+  }
+
   private List<CatalogueChange> changes(Command command, Map<String, QueueId> created) {
     List<CatalogueChange> changes = new ArrayList<>();
     switch (command) {
@@ -61,6 +69,7 @@ final class CatalogueReading {
         for (String name : withDeadLetters(delete.name())) {
           QueueId id = queues.remove(name);
           if (id != null) {
+            layers.deleted(name);
             settings.withTenants(name).forEach(each -> settings.put(each.afterDeletion(false)));
             changes.add(new CatalogueChange.DeleteQueue(id));
           }
@@ -77,6 +86,7 @@ final class CatalogueReading {
     if (exists ? change.mode() == SettingsChange.Mode.CREATE : change.requiresQueue()) {
       return List.of();
     }
+    layers.changed(change);
     List<CatalogueChange> changes =
         new ArrayList<>(settings.apply(change, queues.getOrDefault(queue, QueueId.NONE)));
     for (String name :

@@ -106,7 +106,9 @@ final class EntryReading {
     }
     EnqueueReading enqueued = new EnqueueReading(index, commands, batch.mutations());
     List<Misstep> missteps =
-        watch.ledger().follow(index, batch.mutations(), commands, enqueued, logTimeMicros);
+        new ArrayList<>(
+            watch.ledger().follow(index, batch.mutations(), commands, enqueued, logTimeMicros));
+    missteps.addAll(watch.catalogue().check(index, batch.mutations()));
     List<KeyStep> keySteps = KeyReading.steps(commands, enqueued.accepted.keySet());
     keySteps.addAll(watch.ledger().left());
     return limits.steps.isEmpty()
