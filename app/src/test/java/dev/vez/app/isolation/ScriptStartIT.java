@@ -14,9 +14,9 @@ import dev.vez.app.harness.ReceivedMessage;
 import dev.vez.app.harness.TestClient;
 import dev.vez.client.Consumer;
 import dev.vez.client.VezException;
-import dev.vez.protos.vez.v1.GetQueueRequest;
 import dev.vez.protos.vez.v1.QueueScript;
 import dev.vez.protos.vez.v1.ScriptState;
+import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +177,7 @@ final class ScriptStartIT {
 
   private static List<QueueScript> scripts(TestClient client, String queue) {
     return join(client.call(
-            VezAdminGrpc.getGetQueueMethod(), GetQueueRequest.newBuilder().setQueue(queue).build()))
+            VezAdminGrpc.getGetSettingsMethod(), Target.newBuilder().setQueue(queue).build()))
         .getScriptsList();
   }
 

@@ -38,14 +38,17 @@ import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
 import dev.vez.protos.vez.v1.CreateCheckpointRequest;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.DescribeSettingsRequest;
 import dev.vez.protos.vez.v1.DisableAuthenticationRequest;
 import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.Failure;
-import dev.vez.protos.vez.v1.GetQueueRequest;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
+import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.Permission;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
@@ -62,8 +65,8 @@ import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.SubscribeRequest;
+import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
-import dev.vez.protos.vez.v1.UpdateQueueRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.CallOptions;
@@ -105,6 +108,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MethodPermissionsIT {
 
+  private static final Target ORDERS = Target.newBuilder().setQueue("orders.fila").build();
   private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";
   private static final String SUPERADMIN = "superadmin";
   private static final String UNKNOWN_ID = "01900000-0000-7000-8000-000000000000";
@@ -334,10 +338,15 @@ final class MethodPermissionsIT {
             dev.vez.protos.vez.v1.RedriveRequest.newBuilder()
                 .setDeadLetterQueue("orders.fila.dlq")
                 .build()),
+        row(VezAdminGrpc.getGetSettingsMethod(), Needs.VIEW, ORDERS),
         row(
-            VezAdminGrpc.getGetQueueMethod(),
+            VezAdminGrpc.getListSettingsMethod(),
             Needs.VIEW,
-            GetQueueRequest.newBuilder().setQueue("orders.fila").build()),
+            ListSettingsRequest.newBuilder().setQueue("orders.fila").build()),
+        row(
+            VezAdminGrpc.getDescribeSettingsMethod(),
+            Needs.ANY_VIEWER,
+            DescribeSettingsRequest.getDefaultInstance()),
         row(
             VezAdminGrpc.getExplainMethod(),
             Needs.VIEW,
@@ -359,9 +368,17 @@ final class MethodPermissionsIT {
             Needs.ADMIN_OF_QUEUE,
             PurgeMessagesRequest.newBuilder().setQueue("orders.fila").build()),
         row(
-            VezAdminGrpc.getUpdateQueueMethod(),
+            VezAdminGrpc.getDeclareMethod(),
             Needs.ADMIN_OF_QUEUE,
-            UpdateQueueRequest.newBuilder().setQueue("orders.fila").build()),
+            DeclareRequest.newBuilder().setTarget(ORDERS).build()),
+        row(
+            VezAdminGrpc.getOverrideMethod(),
+            Needs.ADMIN_OF_QUEUE,
+            OverrideRequest.newBuilder().setTarget(ORDERS).build()),
+        row(
+            VezAdminGrpc.getOverrideMethod(),
+            Needs.GLOBAL_ADMIN,
+            OverrideRequest.newBuilder().setTarget(ORDERS).addClear("paused").build()),
         row(
             VezAdminGrpc.getStartRekeyMethod(),
             Needs.ADMIN_OF_QUEUE,

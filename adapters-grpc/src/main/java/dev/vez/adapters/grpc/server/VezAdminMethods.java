@@ -37,7 +37,6 @@ import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.RevokeApiKeyResponse;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SetPermissionsResponse;
-import dev.vez.protos.vez.v1.UpdateQueueResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
@@ -88,10 +87,6 @@ final class VezAdminMethods {
             (_, _) -> CompletableFuture.completedFuture(Result.accepted(SettingsCodec.table())),
             table -> table)
         .unary(
-            VezAdminGrpc.getGetQueueMethod(),
-            (request, by) -> settings(by).get(Target.ofQueue(request.getQueue())),
-            OldQueueCalls::details)
-        .unary(
             VezAdminGrpc.getExplainMethod(),
             (request, by) ->
                 request.getLongestWaitFirst() && !request.hasTenant()
@@ -119,12 +114,6 @@ final class VezAdminMethods {
                             request.hasTenant() ? request.getTenant() : null,
                             WireTypes.count(request.getOlderThanMs()))),
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
-        .unary(
-            VezAdminGrpc.getUpdateQueueMethod(),
-            (request, by) ->
-                change(
-                    SettingsCodec.change(OldQueueCalls.override(request)), request.getDryRun(), by),
-            _ -> UpdateQueueResponse.getDefaultInstance())
         .unary(
             VezAdminGrpc.getStartRekeyMethod(),
             (request, by) -> maintenance(by).startRekey(request.getQueue()),
