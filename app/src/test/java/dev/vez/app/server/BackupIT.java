@@ -16,7 +16,10 @@ import dev.vez.client.Consumer;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.io.File;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -72,6 +75,7 @@ final class BackupIT extends ClusterProcesses {
       join(client.createQueue(NewQueue.named("jobs")));
       join(client.createQueue(NewQueue.named("reminders")));
       join(client.setConfig("concurrency.jobs/*", "7"));
+      assertOverrideSurvivesADeployment(client);
       schedule(client, "tomorrow", Duration.ofDays(1));
       schedule(client, "soon", Duration.ofSeconds(2));
       Jobs.enqueue(client, 0, 100);
@@ -99,6 +103,7 @@ final class BackupIT extends ClusterProcesses {
       assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
       assertThat(Invocation.of("--addr", address(server), "config", "get", "concurrency.jobs/*"))
           .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
+      assertOverrideSurvivesADeployment(client);
       // Also the message on which somebody was working, in its place.
       assertThat(Jobs.consume(client, 70)).isEqualTo(Jobs.numbers(30, 70));
       assertThat(join(client.queueStats("jobs")).getDepth()).isZero();
@@ -286,6 +291,24 @@ final class BackupIT extends ClusterProcesses {
           .map(sample -> new BigDecimal(sample.group(1)).longValueExact())
           .findAny();
     }
+  }
+
+  /** Fifty processes declare a higher limit than the operator has set. */
+  private static void assertOverrideSurvivesADeployment(TestClient client) {
+    DeclareRequest.Builder request = DeclareRequest.newBuilder();
+    request.getTargetBuilder().setQueue("jobs");
+    request.getSettingsBuilder().getPerTenantBuilder().setConcurrency(20);
+
+    assertThat(
+            Stream.generate(() -> client.call(VezAdminGrpc.getDeclareMethod(), request.build()))
+                .limit(50)
+                .toList())
+        .allSatisfy(
+            call -> {
+              SettingsView view = join(call);
+              assertThat(view.getEffective().getPerTenant().getConcurrency()).isEqualTo(7);
+              assertThat(view.getHiddenList()).containsExactly("per_tenant.concurrency");
+            });
   }
 
   private static Config ofFirstNode(Path folder, String consensus) {

@@ -3,6 +3,10 @@ package dev.vez.engine.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
@@ -20,6 +24,7 @@ import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
 import dev.vez.ports.delivery.Settled;
@@ -244,6 +249,35 @@ class ClusterTest {
     cluster.network.cutOff(TestCluster.address(leader));
     assertThat(cluster.rejected(cluster.enqueue(other, "missing", "a")))
         .isInstanceOf(Rejection.NotLeader.class);
+  }
+
+  @Test
+  void shouldKeepAnOperatorsLowerLimitThroughALeaderChangeAndFiftyDeclarations() {
+    Target orders = Target.ofQueue("orders");
+    Settings lower = Settings.of(Setting.PER_TENANT_CONCURRENCY, 1);
+    SettingsChange deployment =
+        SettingsChange.declare(orders, Settings.of(Setting.PER_TENANT_CONCURRENCY, 5));
+    cluster.createQueue(1, "orders");
+    var _ =
+        cluster.accepted(cluster.settings(2).change(SettingsChange.override(orders, lower), false));
+
+    long next = cluster.leader() % 3 + 1;
+    cluster.lead(next);
+    cluster.scheduler.runReady();
+    List<CompletionStage<Result<SettingsAdmin.View>>> declarations =
+        IntStream.range(0, 50)
+            .mapToObj(i -> cluster.settings(i % 3 + 1).change(deployment, false))
+            .toList();
+
+    assertThat(declarations)
+        .allSatisfy(call -> assertThat(cluster.accepted(call).overridden()).isEqualTo(lower));
+    RecordingSink sink = new RecordingSink().handingOver();
+    cluster.accepted(sink.consume(cluster.engine(next).messaging(), "orders", 64));
+    for (int i = 0; i < 3; i++) {
+      MessageId _ = cluster.accepted(cluster.enqueue(1, "orders", "m" + i));
+    }
+    cluster.scheduler.runReady();
+    assertThat(sink.bodies()).containsExactly("m0");
   }
 
   @Test

@@ -29,6 +29,7 @@ import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueAdmin;
+import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.SharedCalls;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.SettleBatch;
@@ -226,6 +227,11 @@ final class TestCluster {
   /** Configuration at a node, which relays the calls to the leader. */
   ConfigAdmin config(long node) {
     return relayed(ConfigAdmin.class, node, Engine::config);
+  }
+
+  /** Returns the settings as a client of this node sees them. */
+  SettingsAdmin settings(long node) {
+    return relayed(SettingsAdmin.class, node, Engine::settings);
   }
 
   private <S> S relayed(Class<S> type, long node, Function<Engine, S> service) {

@@ -12,6 +12,7 @@ import dev.vez.ports.telemetry.AuditEntry;
 import dev.vez.protos.fila.v1.DeleteQueueRequest;
 import dev.vez.protos.fila.v1.DeleteQueueResponse;
 import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.StopJobRequest;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -65,6 +66,22 @@ class AuditorTest {
         .containsExactly("message_id: " + id, "drop: true");
     assertThat(AuditedRequest.of(stop.setMessageId("a secret").build()).detail())
         .containsExactly("drop: true");
+  }
+
+  @Test
+  void shouldNameTheSettingsOfAChangeButNoScriptAndNoInvalidText() {
+    OverrideRequest.Builder request =
+        OverrideRequest.newBuilder().addClear("paused").addClear("a secret");
+    request.getTargetBuilder().setQueue("orders").setTenant("acme");
+    request.getSettingsBuilder().setFairBy("a secret").setOnEnqueue("a secret").setRate(0.5);
+
+    AuditedRequest audited = AuditedRequest.of(request.build());
+
+    assertThat(audited.target()).isEqualTo("orders/acme");
+    assertThat(audited.detail())
+        .hasSize(4)
+        .contains("fair_by: invalid", "rate: 0.5", "clear: paused")
+        .anyMatch(detail -> detail.startsWith("on_enqueue: 8 bytes, SHA-256 "));
   }
 
   @Test
