@@ -421,7 +421,6 @@ final class ConsoleIT {
 
   @Test
   @Tag("cluster")
-  @SuppressWarnings("try") // Stops nodes early.
   void shouldShowALeaderChange() throws IOException, InterruptedException {
     String secret = "cluster.secret=" + GeneratedSecret.create();
     String firstAddress = "127.0.0.1:" + LoopbackPorts.free();
@@ -430,16 +429,24 @@ final class ConsoleIT {
         VezServer third = startNode(3, secret, bindAddress(), "cluster.peers=" + firstAddress);
         Browser browser = new Browser(profile)) {
       browser.open(address(third) + "#/cluster");
-      browser.await("Node 1 is the leader\\s+All 3 nodes answer[\\s\\S]+voters\\s+3\\s");
+      browser.await("Node \\d is the leader\\s+All 3 nodes answer[\\s\\S]+voters\\s+3\\s");
+      // On a busy machine, the first node may already have lost the leadership.
+      int leader =
+          browser.evaluate("+document.querySelector('h1').innerText.match(/\\d/)[0]").getAsInt();
+      List<VezServer> nodes = new ArrayList<>(List.of(first, second, third));
+      VezServer leading = nodes.remove(leader - 1);
+      browser.open(address(nodes.getLast()) + "?follower#/cluster");
+      browser.await("All 3 nodes answer");
 
-      first.close();
+      leading.close();
 
-      browser.await("Node [23] is the leader\\s+Node 1 does not answer");
+      browser.await(
+          "Node [^%d] is the leader\\s+Node %d does not answer".formatted(leader, leader));
 
-      second.close();
-      browser.open(address(third) + "?again#/cluster");
+      nodes.getFirst().close();
+      browser.open(address(nodes.getLast()) + "?again#/cluster");
 
-      browser.await("Node 1 and Node 2 do not answer");
+      browser.await("Node \\d and Node \\d do not answer");
     }
   }
 

@@ -152,10 +152,10 @@ final class JsonApiIT {
 
       JsonObject peeked = client.call("vez.v1.VezAdmin/PeekMessages", "{'queue': 'jobs'}");
 
-      JsonObject holder =
-          peeked.getAsJsonArray("messages").get(0).getAsJsonObject().getAsJsonObject("holder");
-      assertThat(holder.get("client").getAsString()).isEqualTo("worker/1.0");
-      assertThat(holder.get("address").getAsString()).startsWith("127.0.0.1:");
+      JsonObject worker =
+          peeked.getAsJsonArray("messages").get(0).getAsJsonObject().getAsJsonObject("worker");
+      assertThat(worker.get("client").getAsString()).isEqualTo("worker/1.0");
+      assertThat(worker.get("address").getAsString()).startsWith("127.0.0.1:");
     }
   }
 
