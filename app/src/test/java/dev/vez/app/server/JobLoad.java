@@ -6,16 +6,20 @@ import dev.vez.app.harness.Elapse;
 import dev.vez.app.harness.TestClient;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
-import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.Delivery;
+import dev.vez.protos.vez.v1.ReceiveRequest;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
@@ -30,6 +34,7 @@ final class JobLoad implements AutoCloseable {
   /** Duration of a job. Without it, the load would take most of the CPU time of the brokers. */
   private static final Duration JOB = Duration.ofMillis(5);
 
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final String PADDING = " ".repeat(200);
 
   /** When each message was sent. */
@@ -47,8 +52,9 @@ final class JobLoad implements AutoCloseable {
   private final TestClient client;
   private final Semaphore room;
   private final Producer producer;
-  private final Consumer workers;
+  private final List<CompletableFuture<Void>> workers = new ArrayList<>();
   private final Thread sender;
+  private volatile boolean isClosed;
 
   /**
    * Starts the load.
@@ -60,7 +66,9 @@ final class JobLoad implements AutoCloseable {
     this.client = client;
     room = new Semaphore(backlog);
     producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(true));
-    workers = client.subscribe("jobs", ConsumeOptions.DEFAULT.withConcurrency(WORKERS), this::work);
+    for (int i = 0; i < WORKERS; i++) {
+      workers.add(CompletableFuture.runAsync(this::work, Thread::startVirtualThread));
+    }
     sender = Thread.ofVirtual().start(this::send);
   }
 
@@ -80,11 +88,25 @@ final class JobLoad implements AutoCloseable {
     }
   }
 
-  private void work(Job job) {
+  /** Uses unary calls, because a consumer does not tell when the broker has confirmed an ack. */
+  private void work() {
+    ReceiveRequest request = ReceiveRequest.newBuilder().setQueue("jobs").setWaitMs(500).build();
+    while (!isClosed) {
+      try {
+        join(client.call(VezServiceGrpc.getReceiveMethod(), request))
+            .getDeliveriesList()
+            .forEach(this::process);
+      } catch (CompletionException unavailable) {
+        Elapse.of(RETRY_DELAY);
+      }
+    }
+  }
+
+  private void process(Delivery delivery) {
     Elapse.of(JOB);
-    int number = numberOf(job);
+    int number = numberOf(delivery.getMessage().getPayload().toStringUtf8());
     ackSent.putIfAbsent(number, System.nanoTime());
-    join(client.ack("jobs", job.id())); // The client would not tell when its own ack is durable.
+    join(client.ack("jobs", delivery.getMessage().getId()));
     acked.putIfAbsent(number, System.nanoTime());
     room.release();
   }
@@ -93,12 +115,13 @@ final class JobLoad implements AutoCloseable {
   @Override
   public void close() {
     sender.interrupt();
-    workers.close();
+    isClosed = true;
+    workers.forEach(CompletableFuture::join);
     client.close();
   }
 
-  private static int numberOf(Job job) {
-    return Integer.parseInt(job.text().strip());
+  private static int numberOf(String payload) {
+    return Integer.parseInt(payload.strip());
   }
 
   /** Acks messages until the queue is empty. Returns their numbers. */
@@ -108,7 +131,7 @@ final class JobLoad implements AutoCloseable {
         client.subscribe(
             "jobs",
             ConsumeOptions.DEFAULT.withConcurrency(64),
-            job -> drained.add(numberOf(job)))) {
+            job -> drained.add(numberOf(job.text())))) {
       Conditions.await(
           "the queue to be empty",
           Duration.ofMinutes(2),
