@@ -3,10 +3,12 @@ package dev.vez.engine.catalogue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.result.Done;
@@ -146,6 +148,14 @@ class CatalogueCrashProperties {
       node.scheduler.runReady();
     }
 
+    private Settings storedSettings(String queue) {
+      return node.store()
+          .image()
+          .find(new RecordKey.OfSettings(Target.ofQueue(queue)))
+          .map(record -> ((SettingsRecord) record).own())
+          .orElse(Settings.NONE);
+    }
+
     private void assertAgreement() {
       List<CatalogueRecord> catalogue =
           node.store().image().all(RecordKey.Type.CATALOGUE).stream()
@@ -159,7 +169,7 @@ class CatalogueCrashProperties {
                       each ->
                           new QueueRecord(
                               each.id(),
-                              Settings.NONE,
+                              storedSettings(each.name()),
                               catalogue.stream()
                                   .filter(other -> other.name().equals(each.name() + ".dlq"))
                                   .map(CatalogueRecord::id)
