@@ -56,7 +56,7 @@ class KeyCodecTest {
       keys.add(new OfCatalogue(text));
       keys.add(new OfConfig(text));
       keys.add(new RecordKey.OfSettings(new Target(text, "a")));
-      keys.add(new RecordKey.OfSettings(new Target("a", text)));
+      keys.add(new RecordKey.OfSettings(new Target("queue", text)));
       keys.add(new OfBucket(text));
       for (var queue : List.of(new QueueId(1, 0), new QueueId(1, 1))) {
         keys.add(new OfFlow(queue, text));
@@ -102,6 +102,7 @@ class KeyCodecTest {
             "0700000000000000030000000100000000000000040000000000000005",
             "08000000000000000300000001",
             "0970736566737400",
+            "0a7073656673740075666f626f752e3200",
             "0c7569737075756d662f62646e6600",
             "0d717370776a6566733b746d707800",
             "140000000000000003",
