@@ -95,7 +95,7 @@ public enum Setting {
       "shared_limits",
       SettingType.LIMITS,
       null,
-      Scope.QUEUE,
+      Scope.QUEUE_LIMIT,
       "Shared limits of the queue. `llm:tokens` applies to every message, `customer:{tenant}` does"
           + " so with the tenant inserted, and `endpoint:*` lets messages name limits with this"
           + " prefix."),
@@ -126,7 +126,7 @@ public enum Setting {
       "per_tenant.concurrency",
       integer(0, 1_000_000),
       null,
-      Scope.EACH_TENANT,
+      Scope.QUEUE_LIMIT,
       "Maximum number of running jobs of each tenant.",
       "concurrency.%s/*"),
   PER_TENANT_RATE(
@@ -134,7 +134,7 @@ public enum Setting {
       "per_tenant.rate",
       SettingType.DECIMAL,
       null,
-      Scope.EACH_TENANT,
+      Scope.QUEUE_LIMIT,
       "Maximum number of deliveries per second for each tenant.",
       "throttle.%s/*"),
   PER_TENANT_BURST(
@@ -142,7 +142,7 @@ public enum Setting {
       "per_tenant.burst",
       SettingType.DECIMAL,
       null,
-      Scope.EACH_TENANT,
+      Scope.QUEUE_LIMIT,
       "Deliveries that each tenant can save up. Defaults to one second of the rate, at least 1.",
       "throttle.%s/*"),
   PER_TENANT_BACKLOG(
@@ -150,7 +150,7 @@ public enum Setting {
       "per_tenant.backlog",
       integer(0, 1_000_000_000_000L),
       null,
-      Scope.EACH_TENANT,
+      Scope.QUEUE_LIMIT,
       "Maximum number of pending messages of each tenant. Further messages are rejected.",
       "backlog.%s/*"),
   PAUSED(
@@ -209,7 +209,7 @@ public enum Setting {
   private enum Scope {
     /** Admins of the queue may override it. All other scopes require an admin of all queues. */
     QUEUE,
-    EACH_TENANT,
+    QUEUE_LIMIT,
     TENANT,
     TENANT_OR_LIMIT,
     ANY
@@ -304,7 +304,7 @@ public enum Setting {
   /** Whether targets of this kind have the setting. */
   public boolean appliesTo(Target.Kind kind) {
     return switch (scope) {
-      case QUEUE, EACH_TENANT -> kind == Target.Kind.QUEUE;
+      case QUEUE, QUEUE_LIMIT -> kind == Target.Kind.QUEUE;
       case TENANT -> kind == Target.Kind.TENANT;
       case TENANT_OR_LIMIT -> kind != Target.Kind.QUEUE;
       case ANY -> true;

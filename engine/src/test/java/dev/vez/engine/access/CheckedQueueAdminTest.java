@@ -121,6 +121,9 @@ class CheckedQueueAdminTest {
             List.of(
                 SettingsChange.override(orders, limit),
                 SettingsChange.override(orders, Settings.NONE, Setting.PAUSED),
+                SettingsChange.override(orders, Settings.NONE, Setting.SHARED_LIMITS),
+                SettingsChange.override(
+                    orders, Settings.of(Setting.SHARED_LIMITS, List.of("orders"))),
                 SettingsChange.override(
                     Target.ofTenant("orders", "a"), Settings.of(Setting.WEIGHT, 2)),
                 SettingsChange.declare(Target.ofQueue("other"), Settings.NONE),
