@@ -277,7 +277,7 @@ class CatalogueTest {
     assertThat(outcome(new ChangeSettings(SettingsChange.override(ORDERS, two), oneEntry)))
         .isEqualTo(new SetConfig.LimitReached(SetConfig.LimitReached.Limit.ENTRIES));
     assertThat(settings(ORDERS).own()).isEqualTo(CONFIG);
-    assertThat(queue(idOf("orders")).maxAttempts()).isEqualTo(QueueRecord.MAX_ATTEMPTS_OF_GROUP);
+    assertThat(queue(idOf("orders")).settings().has(Setting.MAX_ATTEMPTS)).isFalse();
 
     assertThat(outcome(new ChangeSettings(SettingsChange.declare(ORDERS, two), oneEntry)))
         .as("the declaration of a queue counts towards the memory for queues")
@@ -421,7 +421,7 @@ class CatalogueTest {
 
     QueueId orders = create("orders");
 
-    assertThat(queue(orders).maxAttempts()).isEqualTo(5);
+    assertThat(queue(orders).settings().get(Setting.MAX_ATTEMPTS)).isEqualTo(5L);
     assertThat(queue(idOf("orders.dlq")).settings()).isEqualTo(Settings.NONE);
     assertThat(store.all(KeySettingsRecord.class))
         .extracting(record -> record.queue() + " " + record.fairnessKey())

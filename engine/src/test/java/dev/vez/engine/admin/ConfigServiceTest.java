@@ -3,6 +3,7 @@ package dev.vez.engine.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.Setting;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.EngineOptions;
@@ -158,7 +159,8 @@ class ConfigServiceTest {
 
   private List<Integer> maxAttemptsOfQueues() {
     return node.store().image().all(RecordKey.Type.QUEUE).stream()
-        .map(record -> ((QueueRecord) record).maxAttempts())
+        .map(record -> ((QueueRecord) record).settings().get(Setting.MAX_ATTEMPTS))
+        .map(max -> max instanceof Long set ? set.intValue() : -1)
         .toList();
   }
 

@@ -10,6 +10,7 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -201,9 +202,9 @@ final class MessageLedger {
     for (Executed executed : commands) {
       for (CatalogueChange change : executed.changes()) {
         if (change instanceof CatalogueChange.SetQueueSettings(var queue, var settings)) {
-          int max = new QueueRecord(queue, settings, QueueId.NONE).maxAttempts();
+
           earlierAttemptsMax.putIfAbsent(queue, attemptsMax.getOrDefault(queue, 0));
-          attemptsMax.put(queue, max);
+          attemptsMax.put(queue, attemptsMaxOf(settings));
         }
       }
     }
@@ -341,7 +342,7 @@ final class MessageLedger {
           }
         }
         QueueRecord earlier = queues.put(queue.id(), queue);
-        attemptsMax.putIfAbsent(queue.id(), queue.maxAttempts());
+        attemptsMax.putIfAbsent(queue.id(), attemptsMaxOf(queue.settings()));
         if (earlier != null) {
           earlierQueues.put(queue.id(), earlier);
         }
@@ -818,9 +819,14 @@ final class MessageLedger {
             || hasTooMany(standing, earlierAttemptsMax));
   }
 
+  private static int attemptsMaxOf(Settings queue) {
+    return (int)
+        (queue.has(Setting.MAX_ATTEMPTS) ? queue.number(Setting.MAX_ATTEMPTS) : Setting.UNSET);
+  }
+
   private boolean hasTooMany(Standing standing, Map<QueueId, Integer> limits) {
     int max = limits.getOrDefault(standing.queue(), 0);
-    int inForce = max == QueueRecord.MAX_ATTEMPTS_OF_GROUP ? maxAttemptsOfGroup : max;
+    int inForce = max == Setting.UNSET ? maxAttemptsOfGroup : max;
     return inForce > 0 && standing.attempts() >= inForce;
   }
 

@@ -121,14 +121,28 @@ public final class SettingsCodec {
     return switch (value) {
       case Integer unsigned -> Long.valueOf(Integer.toUnsignedLong(unsigned));
       case Long unsigned -> Long.valueOf(WireTypes.count(unsigned));
-      // What is neither 0 nor at least one millionth, such as NaN, becomes out of range.
-      case Double number ->
-          Long.valueOf(number == 0 || number >= 1 / MICROS ? Math.round(number * MICROS) : -1);
+      case Double number -> Long.valueOf(micros(number));
       default -> value;
     };
   }
 
-  private static dev.vez.protos.vez.v1.Settings toWire(Settings settings) {
+  /** Converts a decimal. What is neither 0 nor at least one millionth, such as NaN, gives -1. */
+  public static long micros(double number) {
+    return number == 0 || number >= 1 / MICROS ? Math.round(number * MICROS) : -1;
+  }
+
+  /** Converts a target. */
+  public static dev.vez.protos.vez.v1.Target toWire(Target target) {
+    var message = dev.vez.protos.vez.v1.Target.newBuilder().setQueue(target.queue());
+    return switch (target.kind()) {
+      case QUEUE -> message.build();
+      case TENANT -> message.setTenant(target.key()).build();
+      case LIMIT -> message.setLimit(target.key()).build();
+    };
+  }
+
+  /** Converts values that are in range. */
+  public static dev.vez.protos.vez.v1.Settings toWire(Settings settings) {
     dev.vez.protos.vez.v1.Settings.Builder message = dev.vez.protos.vez.v1.Settings.newBuilder();
     for (Setting setting : settings.present()) {
       List<FieldDescriptor> fields = fieldsOf(setting);
@@ -156,20 +170,14 @@ public final class SettingsCodec {
   }
 
   public static SettingsView view(SettingsAdmin.View view) {
-    Target target = view.target();
-    SettingsView.Builder message =
-        SettingsView.newBuilder()
-            .setDeclared(toWire(view.declared()))
-            .setOverridden(toWire(view.overridden()))
-            .setEffective(toWire(view.effective()))
-            .addAllHidden(view.hidden().stream().map(Setting::path).toList())
-            .addAllScripts(view.scripts().stream().map(SettingsCodec::script).toList());
-    switch (target.kind()) {
-      case QUEUE -> message.getTargetBuilder().setQueue(target.queue());
-      case TENANT -> message.getTargetBuilder().setQueue(target.queue()).setTenant(target.key());
-      case LIMIT -> message.getTargetBuilder().setLimit(target.key());
-    }
-    return message.build();
+    return SettingsView.newBuilder()
+        .setTarget(toWire(view.target()))
+        .setDeclared(toWire(view.declared()))
+        .setOverridden(toWire(view.overridden()))
+        .setEffective(toWire(view.effective()))
+        .addAllHidden(view.hidden().stream().map(Setting::path).toList())
+        .addAllScripts(view.scripts().stream().map(SettingsCodec::script).toList())
+        .build();
   }
 
   private static QueueScript script(ScriptStatus script) {

@@ -1,7 +1,7 @@
 package dev.vez.app.cli.definitions;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.definitions.Definitions.Layers;
-import dev.vez.app.cli.settings.SettingValues;
 import dev.vez.app.cli.settings.SettingsLists;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
@@ -46,7 +46,9 @@ record BrokerState(
       var target = view.getTarget();
       targets.put(
           new Target(target.getQueue(), target.getTenant() + target.getLimit()),
-          new Layers(SettingValues.of(view.getDeclared()), SettingValues.of(view.getOverridden())));
+          new Layers(
+              SettingsCodec.settings(view.getDeclared()),
+              SettingsCodec.settings(view.getOverridden())));
     }
     return targets;
   }

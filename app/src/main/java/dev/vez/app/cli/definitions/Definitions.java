@@ -2,6 +2,8 @@ package dev.vez.app.cli.definitions;
 
 import dev.vez.app.cli.auth.Permissions;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.SettingType;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target;
 import dev.vez.protos.vez.v1.ApiKey;
 import java.util.List;
@@ -33,10 +35,9 @@ record Definitions(
   private static final Pattern LITERAL =
       Pattern.compile("(?s)(?!.*''')[\\t\\n -~\\xa0-\\x{10ffff}]+(?<!')");
 
-  /** Both layers of a target's settings, with values as in {@code SettingValues}. */
-  record Layers(Map<Setting, Object> declared, Map<Setting, Object> overridden) {
-
-    static final Layers NONE = new Layers(Map.of(), Map.of());
+  /** Both layers of a target's settings. */
+  record Layers(Settings declared, Settings overridden) {
+    static final Layers NONE = new Layers(Settings.NONE, Settings.NONE);
   }
 
   /** Creates empty definitions. */
@@ -83,9 +84,19 @@ record Definitions(
     return toml.toString();
   }
 
-  private static void append(StringBuilder toml, String table, Map<Setting, Object> values) {
+  private static void append(StringBuilder toml, String table, Settings values) {
     toml.append("\n[").append(table).append("]\n");
-    values.forEach((setting, value) -> toml.append(line(setting.path(), value)));
+    values.present().forEach(each -> toml.append(line(each.path(), valueOf(values, each))));
+  }
+
+  /** Returns the value of a setting as the file has it; empty if it is not set. */
+  static Object valueOf(Settings values, Setting setting) {
+    if (!values.has(setting)) {
+      return "";
+    }
+    return setting.type().kind() == SettingType.Kind.DECIMAL
+        ? Double.valueOf(setting.type().format(values.value(setting)))
+        : values.value(setting);
   }
 
   /** Writes scripts without escapes if possible, so that people can read and copy them. */

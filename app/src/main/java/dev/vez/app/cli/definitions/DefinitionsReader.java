@@ -1,12 +1,13 @@
 package dev.vez.app.cli.definitions;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.auth.Permissions;
 import dev.vez.app.cli.definitions.Definitions.Layers;
-import dev.vez.app.cli.settings.SettingValues;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.FileReadFailure;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Suggestions;
 import dev.vez.domain.config.Target;
 import dev.vez.protos.vez.v1.ApiKey;
@@ -14,9 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -102,7 +101,7 @@ final class DefinitionsReader {
   /**
    * @param skipped keys that do not contain settings of this layer
    */
-  private Map<Setting, Object> layer(List<String> table, Target.Kind kind, Set<String> skipped) {
+  private Settings layer(List<String> table, Target.Kind kind, Set<String> skipped) {
     List<List<String>> paths =
         children(table).stream()
             .filter(path -> !skipped.contains(path.getLast()))
@@ -110,7 +109,7 @@ final class DefinitionsReader {
             .toList();
     List<String> known =
         Setting.all().stream().filter(each -> each.appliesTo(kind)).map(Setting::path).toList();
-    Map<Setting, Object> values = new EnumMap<>(Setting.class);
+    Settings values = Settings.NONE;
     for (List<String> path : paths) {
       String name = String.join(".", path.subList(table.size(), path.size()));
       Setting setting = Setting.find(name);
@@ -120,15 +119,13 @@ final class DefinitionsReader {
       }
       Object value = value(setting, toml.get(path));
       String problem =
-          value == null
-              ? "Expected " + setting.type().expected()
-              : SettingValues.problem(setting, value);
+          value == null ? "Expected " + setting.type().expected() : setting.type().problem(value);
       if (problem != null) {
         problem(path, problem);
       } else if (List.of().equals(value)) {
         problem(path, "expected at least one name");
       } else if (value != null) {
-        values.put(setting, value);
+        values = values.with(setting, value);
       }
     }
     return values;
@@ -138,7 +135,10 @@ final class DefinitionsReader {
   private static @Nullable Object value(Setting setting, @Nullable Object value) {
     return switch (setting.type().kind()) {
       case DURATION, INTEGER -> value instanceof Long ? value : null;
-      case DECIMAL -> value instanceof Number number ? Double.valueOf(number.doubleValue()) : null;
+      case DECIMAL ->
+          value instanceof Number number
+              ? Long.valueOf(SettingsCodec.micros(number.doubleValue()))
+              : null;
       case BOOLEAN -> value instanceof Boolean ? value : null;
       case CHOICE, SCRIPT -> value instanceof String ? value : null;
       case LIST -> strings(value);

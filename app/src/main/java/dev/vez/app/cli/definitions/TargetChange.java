@@ -1,19 +1,16 @@
 package dev.vez.app.cli.definitions;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.definitions.Definitions.Layers;
-import dev.vez.app.cli.settings.SettingValues;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.SettingType;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +39,8 @@ final class TargetChange {
   }
 
   Stream<Difference> differences() {
-    return Stream.concat(ofDeclared().stream(), ofOverridden().stream());
+    return Stream.concat(
+        ofDeclared().stream(), changedOverrides().present().stream().map(this::ofOverride));
   }
 
   private List<Difference> ofDeclared() {
@@ -51,57 +49,49 @@ final class TargetChange {
       differences.add(new Difference(Definitions.tableOf(target), "", "(a new queue)"));
     }
     for (Setting setting : wanted.declared().isEmpty() ? List.<Setting>of() : Setting.all()) {
-      if (wanted.declared().containsKey(setting)
-          || setting.type().kind() != SettingType.Kind.SCRIPT) {
+      if (wanted.declared().has(setting) || !setting.isScript()) {
         differences.add(
             new Difference(
                 Definitions.tableOf(target) + "." + setting.path(),
-                Objects.toString(present.declared().get(setting), ""),
-                Objects.toString(wanted.declared().get(setting), "")));
+                Definitions.valueOf(present.declared(), setting).toString(),
+                Definitions.valueOf(wanted.declared(), setting).toString()));
       }
     }
     return differences.stream().filter(Difference::isChange).toList();
   }
 
-  private List<Difference> ofOverridden() {
-    List<Difference> differences = new ArrayList<>();
-    changedOverrides()
-        .forEach(
-            (setting, value) ->
-                differences.add(
-                    new Difference(
-                        Definitions.tableOf(target) + ".override." + setting.path(),
-                        Objects.toString(present.overridden().get(setting), ""),
-                        value.equals("") ? "(no script)" : value.toString())));
-    return differences;
+  private Difference ofOverride(Setting setting) {
+    String value = Definitions.valueOf(wanted.overridden(), setting).toString();
+    return new Difference(
+        nameOfOverride(setting),
+        Definitions.valueOf(present.overridden(), setting).toString(),
+        value.isEmpty() ? "(no script)" : value);
+  }
+
+  private String nameOfOverride(Setting setting) {
+    return Definitions.tableOf(target) + ".override." + setting.path();
   }
 
   /** Only these are sent, because a new script gets the rights of the caller. */
-  private Map<Setting, Object> changedOverrides() {
-    Map<Setting, Object> changed = new EnumMap<>(Setting.class);
-    changed.putAll(wanted.overridden());
-    changed
-        .entrySet()
-        .removeIf(each -> each.getValue().equals(present.overridden().get(each.getKey())));
-    return changed;
+  private Settings changedOverrides() {
+    Settings all = wanted.overridden();
+    return all.only(each -> !all.value(each).equals(present.overridden().get(each)));
   }
 
   /** Returns the overrides that only the broker has, as the file would name them. */
   Stream<String> remainingOverrides() {
-    return present.overridden().keySet().stream()
-        .filter(setting -> !wanted.overridden().containsKey(setting))
-        .map(setting -> Definitions.tableOf(target) + ".override." + setting.path());
+    return present.overridden().present().stream()
+        .filter(setting -> !wanted.overridden().has(setting))
+        .map(this::nameOfOverride);
   }
 
   /** Fails if the broker would reject the change. It cannot check tenants of a missing queue. */
   void check(BrokerSession session) {
     if (!isQueueMissing || createsQueue()) {
       // As one declaration: an override can depend on a queue or a rate that is not declared yet.
-      Map<Setting, Object> both = new EnumMap<>(Setting.class);
-      both.putAll(wanted.declared().isEmpty() ? present.declared() : wanted.declared());
-      declare(session, both, /* isDryRun= */ true);
-      both.putAll(wanted.overridden());
-      declare(session, both, /* isDryRun= */ true);
+      Settings declared = wanted.declared().isEmpty() ? present.declared() : wanted.declared();
+      declare(session, declared, /* isDryRun= */ true);
+      declare(session, declared.withAll(wanted.overridden()), /* isDryRun= */ true);
     }
   }
 
@@ -113,27 +103,18 @@ final class TargetChange {
       session.call(
           VezAdminGrpc.getOverrideMethod(),
           OverrideRequest.newBuilder()
-              .setTarget(targetMessage())
-              .setSettings(SettingValues.toMessage(changedOverrides()))
+              .setTarget(SettingsCodec.toWire(target))
+              .setSettings(SettingsCodec.toWire(changedOverrides()))
               .build());
     }
   }
 
-  private void declare(BrokerSession session, Map<Setting, Object> values, boolean isDryRun) {
+  private void declare(BrokerSession session, Settings values, boolean isDryRun) {
     DeclareRequest.Builder request =
-        DeclareRequest.newBuilder().setTarget(targetMessage()).setDryRun(isDryRun);
+        DeclareRequest.newBuilder().setTarget(SettingsCodec.toWire(target)).setDryRun(isDryRun);
     if (!values.isEmpty()) {
-      request.setSettings(SettingValues.toMessage(values));
+      request.setSettings(SettingsCodec.toWire(values));
     }
     session.call(VezAdminGrpc.getDeclareMethod(), request.build());
-  }
-
-  private dev.vez.protos.vez.v1.Target targetMessage() {
-    var message = dev.vez.protos.vez.v1.Target.newBuilder().setQueue(target.queue());
-    return switch (target.kind()) {
-      case QUEUE -> message.build();
-      case TENANT -> message.setTenant(target.key()).build();
-      case LIMIT -> message.setLimit(target.key()).build();
-    };
   }
 }

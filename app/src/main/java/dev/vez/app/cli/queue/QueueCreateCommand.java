@@ -1,14 +1,12 @@
 package dev.vez.app.cli.queue;
 
-import dev.vez.app.cli.settings.TargetCommand;
+import dev.vez.app.cli.settings.ValuesCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.protos.vez.v1.DeclareRequest;
-import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code vez queue create}. */
 @Command(
@@ -24,26 +22,14 @@ import picocli.CommandLine.Model.CommandSpec;
       "  vez queue create orders",
       "  vez queue create reports --tenant-concurrency 3 --require-tenant --timeout 5m"
     })
-final class QueueCreateCommand extends TargetCommand {
-
-  private Settings given = Settings.getDefaultInstance();
-
-  @Override
-  protected void addOptions(CommandSpec command) {
-    addSettingOptions(command);
-  }
-
-  @Override
-  protected void check() {
-    given = givenSettings();
-  }
+final class QueueCreateCommand extends ValuesCommand {
 
   @Override
   protected void run(BrokerSession session) {
     DeclareRequest.Builder request = DeclareRequest.newBuilder().setTarget(target());
     String ifExists = "Nothing changed: %s exists";
-    if (!given.equals(Settings.getDefaultInstance())) {
-      request.setSettings(given);
+    if (hasValues()) {
+      request.setSettings(given());
       ifExists = "Replaced the declared settings of %s";
     }
     String done = exists(session) ? ifExists.formatted(targetText()) : "Created " + targetText();

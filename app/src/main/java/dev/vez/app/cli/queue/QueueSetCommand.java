@@ -1,7 +1,7 @@
 package dev.vez.app.cli.queue;
 
 import dev.vez.app.cli.settings.SettingsTable;
-import dev.vez.app.cli.settings.TargetCommand;
+import dev.vez.app.cli.settings.ValuesCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.Polling;
@@ -11,13 +11,11 @@ import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PreviewScriptRequest;
 import dev.vez.protos.vez.v1.RekeyFailure;
 import dev.vez.protos.vez.v1.RekeyProgress;
-import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.StartRekeyRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** {@code vez queue set}. */
@@ -35,7 +33,7 @@ import picocli.CommandLine.Option;
       "  vez queue set orders --on-enqueue @key.lua --dry-run",
       "  vez queue set orders --on-enqueue @key.lua --rekey"
     })
-final class QueueSetCommand extends TargetCommand {
+final class QueueSetCommand extends ValuesCommand {
 
   /** How often the progress is reported. */
   private static final int REPORT_SECONDS = 5;
@@ -55,31 +53,21 @@ final class QueueSetCommand extends TargetCommand {
   private boolean rekey;
 
   private String queue = "";
-  private Settings given = Settings.getDefaultInstance();
-
-  @Override
-  protected void addOptions(CommandSpec command) {
-    addSettingOptions(command);
-  }
 
   @Override
   protected void check() {
     queue = target().getQueue();
-    given = givenSettings();
-    if (!isUpdate() && (dryRun || !rekey)) {
+    super.check();
+    if (!hasValues() && (dryRun || !rekey)) {
       throw usageError("Expected an option that says what to change");
     }
   }
 
-  private boolean isUpdate() {
-    return !given.equals(Settings.getDefaultInstance());
-  }
-
   @Override
   protected void run(BrokerSession session) {
-    if (isUpdate()) {
+    if (hasValues()) {
       SettingsView view =
-          override(session, OverrideRequest.newBuilder().setSettings(given).setDryRun(dryRun));
+          override(session, OverrideRequest.newBuilder().setSettings(given()).setDryRun(dryRun));
       if (dryRun) {
         preview(session, view);
       } else if (!rekey) {
@@ -92,14 +80,14 @@ final class QueueSetCommand extends TargetCommand {
   }
 
   private void preview(BrokerSession session, SettingsView result) {
-    if (!given.hasOnEnqueue()) {
+    if (!given().hasOnEnqueue()) {
       print(result, _ -> SettingsTable.ofChanged(result, "").print(out()));
       return;
     }
     PreviewScriptRequest request =
         PreviewScriptRequest.newBuilder()
             .setQueue(queue)
-            .setOnEnqueueScript(given.getOnEnqueue())
+            .setOnEnqueueScript(given().getOnEnqueue())
             .build();
     print(
         session.call(VezAdminGrpc.getPreviewScriptMethod(), request),
@@ -143,7 +131,7 @@ final class QueueSetCommand extends TargetCommand {
           VezAdminGrpc.getStartRekeyMethod(),
           StartRekeyRequest.newBuilder().setQueue(queue).build());
     } catch (CommandFailure failure) {
-      if (!isUpdate()) {
+      if (!hasValues()) {
         throw failure;
       }
       throw new CommandFailure(

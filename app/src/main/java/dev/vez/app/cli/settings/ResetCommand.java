@@ -1,10 +1,10 @@
 package dev.vez.app.cli.settings;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.domain.config.Setting;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.SettingsView;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -45,8 +45,8 @@ public final class ResetCommand extends TargetCommand {
   protected void run(BrokerSession session) {
     // Names only existing overrides, because the admin of one queue may not reset every setting.
     SettingsView before = view(session);
-    Collection<Setting> reset =
-        all ? SettingValues.of(before.getOverridden()).keySet() : selected();
+    List<Setting> reset =
+        all ? SettingsCodec.settings(before.getOverridden()).present() : selected();
     if (reset.isEmpty()) {
       print(before, "There are no overrides of " + targetText());
       return;

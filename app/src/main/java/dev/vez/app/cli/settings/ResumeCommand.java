@@ -19,7 +19,7 @@ public final class ResumeCommand extends TargetCommand {
     SettingsView view =
         override(session, OverrideRequest.newBuilder().addClear(Setting.PAUSED.path()));
     if (view.getEffective().getPaused()) {
-      // The pause is declared, or inherited from a prefix.
+      // The pause is declared.
       Settings.Builder running = Settings.newBuilder().setPaused(false);
       view = override(session, OverrideRequest.newBuilder().setSettings(running));
     }

@@ -2,10 +2,8 @@ package dev.vez.app.cli.settings;
 
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** {@code vez tenant set} and {@code vez limit set}. */
@@ -16,22 +14,15 @@ import picocli.CommandLine.Option;
       "An override takes precedence over what applications declare, until you reset it."
     },
     footer = {"", "Example:", "  EXAMPLE --concurrency 3 --rate 100/s"})
-final class SetCommand extends TargetCommand {
+final class SetCommand extends ValuesCommand {
 
   @Option(names = "--dry-run", description = "Change nothing, and show the resulting settings.")
   private boolean dryRun;
 
-  private Settings given = Settings.getDefaultInstance();
-
-  @Override
-  protected void addOptions(CommandSpec command) {
-    addSettingOptions(command);
-  }
-
   @Override
   protected void check() {
-    given = givenSettings();
-    if (given.equals(Settings.getDefaultInstance())) {
+    super.check();
+    if (!hasValues()) {
       throw usageError("Expected an option that says what to change");
     }
   }
@@ -39,7 +30,7 @@ final class SetCommand extends TargetCommand {
   @Override
   protected void run(BrokerSession session) {
     SettingsView view =
-        override(session, OverrideRequest.newBuilder().setSettings(given).setDryRun(dryRun));
+        override(session, OverrideRequest.newBuilder().setSettings(given()).setDryRun(dryRun));
     if (dryRun) {
       print(view, _ -> SettingsTable.ofChanged(view, "").print(out()));
     } else {

@@ -1,5 +1,6 @@
 package dev.vez.app.cli.settings;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.support.DurationConverter;
 import dev.vez.app.cli.support.FileReadFailure;
 import dev.vez.app.cli.support.TerminalText;
@@ -7,7 +8,6 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import java.io.File;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class SettingOptions {
   }
 
   /**
-   * Returns a value as in {@link SettingValues}.
+   * Returns a value of the class that {@link SettingType.Kind} names.
    *
    * @throws TypeConversionException if the text is invalid; the message says what is expected
    */
@@ -100,7 +100,7 @@ final class SettingOptions {
           case LIST -> List.of(text.split(",", -1));
           case SCRIPT -> source(text);
         };
-    String problem = value == null ? null : SettingValues.problem(setting, value);
+    String problem = value == null ? null : type.problem(value);
     if (problem != null && type.kind() == SettingType.Kind.LIST) {
       throw new TypeConversionException(problem.replaceFirst("^Expected", "expected"));
     }
@@ -118,13 +118,14 @@ final class SettingOptions {
     return type.expected() + (isRate(setting) ? " per second, such as 100/s or 30/m" : "");
   }
 
-  private static @Nullable Double decimal(Setting setting, String text) {
+  private static @Nullable Long decimal(Setting setting, String text) {
     Matcher parts = NUMBER.matcher(text);
     if (!parts.matches() || (parts.group(2) != null && !isRate(setting))) {
       return null;
     }
     String period = "1" + (parts.group(2) == null ? "s" : parts.group(2));
-    return Double.parseDouble(parts.group(1)) / new DurationConverter().convert(period).toSeconds();
+    return SettingsCodec.micros(
+        Double.parseDouble(parts.group(1)) / new DurationConverter().convert(period).toSeconds());
   }
 
   /** Returns the Lua source that an option contains, or names as {@code @FILE}. */
@@ -152,9 +153,7 @@ final class SettingOptions {
     }
     return switch (setting.type().kind()) {
       case DURATION -> DurationConverter.text(Duration.ofMillis((Long) value));
-      case DECIMAL ->
-          new BigDecimal(value.toString()).stripTrailingZeros().toPlainString()
-              + (isRate(setting) ? "/s" : "");
+      case DECIMAL -> setting.type().format(value) + (isRate(setting) ? "/s" : "");
       case LIST ->
           TerminalText.of(
               ((List<?>) value).stream().map(String::valueOf).collect(Collectors.joining(",")));

@@ -1,8 +1,10 @@
 package dev.vez.app.cli.settings;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target.Kind;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSettingsResponse;
@@ -11,7 +13,6 @@ import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Reads the settings of many targets, and formats them with a column for each setting. */
 public final class SettingsLists {
@@ -40,7 +41,7 @@ public final class SettingsLists {
   }
 
   static List<String> row(Kind kind, String name, SettingsView view) {
-    Map<Setting, Object> effective = SettingValues.of(view.getEffective());
+    Settings effective = SettingsCodec.settings(view.getEffective());
     List<String> cells = new ArrayList<>(List.of(TerminalText.of(name)));
     for (Setting setting : TargetCommand.settingsOf(kind)) {
       cells.add(SettingOptions.text(setting, effective.get(setting)));

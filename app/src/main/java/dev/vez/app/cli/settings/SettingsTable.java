@@ -1,11 +1,11 @@
 package dev.vez.app.cli.settings;
 
+import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.support.Columns;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /** Shows both layers of a target's settings, and their result. */
 public final class SettingsTable {
@@ -14,17 +14,15 @@ public final class SettingsTable {
 
   /** Returns a table of the settings that are declared or overridden. */
   public static Columns ofChanged(SettingsView view, String indent) {
+    Settings declared = SettingsCodec.settings(view.getDeclared());
     return of(
-        view,
-        SettingValues.of(view.getDeclared().toBuilder().mergeFrom(view.getOverridden()).build())
-            .keySet(),
-        indent);
+        view, declared.withAll(SettingsCodec.settings(view.getOverridden())).present(), indent);
   }
 
-  static Columns of(SettingsView view, Collection<Setting> rows, String indent) {
-    Map<Setting, Object> effective = SettingValues.of(view.getEffective());
-    Map<Setting, Object> declared = SettingValues.of(view.getDeclared());
-    Map<Setting, Object> overridden = SettingValues.of(view.getOverridden());
+  static Columns of(SettingsView view, List<Setting> rows, String indent) {
+    Settings effective = SettingsCodec.settings(view.getEffective());
+    Settings declared = SettingsCodec.settings(view.getDeclared());
+    Settings overridden = SettingsCodec.settings(view.getOverridden());
     Columns table = new Columns(indent, List.of("SETTING", "EFFECTIVE", "DECLARED", "OVERRIDDEN"));
     for (Setting setting : rows) {
       table.row(

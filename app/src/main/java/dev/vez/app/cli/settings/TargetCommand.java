@@ -6,19 +6,15 @@ import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target.Kind;
 import dev.vez.protos.vez.v1.OverrideRequest;
-import dev.vez.protos.vez.v1.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * Base class of the commands for the settings of one target. The same class can be a subcommand of
@@ -73,28 +69,6 @@ public abstract class TargetCommand extends BrokerCommand {
 
   /** Adds the options that derive from the table of settings; none by default. */
   protected void addOptions(CommandSpec command) {}
-
-  /** Adds an option with a value for each setting of the target. */
-  protected final void addSettingOptions(CommandSpec command) {
-    settings().forEach(setting -> command.addOption(SettingOptions.withValue(setting)));
-  }
-
-  /** Validates and returns the values of the options of {@link #addSettingOptions}. */
-  protected final Settings givenSettings() {
-    Map<Setting, Object> values = new EnumMap<>(Setting.class);
-    for (Setting setting : settings()) {
-      String option = SettingOptions.option(setting);
-      String text = spec().findOption(option).getValue();
-      try {
-        if (text != null) {
-          values.put(setting, SettingOptions.parse(setting, text));
-        }
-      } catch (TypeConversionException invalid) {
-        throw usageError(option + ": " + invalid.getMessage());
-      }
-    }
-    return SettingValues.toMessage(values);
-  }
 
   /** The settings that the target has. */
   final List<Setting> settings() {

@@ -7,8 +7,6 @@ import dev.vez.domain.config.Target.Kind;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSettingsResponse;
 import dev.vez.protos.vez.v1.SettingsView;
-import dev.vez.protos.vez.v1.Target;
-import dev.vez.protos.vez.v1.VezAdminGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,8 +25,7 @@ final class TenantListCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    // Fails if the queue does not exist.
-    session.call(VezAdminGrpc.getGetSettingsMethod(), Target.newBuilder().setQueue(queue).build());
+
     ListSettingsResponse.Builder tenants = ListSettingsResponse.newBuilder();
     Columns table = new Columns("", SettingsLists.titles(Kind.TENANT));
     for (SettingsView view :
