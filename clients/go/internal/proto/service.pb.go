@@ -662,7 +662,8 @@ type NewMessage struct {
 	unknownFields protoimpl.UnknownFields
 
 	// Lets the server detect duplicates, 1 to 128 bytes; empty for no key. If a message with the same
-	// key was accepted for the same queue, the server returns the ID of that first message and does not
+	// key was accepted for the same queue and tenant (or any tenant, if the queue's `idempotency_scope`
+	// is `queue`), the server returns the ID of that first message and does not
 	// store the new one. So a message whose outcome is unknown can be sent again. The key is
 	// remembered for the window (`idempotency.window_ms`, 10 minutes by default), and after that for as
 	// long as the first message is in the queue. Dead letters do not count.
@@ -690,9 +691,10 @@ type NewMessage struct {
 	// `delay_ms`; 0 for no limit.
 	MaxDelayMs uint64 `protobuf:"varint,10,opt,name=max_delay_ms,json=maxDelayMs,proto3" json:"max_delay_ms,omitempty"`
 	// Whose message it is, up to 128 bytes; empty for none. Tenants take turns, and can have limits.
+	// An API key that is bound to a tenant can only name that tenant, which is also its default.
 	Tenant string `protobuf:"bytes,11,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	// How much the message takes from shared limits, by name: at most 16, each from 1 to 1,000,000,000. The
-	// queue's setting `shared_limits` must allow the names.
+	// queue's setting `shared_limits` must allow the names. A bound API key cannot send them.
 	Limits map[string]uint32 `protobuf:"bytes,12,rep,name=limits,proto3" json:"limits,omitempty" protobuf_key:"bytes,1,opt,name=key,proto3" protobuf_val:"varint,2,opt,name=value,proto3"`
 }
 
@@ -1634,6 +1636,9 @@ type Nack struct {
 	// script decides, or else the message is retried after a backoff. A message that has been cancelled or
 	// replaced is dropped, whatever the verdict.
 	//
+	// If a duration is out of range, or the message does not have the limit to pause, only this nack fails
+	// (SETTLE_STATUS_FAILED with INVALID_ARGUMENT). The lease remains, so nack again without a verdict.
+	//
 	// Types that are assignable to Verdict:
 	//
 	//	*Nack_RetryAfter
@@ -1864,7 +1869,8 @@ func (x *Snooze) GetDelayMs() uint64 {
 	return 0
 }
 
-// Makes the message a dead letter at once.
+// Makes the message a dead letter at once. In a queue without a dead-letter queue, such as a dead-letter
+// queue itself, the message is retried after a backoff instead.
 type Permanent struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache
