@@ -121,8 +121,9 @@ public final class SettingsTable {
 
   /** Returns the values of both layers that can affect the children of a target. */
   private static List<Settings> inheritable(SettingsRecord record) {
+    boolean isLimit = record.target().kind() == Target.Kind.LIMIT;
     return Stream.of(record.declared(), record.overridden())
-        .map(layer -> layer.values().only(Setting::requiresGlobalAdmin))
+        .map(layer -> layer.values().only(each -> isLimit || each.path().startsWith("per_tenant")))
         .toList();
   }
 
