@@ -76,11 +76,6 @@ public final class Settings {
     return result;
   }
 
-  /** Returns a copy in which a setting is not set. */
-  public Settings without(Setting setting) {
-    return has(setting) ? only(each -> each != setting) : this;
-  }
-
   /** Whether a setting is set. */
   public boolean has(Setting setting) {
     return (present & bit(setting)) != 0;

@@ -9,7 +9,7 @@ import dev.vez.domain.id.QueueId;
  */
 public interface FailureJudge {
 
-  /** Whether a script of the queue decides. Otherwise, such messages are retried at once. */
+  /** Whether a script of the queue decides. Otherwise, such messages get the backoff. */
   boolean hasScript(QueueId queue);
 
   /** Runs the script and proposes its verdict. Must not block. */

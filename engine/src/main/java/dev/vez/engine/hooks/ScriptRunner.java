@@ -110,7 +110,7 @@ public final class ScriptRunner {
           isReplacedByDefaults(cause)
               ? "the message was accepted without the script's tenant and limits"
               : "the message is rejected";
-      case ON_FAILURE -> "the message is retried at once";
+      case ON_FAILURE -> "the message is retried after the backoff";
     };
   }
 }

@@ -106,10 +106,6 @@ public final class BrokerSession implements AutoCloseable {
             || cause.code() == VezException.Code.DEADLINE_EXCEEDED);
   }
 
-  public VezClient client() {
-    return client;
-  }
-
   /** Creates a producer that gives up soon, because a user waits. */
   public Producer producer() {
     return client.producer(ProducerOptions.DEFAULT.withTimeout(SEND_TIMEOUT));
