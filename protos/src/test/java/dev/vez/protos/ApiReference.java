@@ -9,6 +9,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.DescriptorProtos.SourceCodeInfo.Location;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,12 @@ final class ApiReference {
         """);
     for (String name : PUBLIC_PACKAGES) {
       List<FileDescriptorProto> ofPackage =
-          files.getFileList().stream().filter(file -> file.getPackage().equals(name)).toList();
+          files.getFileList().stream()
+              .filter(file -> file.getPackage().equals(name))
+              // The compiler's order depends on the file system. This one puts service.proto before
+              // admin.proto.
+              .sorted(Comparator.comparing(FileDescriptorProto::getName).reversed())
+              .toList();
       ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, true));
       ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, false));
     }
