@@ -85,11 +85,10 @@
                     <include>clients/**</include>
                     <include>protos/src/main/protobuf/**</include>
                   </includes>
-                  <!-- What the examples generate and download when they run. -->
+                  <!-- What the examples and clients generate or download when they run. -->
                   <excludes>
-                    <exclude>examples/*/fila/**</exclude>
-                    <exclude>examples/go/go.sum</exclude>
-                    <exclude>examples/node/package-lock.json</exclude>
+                    <exclude>examples/webhooks/go.sum</exclude>
+                    <exclude>examples/grpc/package-lock.json</exclude>
                     <exclude>clients/go/go.sum</exclude>
                     <exclude>clients/node/package-lock.json</exclude>
                     <exclude>clients/python/build/**</exclude>

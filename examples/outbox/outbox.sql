@@ -1,9 +1,10 @@
 CREATE TABLE outbox (
-  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- the order in which messages are sent
+  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- the order in which messages are published
   idempotency_key uuid NOT NULL DEFAULT gen_random_uuid(),
   queue text NOT NULL,
+  tenant text NOT NULL,
   headers jsonb NOT NULL DEFAULT '{}',
   payload bytea NOT NULL,
   error text, -- why the broker has rejected the message
-  retry_at timestamptz -- when the relay sends it again
+  retry_at timestamptz -- when the relay publishes it again
 );

@@ -1,4 +1,4 @@
-"""Sends the messages that committed transactions have left in the table outbox: python relay.py
+"""Publishes the messages that committed transactions have left in the table outbox: python relay.py
 
 It can be killed at any moment, and started several times. PGHOST, PGDATABASE and so on name the database, VEZ_ADDR the
 broker.
@@ -12,7 +12,7 @@ import vez
 
 # FOR UPDATE makes the relays take turns, so that the messages stay in order.
 TAKE = """
-    SELECT id, idempotency_key, queue, headers, payload FROM outbox
+    SELECT id, idempotency_key, queue, tenant, headers, payload FROM outbox
     WHERE retry_at IS NULL OR retry_at <= now() ORDER BY id LIMIT 500 FOR UPDATE
 """
 # Otherwise, a queue that accepts nothing would hold up the others.
@@ -21,12 +21,12 @@ UNAVAILABLE = {"UNAVAILABLE", "DEADLINE_EXCEEDED"}
 
 
 def relay(database: psycopg.Connection, broker: vez.Client) -> int:
-    """Sends up to 500 messages, and returns how many it has removed from the table."""
+    """Publishes up to 500 messages, and returns how many it has removed from the table."""
     with database.transaction():
         answers, errors = {}, {}
-        for row, key, queue, headers, payload in database.execute(TAKE):
+        for row, key, queue, tenant, headers, payload in database.execute(TAKE):
             try:
-                answers[row] = broker.send(queue, payload, headers=headers, idempotency_key=str(key))
+                answers[row] = broker.send(queue, payload, tenant=tenant, headers=headers, idempotency_key=str(key))
             except (TypeError, ValueError) as invalid:  # Such as a header that is a number.
                 errors[row] = invalid
         errors |= {row: answer.exception() for row, answer in answers.items()}

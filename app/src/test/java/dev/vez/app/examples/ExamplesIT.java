@@ -3,8 +3,8 @@ package dev.vez.app.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.protobuf.ByteString;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.examples.WebStub.Request;
 import dev.vez.app.harness.LinkProxy;
 import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.Programs;
@@ -16,11 +16,15 @@ import dev.vez.app.tls.Identity;
 import dev.vez.app.tls.PemFile;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.Job;
+import dev.vez.client.Message;
 import dev.vez.client.TlsOptions;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.AckRequest;
 import dev.vez.protos.fila.v1.FilaServiceGrpc;
 import dev.vez.protos.fila.v1.GetStatsResponse;
+import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -46,17 +50,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the producer and the worker of each language with an API key, the worker with TLS and the
- * producer without. A worker must accept large messages, and continue if its message is already
- * settled. If it is stopped, it must finish its job and leave all other messages to the next one at
- * once.
- *
- * <p>All languages but Java need programs that a machine may lack, see CONTRIBUTING.md.
+ * Runs the programs in {@code examples} against a broker with TLS and API keys, and against a stub
+ * for the web servers that they call. Needs the programs that {@code .ci/run install} installs.
  */
+@Tag("long")
 @Timeout(300)
 final class ExamplesIT {
 
   private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath().normalize();
+  private static final Path CLIENTS = EXAMPLES.resolveSibling("clients");
+  private static final String PYTHON = "/usr/bin/python3";
   private static final String PROTOS =
       Path.of("..", "protos", "src", "main", "protobuf").toAbsolutePath().normalize().toString();
   private static final String API_KEY = "a-bootstrap-key-of-more-than-32-characters";
@@ -64,8 +67,10 @@ final class ExamplesIT {
   /** More than the 4 MiB that gRPC accepts in other languages by default. */
   private static final String LARGE = "large" + " ".repeat(5_000_000);
 
-  /** Exit code of a Java process that was ended by SIGTERM. */
-  private static final int TERMINATED = 128 + 15;
+  /** How long a program may take to start and connect. */
+  private static final Duration START = Duration.ofMinutes(1);
+
+  private final List<Process> workers = new ArrayList<>();
 
   @TempDir private Path folder;
 
@@ -74,6 +79,9 @@ final class ExamplesIT {
 
   @SuppressWarnings("NullAway.Init")
   private TestClient client;
+
+  @SuppressWarnings("NullAway.Init")
+  private WebStub web;
 
   @BeforeEach
   void start() throws IOException {
@@ -94,98 +102,151 @@ final class ExamplesIT {
             ClientOptions.DEFAULT
                 .withTls(new TlsOptions(authorities, null, null))
                 .withApiKey(API_KEY));
+    web = new WebStub();
   }
 
   @AfterEach
   void stop() {
+    workers.forEach(Process::destroyForcibly);
+    web.close();
     client.close();
     server.close();
   }
 
   @Test
-  void shouldRunJava() throws IOException, InterruptedException {
-    List<String> java =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-cp",
-            System.getProperty("java.class.path"));
-    check(
-        with(java, EXAMPLES.resolve("java/SendMessages.java").toString()),
-        with(java, EXAMPLES.resolve("java/Worker.java").toString()));
-  }
-
-  @Test
-  @Tag("long")
-  void shouldRunPython() throws IOException, InterruptedException {
-    String python = "/usr/bin/python3";
+  void shouldDeliverWebhooksWhileTheServerOfOneTenantHangs() throws Exception {
     assumeTrue(
-        Files.exists(Path.of("/usr/lib/python3/dist-packages/grpc_tools")),
-        "requires python3-grpc-tools");
-    run(
-        python,
-        "-m",
-        "grpc_tools.protoc",
-        "-I" + PROTOS,
-        "--python_out=" + folder,
-        "--grpc_python_out=" + folder,
-        "fila/v1/messages.proto",
-        "fila/v1/service.proto");
-    check(
-        List.of(python, EXAMPLES.resolve("python/producer.py").toString()),
-        List.of(python, EXAMPLES.resolve("python/worker.py").toString()));
-    checkPings(List.of(python, EXAMPLES.resolve("python/worker.py").toString()));
+        Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
+        "requires golang-google-grpc-dev");
+    copy(EXAMPLES.resolve("webhooks"), folder.resolve("src/example.com/webhooks"));
+    copy(CLIENTS.resolve("go"), folder.resolve("src/example.com/vez"));
+    run("go", "build", "-trimpath", "-o", "webhooks", "example.com/webhooks");
+    Process worker = startWorker("webhooks", folder + "/webhooks");
+
+    for (int i = 0; i < 5; i++) {
+      publishWebhook("hanging");
+    }
+    List<Request> hanging = List.of(web.next(), web.next(), web.next(), web.next());
+
+    // The next request is not the fifth webhook of the hanging tenant.
+    publishWebhook("busy");
+    Request first = web.next();
+    assertThat(first.path()).isEqualTo("/busy");
+    Request second = rejectForTwoSeconds(first);
+    assertThat(second.body()).isEqualTo("{\"order\":7}");
+    assertThat(second.header("Webhook-Id")).isNotNull().isEqualTo(first.header("Webhook-Id"));
+    second.answer(200, "");
+
+    publishWebhook("broken");
+    web.next().answer(400, "");
+    Job dead = client.take("webhooks.dlq", 1).getFirst();
+    assertThat(dead.tenant()).isEqualTo("broken");
+    assertThat(dead.headers().get("vez-failure")).contains("HTTP 400");
+
+    for (Request request : hanging) {
+      request.answer(200, "");
+    }
+    web.next().answer(200, "");
+    assertStopsWithNothingLeft(worker, "webhooks");
   }
 
   @Test
-  @Tag("long")
-  void shouldRunNode() throws IOException, InterruptedException {
+  void shouldChargeTheEstimatedTokensAndThenTheUsedOnes() throws Exception {
+    assumeTrue(
+        Files.exists(Path.of("/usr/lib/python3/dist-packages/aiohttp")),
+        "requires python3-aiohttp");
+    Process worker = startWorker("summaries", PYTHON, EXAMPLES + "/llm/worker.py");
+    // The estimate is a minute of the budget, so only a report of the worker can end the debt soon.
+    run(PYTHON, EXAMPLES + "/llm/publish.py", "acme", write("text", "word".repeat(200_000)) + "");
+
+    Request request = rejectForTwoSeconds(web.next());
+    assertThat(request.body()).contains("wordword");
+    assertThat(tokens()).isLessThan(-100_000);
+    request.answer(
+        200,
+        """
+        {"choices": [{"message": {"content": "Words."}}], "usage": {"total_tokens": 10}}
+        """);
+
+    Conditions.await("the refund", Duration.ofSeconds(20), () -> tokens() > 0);
+    assertThat(assertStopsWithNothingLeft(worker, "summaries")).contains("acme Words.");
+  }
+
+  /**
+   * The worker must accept large messages, and continue if its message is already settled. If it is
+   * stopped, it must finish its job and leave all other messages to the next worker at once.
+   */
+  @Test
+  void shouldPublishAndWorkWithPlainGrpc() throws IOException, InterruptedException {
     Programs.assumeInstalled("npm");
-    copy("node", folder);
+    copy(EXAMPLES.resolve("grpc"), folder);
     run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
     check(List.of("node", "producer.mjs"), List.of("node", "worker.mjs"));
     checkPings(List.of("node", "worker.mjs"));
     checkForwarding(List.of("node", "forward.mjs"));
   }
 
-  @Test
-  @Tag("long")
-  void shouldRunGo() throws IOException, InterruptedException {
-    assumeTrue(
-        Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
-        "requires golang-google-grpc-dev");
-    copy("go", Files.createDirectories(folder.resolve("src/example")));
-    String names = "Mfila/v1/messages.proto=example/fila,Mfila/v1/service.proto=example/fila";
-    run(
-        "protoc",
-        "-I" + PROTOS,
-        "--go_out=src",
-        "--go_opt=" + names,
-        "--go-grpc_out=src",
-        "--go-grpc_opt=" + names,
-        "fila/v1/messages.proto",
-        "fila/v1/service.proto");
-    // Debian's libraries instead of modules.
-    run("go", "build", "-o", folder + "/", "example/producer", "example/worker");
-    check(List.of(folder + "/producer"), List.of(folder + "/worker"));
-    checkPings(List.of(folder + "/worker"));
+  /** Starts a worker, and waits until it has declared its queue. */
+  private Process startWorker(String queue, String... command) throws IOException {
+    Process worker = start(List.of(command), "https://localhost:" + server.port());
+    workers.add(worker);
+    Conditions.await(
+        "the queue " + queue,
+        START,
+        () ->
+            client.listQueues().toCompletableFuture().join().getQueuesList().stream()
+                .anyMatch(each -> each.getName().equals(queue)));
+    return worker;
+  }
+
+  private void publishWebhook(String tenant) {
+    String payload = "{\"url\":\"%s/%s\",\"event\":{\"order\":7}}".formatted(web.url(), tenant);
+    client.vez().publish("webhooks", Message.of(payload).tenant(tenant));
+  }
+
+  /** Answers with 429, and returns the retry. Without a verdict, that would follow at once. */
+  private Request rejectForTwoSeconds(Request request) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    request.exchange().getResponseHeaders().set("Retry-After", "2");
+    request.answer(429, "");
+    Request retry = web.next();
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1_900));
+    assertThat(retry.path()).isEqualTo(request.path());
+    return retry;
+  }
+
+  private double tokens() {
+    return client
+        .call(
+            VezAdminGrpc.getListSharedLimitsMethod(), ListSharedLimitsRequest.getDefaultInstance())
+        .toCompletableFuture()
+        .join()
+        .getLimitsList()
+        .stream()
+        .filter(limit -> limit.getName().equals("llm:tokens"))
+        .findAny()
+        .orElseThrow()
+        .getTokens();
+  }
+
+  /** Sends SIGTERM, and returns the output. */
+  private String assertStopsWithNothingLeft(Process worker, String queue)
+      throws InterruptedException {
+    worker.toHandle().destroy();
+    String output = String.join("\n", worker.inputReader().lines().toList());
+    assertThat(worker.waitFor()).as(output).isZero();
+    GetStatsResponse stats = client.queueStats(queue).toCompletableFuture().join();
+    assertThat(stats.getDepth() + stats.getInFlight()).as(output).isZero();
+    return output;
   }
 
   private void check(List<String> producer, List<String> worker)
       throws IOException, InterruptedException {
     client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
-    client.setConfig("queue.orders.max_per_consumer", "1").toCompletableFuture().join();
-
-    client
-        .enqueue("orders", Map.of("tenant", "acme"), ByteString.copyFromUtf8(LARGE))
-        .toCompletableFuture()
-        .join();
+    client.vez().publish("orders", Message.of(LARGE).tenant("acme"));
     String sent =
         run(with(producer, "orders", "acme", "one", "two", "three").toArray(String[]::new));
-    assertThat(sent).containsSubsequence("sent one ", "sent two ", "sent three ");
+    assertThat(sent).containsSubsequence("published one ", "published two ", "published three ");
 
     Process working = start(with(worker, "orders"), "https://localhost:" + server.port());
     try (BufferedReader output = working.inputReader()) {
@@ -193,13 +254,13 @@ final class ExamplesIT {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         lines.add(line.strip());
         if (line.equals("started one")) {
-          ack(sent.replaceFirst("(?s).*sent one (\\S+).*", "$1"));
+          ack(sent.replaceFirst("(?s).*published one (\\S+).*", "$1"));
         } else if (line.equals("started two")) {
           working.toHandle().destroy();
         }
       }
       assertThat(working.waitFor(1, TimeUnit.MINUTES)).isTrue();
-      assertThat(working.exitValue()).as("%s", lines).isIn(0, TERMINATED);
+      assertThat(working.exitValue()).as("%s", lines).isZero();
       assertThat(lines)
           .containsExactly(
               "started large",
@@ -304,15 +365,14 @@ final class ExamplesIT {
                 "VEZ_PROTOS",
                 PROTOS,
                 "PYTHONPATH",
-                folder.toString(),
+                CLIENTS.resolve("python").toString(),
                 "PYTHONDONTWRITEBYTECODE",
                 "1",
                 "GO111MODULE",
                 "off",
                 "GOPATH",
-                folder + ":/usr/share/gocode",
-                "GOCACHE",
-                folder.resolve("cache").toString()));
+                folder + ":/usr/share/gocode"));
+    builder.environment().putAll(Map.of("LLM_URL", web.url(), "LLM_MODEL", "stub"));
     return builder.start();
   }
 
@@ -320,8 +380,7 @@ final class ExamplesIT {
     return Files.writeString(folder.resolve(name), content);
   }
 
-  private static void copy(String example, Path target) throws IOException {
-    Path source = EXAMPLES.resolve(example);
+  private static void copy(Path source, Path target) throws IOException {
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Path copy = target.resolve(source.relativize(file));

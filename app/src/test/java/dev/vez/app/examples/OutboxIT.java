@@ -80,7 +80,7 @@ final class OutboxIT {
   }
 
   @Test
-  void shouldEnqueueExactlyWhatWasCommitted() throws IOException {
+  void shouldPublishExactlyWhatWasCommitted() throws IOException {
     List<String> committed = new ArrayList<>();
     StringBuilder transactions = new StringBuilder();
     for (int i = 0; i < TRANSACTIONS; i++) {
@@ -88,16 +88,19 @@ final class OutboxIT {
       transactions.append(
           """
           BEGIN;
-          INSERT INTO outbox (queue, payload) VALUES ('orders', '%d');
+          INSERT INTO outbox (queue, tenant, payload) VALUES ('orders', 'acme', '%d');
           SELECT pg_sleep(0.003);
           %s;
           """
               .formatted(i, isCommitted ? "COMMIT" : "ROLLBACK"));
       if (isCommitted) {
-        committed.add(String.valueOf(i));
+        committed.add("acme " + i);
       }
     }
-    run(psql("--command", "INSERT INTO outbox (queue, payload) VALUES ('missing', 'lost?')"));
+    run(
+        psql(
+            "--command",
+            "INSERT INTO outbox (queue, tenant, payload) VALUES ('missing', 'acme', '?')"));
     Path script = Files.writeString(folder.resolve("transactions.sql"), transactions);
 
     List<String> received = new CopyOnWriteArrayList<>();
@@ -113,7 +116,7 @@ final class OutboxIT {
               "orders",
               ConsumeOptions.DEFAULT,
               job -> {
-                received.add(job.text());
+                received.add(job.tenant() + " " + job.text());
                 // The relay has not deleted this message yet, or has just done so.
                 if (random.nextInt(MESSAGES_PER_KILL) == 0) {
                   relays.get(random.nextInt(2)).destroyForcibly();

@@ -1,4 +1,4 @@
-// Connects to the broker that VEZ_ADDR, VEZ_API_KEY and VEZ_TLS_CA_CERT name.
+// Connects to the broker that VEZ_ADDR, VEZ_API_KEY and VEZ_TLS_CA_CERT name, with the stock gRPC library.
 
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -8,11 +8,12 @@ import protoLoader from '@grpc/proto-loader';
 const { VEZ_ADDR = 'http://localhost:5555', VEZ_API_KEY, VEZ_TLS_CA_CERT } = process.env;
 const protos = process.env.VEZ_PROTOS ?? '../../protos/src/main/protobuf';
 
-// Repeats calls while a broker restarts or the leader changes. A message may then be stored twice.
+// Repeats calls while a broker restarts or the leader changes. Without an idempotency key, a message may then be
+// stored twice.
 const retries = {
   methodConfig: [
     {
-      name: [{ service: 'fila.v1.FilaService' }],
+      name: [{}],
       retryPolicy: {
         maxAttempts: 5,
         initialBackoff: '0.2s',
@@ -38,18 +39,20 @@ const addApiKey = (options, nextCall) =>
     },
   });
 
-export const connect = (address = VEZ_ADDR) => {
-  const { fila } = grpc.loadPackageDefinition(
-    protoLoader.loadSync('fila/v1/service.proto', {
+export const connect = (name = 'vez.v1.VezService', address = VEZ_ADDR) => {
+  const [protocol, version, service] = name.split('.');
+  const definitions = grpc.loadPackageDefinition(
+    protoLoader.loadSync(`${protocol}/${version}/service.proto`, {
       includeDirs: [protos],
       keepCase: true, // Without it, fields with an underscore are dropped, and no error says so.
       longs: Number,
+      enums: String,
       defaults: true,
     }),
   );
-  return new fila.v1.FilaService(new URL(address).host, credentials(address), {
+  return new definitions[protocol][version][service](new URL(address).host, credentials(address), {
     'grpc.service_config': JSON.stringify(retries),
-    'grpc.max_receive_message_length': -1, // The broker has a limit. That of gRPC, 4 MiB, may be lower.
+    'grpc.max_receive_message_length': -1, // The broker's limit may be higher than gRPC's 4 MiB.
     // Without these pings, a worker would wait for ever if a firewall has forgotten its connection.
     'grpc.keepalive_time_ms': 30_000,
     'grpc.keepalive_timeout_ms': 10_000,

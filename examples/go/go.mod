@@ -1,8 +1,0 @@
-module example
-
-go 1.21
-
-require (
-	google.golang.org/grpc v1.64.0
-	google.golang.org/protobuf v1.34.1
-)
