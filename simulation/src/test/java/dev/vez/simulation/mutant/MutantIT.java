@@ -80,16 +80,18 @@ class MutantIT {
         .extracting(Mutant::name)
         .as("mutants that no seed up to %s detects", SEEDS_MAX)
         .isEmpty();
+    List<Caught> seenElsewhere =
+        caught.stream().filter(it -> !it.mutant().seenIn().isEmpty()).toList();
     if (Boolean.getBoolean("vez.simulation.renew")) {
       Files.write(SEEDS, caught.stream().map(it -> it.mutant().name() + " " + it.seed()).toList());
-      write(caught);
+      write(seenElsewhere);
     } else {
       List<String> names = caught.stream().map(it -> it.mutant().name()).toList();
       assertThat(known.keySet())
           .as("mutants in %s", SEEDS)
           .containsExactlyInAnyOrderElementsOf(names);
       assertThat(Files.readString(DOCUMENT))
-          .contains(names.stream().map(name -> "| `" + name + "` |").toList());
+          .contains(seenElsewhere.stream().map(it -> "| `" + it.mutant().name() + "` |").toList());
     }
   }
 
