@@ -17,12 +17,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Generates the API reference: every service, method, message, field and enum of the public
- * protocol, with its comment.
+ * Generates the API reference: every service and method of the public protocol, and every message,
+ * field and enum of {@code vez.v1}, with its comment.
  */
 final class ApiReference {
 
-  private static final List<String> PUBLIC_PACKAGES = List.of("fila.v1", "vez.v1");
+  private static final String VEZ = "vez.v1";
+  private static final List<String> PUBLIC_PACKAGES = List.of(VEZ, "fila.v1");
 
   private final StringBuilder page = new StringBuilder();
 
@@ -34,7 +35,8 @@ final class ApiReference {
         """
         # API reference
 
-        All calls and messages of the gRPC APIs `vez.v1` and `fila.v1`. Generated from the comments of the [protocol](../protos/src/main/protobuf) with `mvn -pl protos test -Dvez.docs=write`. The build checks that this page is up to date.
+        The calls and non-empty messages of the gRPC API `vez.v1`, followed by the calls of `fila.v1`. For the messages of `fila.v1`, see its [protocol files](../protos/src/main/protobuf/fila/v1).
+        `mvn -pl protos test -Dvez.docs=write` generates this page from the comments of the [protocol](../protos/src/main/protobuf).
         One port serves all services, together with gRPC health checking and server reflection.
 
         Each error contains a reason that programs can read. [vez.v1.ErrorReason](#vezv1errorreason) lists the reasons and says when to retry.
@@ -48,7 +50,9 @@ final class ApiReference {
               .sorted(Comparator.comparing(FileDescriptorProto::getName).reversed())
               .toList();
       ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, true));
-      ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, false));
+      if (name.equals(VEZ)) {
+        ofPackage.forEach(file -> new FilePage(file).appendTo(reference.page, false));
+      }
     }
     return reference.page.toString();
   }
@@ -112,6 +116,9 @@ final class ApiReference {
 
     private void message(StringBuilder page, int index) {
       DescriptorProto message = file.getMessageType(index);
+      if (message.getFieldCount() == 0 && text(List.of(MESSAGES, index)).isEmpty()) {
+        return;
+      }
       heading(page, message.getName(), List.of(MESSAGES, index));
       if (message.getFieldCount() == 0) {
         page.append("\nNo fields.\n");
