@@ -11,7 +11,7 @@ name: vez
 services:
   broker:
     image: vez
-    build: &vez
+    build:
       context: .
       dockerfile: dist/Containerfile
     command: server --insecure # Only this machine can reach its ports.
@@ -25,20 +25,6 @@ services:
       start_period: 1m
       interval: 2s
 
-  queue:
-    image: vez
-    build: *vez
-    entrypoint: sh -c
-    command:
-      - >-
-        vez queue inspect jobs ||
-        vez queue create jobs
-    environment: &address
-      VEZ_ADDR: http://broker:5555
-    depends_on:
-      broker:
-        condition: service_healthy
-
   # 900 jobs every 20 seconds: nearly all that the workers can do.
   noisy: &client
     image: vez-python
@@ -49,21 +35,23 @@ services:
         COPY . /client
         RUN pip install /client
     init: true
-    environment: *address
+    environment:
+      VEZ_ADDR: http://broker:5555
     depends_on:
-      queue:
-        condition: service_completed_successfully
+      broker:
+        condition: service_healthy
     command:
       - python
       - -c
       - |
         import time, vez
         client = vez.Client()
+        client.declare_queue("jobs")
         while True:
             client.publish_all("jobs", [vez.Message("report", tenant="noisy")] * 900)
             time.sleep(20)
 
-  # A job per second. It never waits behind those of the noisy tenant.
+  # A job per second. It never waits behind the noisy tenant's jobs.
   quiet:
     <<: *client
     command:
@@ -72,6 +60,7 @@ services:
       - |
         import time, vez
         client = vez.Client()
+        client.declare_queue("jobs")
         while True:
             client.publish("jobs", "invoice", tenant="quiet")
             time.sleep(1)
@@ -84,6 +73,7 @@ services:
       - |
         import time, vez
         client = vez.Client()
+        client.declare_queue("jobs")
         client.consume("jobs", lambda job: time.sleep(0.2), concurrency=10)
         client.run()
 
