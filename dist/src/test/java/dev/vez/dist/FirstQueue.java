@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The first queue of the README: a broker, a queue whose script reads the tenant, three messages,
- * and their fair delivery.
+ * The first queue of the README: a broker, a queue, three messages, and their fair delivery. A
+ * script chooses the tenant of one message, to show that the package can run scripts.
  */
 final class FirstQueue {
 
@@ -88,9 +88,9 @@ final class FirstQueue {
 
   private void use() {
     run("queue", "create", "orders", "--on-enqueue", SCRIPT);
-    run("publish", "orders", "first", "--header", "tenant=acme");
-    run("publish", "orders", "second", "--header", "tenant=acme");
-    run("publish", "orders", "third", "--header", "tenant=zenith");
+    run("publish", "orders", "first", "--tenant", "acme");
+    run("publish", "orders", "second", "--tenant", "acme");
+    run("publish", "orders", "third", "--tenant", "acme", "--header", "tenant=zenith");
     assertThat(run("consume", "orders", "--count", "3"))
         .containsSubsequence("first", "third", "second");
   }
