@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * saved under this name.
  *
  * <p>Every block with a {@code vez} command runs, unless {@code NOT_RUN} gives a reason why not.
+ * The tutorial needs Python, so {@code clients/python/tests/test_documentation.py} runs it.
  */
 @Timeout(120)
 final class DocumentedSessionsIT {
@@ -46,19 +47,7 @@ final class DocumentedSessionsIT {
   private static final Map<String, Map<String, String>> NOT_RUN =
       Map.of(
           "README.md",
-          Map.of(
-              "./vez demo",
-              "DemoIT runs it",
-              "./vez server",
-              STARTED,
-              "./vez queue set reports --tenant-concurrency 8",
-              "there is no queue yet; docs/concepts.md contains the same commands"),
-          "docs/tutorial.md",
-          Map.of(
-              "./vez server --data-dir /tmp/vez-tutorial",
-              STARTED,
-              "./vez queue reset orders --tenant-concurrency",
-              "needs a shell, for a consumer in the background"),
+          Map.of("./vez demo", "DemoIT runs it", "./vez server", STARTED),
           "docs/cli.md",
           Map.of(
               "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
@@ -70,15 +59,11 @@ final class DocumentedSessionsIT {
           Map.of(
               "export VEZ_API_KEY=$(vez auth token)",
               CERTIFICATES,
-              "vez cert new broker.example",
-              CERTIFICATES,
               "vez cert node 1 2 3 --dir node-certs",
               CERTIFICATES,
               "vez cert client billing",
               CERTIFICATES,
               "export VEZ_ADDR=https://broker.example:5555 VEZ_TLS_CA_CERT=certs/ca.pem",
-              OTHER_HOST,
-              "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem queue list",
               OTHER_HOST,
               "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem"
                   + " --tls-cert certs/billing.pem --tls-key certs/billing.key queue list",
@@ -134,11 +119,6 @@ final class DocumentedSessionsIT {
         }
       }
     }
-  }
-
-  @Test
-  void shouldRunTheTutorial() throws IOException {
-    run("docs/tutorial.md");
   }
 
   private void run(String page) throws IOException {

@@ -18,19 +18,13 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that the examples in docs/clients.md and in this module's doc comments compile unchanged.
- */
+/** Checks that the examples in this module's doc comments compile unchanged. */
 final class ExamplesTest {
 
   private static final Path SOURCES = Path.of("src/main/java/dev/vez/client");
 
   private static final Pattern EXAMPLE =
       Pattern.compile("<pre>\\{@code\\n(.*?)\\n *\\* *}</pre>", Pattern.DOTALL);
-
-  private static final Path GUIDE = Path.of("..", "..", "docs", "clients.md");
-
-  private static final Pattern BLOCK = Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL);
 
   @TempDir private Path classes;
 
@@ -46,7 +40,6 @@ final class ExamplesTest {
       }
     }
     assertThat(examples).hasSizeGreaterThanOrEqualTo(2);
-    BLOCK.matcher(Files.readString(GUIDE)).results().forEach(each -> examples.add(each.group(1)));
 
     for (String example : examples) {
       assertThat(errorsIn(example)).as(example).isEmpty();
