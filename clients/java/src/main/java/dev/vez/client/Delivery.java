@@ -130,6 +130,10 @@ final class Delivery {
     confirmedNanos = now;
   }
 
+  boolean isConfirmedSince(long nanos) {
+    return confirmedNanos - nanos > 0;
+  }
+
   /** Whether the lease has expired by this clock. The broker may still keep it. */
   boolean isExpired(long now) {
     return TimeUnit.NANOSECONDS.toMillis(now - confirmedNanos) >= leaseMillis;
@@ -155,9 +159,10 @@ final class Delivery {
     startedNanos = now;
   }
 
-  /** Runs the handler. Returns null if it succeeds. */
+  /** Runs the handler, unless the job is already stopped. Returns null if it succeeds. */
   @Nullable Failure run(JobHandler handler) {
     try {
+      job.checkStop();
       Tracing.handle(job, handler);
       return null;
     } catch (Throwable failure) {

@@ -40,7 +40,8 @@ public final class Message {
   /**
    * Creates a message. A {@code byte[]} or {@link ByteBuffer} is copied and sent unchanged, and a
    * string is sent as UTF-8. Any other object is encoded by the client's {@link JsonCodec} when the
-   * message is published, and the header {@code content-type} is {@code application/json}.
+   * message is published, and the header {@code content-type} is {@code application/json} unless
+   * you set it.
    */
   public static Message of(Object payload) {
     Objects.requireNonNull(payload, "payload");
@@ -56,7 +57,7 @@ public final class Message {
     } else if (payload instanceof Message) {
       throw new IllegalArgumentException("payload: expected a payload, but got a Message");
     } else {
-      return new Message(fields.putHeaders("content-type", "application/json"), payload, null);
+      return new Message(fields, payload, null);
     }
     return new Message(fields, null, null);
   }
@@ -96,8 +97,8 @@ public final class Message {
   }
 
   /**
-   * Delays the delivery by up to ten years; a negative delay counts as zero. Replaces {@link
-   * #deliverAt}. By default, the queue's {@link Settings#delay} applies.
+   * Delays the delivery by up to ten years; a negative delay counts as zero. Replaces {@link #at}.
+   * By default, the queue's {@link Settings#delay} applies.
    */
   public Message delay(Duration delay) {
     boolean isOverdue = Objects.requireNonNull(delay, "delay").isNegative();
@@ -109,10 +110,9 @@ public final class Message {
    * Delays the delivery until a time within ten years, by the clock of this machine. A time in the
    * past means now. Replaces {@link #delay}.
    */
-  public Message deliverAt(Instant time) {
-    if (Objects.requireNonNull(time, "deliverAt").isAfter(Instant.now().plus(TEN_YEARS))) {
-      throw new IllegalArgumentException(
-          "deliverAt: expected a time within ten years, but got " + time);
+  public Message at(Instant time) {
+    if (Objects.requireNonNull(time, "at").isAfter(Instant.now().plus(TEN_YEARS))) {
+      throw new IllegalArgumentException("at: expected a time within ten years, but got " + time);
     }
     return new Message(fields.toBuilder().clearDelayMs(), json, time);
   }
@@ -155,8 +155,12 @@ public final class Message {
     if (json == null) {
       return fields;
     }
+    NewMessage.Builder encoded = fields.toBuilder();
+    if (fields.getHeadersMap().keySet().stream().noneMatch("content-type"::equalsIgnoreCase)) {
+      encoded.putHeaders("content-type", "application/json");
+    }
     try {
-      return fields.toBuilder().setPayload(ByteString.copyFrom(codec.encode(json))).build();
+      return encoded.setPayload(ByteString.copyFrom(codec.encode(json))).build();
     } catch (Exception e) {
       throw new IllegalArgumentException(
           "payload: cannot encode a " + json.getClass().getName() + " as JSON: " + e.getMessage(),

@@ -35,6 +35,8 @@ public final class Settings {
     QUEUE
   }
 
+  private static final Settings NONE = new Settings(dev.vez.protos.vez.v1.Settings.newBuilder());
+
   private final dev.vez.protos.vez.v1.Settings fields;
 
   private Settings(dev.vez.protos.vez.v1.Settings.Builder fields) {
@@ -43,7 +45,12 @@ public final class Settings {
 
   /** Returns settings in which nothing is set. */
   public static Settings of() {
-    return new Settings(dev.vez.protos.vez.v1.Settings.newBuilder());
+    return NONE;
+  }
+
+  /** Whether nothing was set, not even an empty list. */
+  boolean isNone() {
+    return this == NONE;
   }
 
   /** Queue: the limits of each tenant that has none of its own. Implies {@link #requireTenant}. */
@@ -53,7 +60,8 @@ public final class Settings {
 
   /**
    * Queue: whether messages without a tenant are rejected. By default, they are rejected if {@link
-   * #perTenant} is set, because a forgotten tenant would turn its limits into limits of the queue.
+   * #perTenant} has a limit, because a forgotten tenant would turn its limits into limits of the
+   * queue.
    */
   public Settings requireTenant(boolean isRequired) {
     return new Settings(copy().setRequireTenant(isRequired));
@@ -183,7 +191,7 @@ public final class Settings {
 
   /** Returns the settings as they are declared. */
   dev.vez.protos.vez.v1.Settings encode() {
-    return fields.hasPerTenant() && !fields.hasRequireTenant()
+    return fields.getPerTenant().getSerializedSize() > 0 && !fields.hasRequireTenant()
         ? copy().setRequireTenant(true).build()
         : fields;
   }

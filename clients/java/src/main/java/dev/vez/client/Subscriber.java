@@ -21,9 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * A subscription, which opens a new stream whenever the current one breaks. Handlers run on threads
@@ -46,12 +43,9 @@ import org.slf4j.event.Level;
  */
 final class Subscriber implements Consumer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
-
-  /** Codes with which a stream ends if a retry cannot succeed, unless the queue is created. */
+  /** Codes with which a stream ends if a retry cannot succeed. */
   private static final Set<Status.Code> FINAL =
       Set.of(
-          Status.Code.NOT_FOUND,
           Status.Code.INVALID_ARGUMENT,
           Status.Code.UNAUTHENTICATED,
           Status.Code.PERMISSION_DENIED,
@@ -59,6 +53,9 @@ final class Subscriber implements Consumer {
           Status.Code.FAILED_PRECONDITION);
 
   private static final int BATCH_MAX = 256;
+
+  /** An exception with a longer text is logged without its stack trace, which repeats the text. */
+  private static final int LOGGED_CHARS_MAX = 100_000;
 
   /** More messages than this are rarely late at the same time. */
   private static final int LATE_MAX = 1_000;
@@ -87,6 +84,9 @@ final class Subscriber implements Consumer {
   /** Maximum time for which a handler waits until the report of its start is sent. */
   private static final long REPORT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** Maximum time for which a handler waits to learn whether its next job is cancelled. */
+  private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
   private final ManagedChannel channel;
   private final String queue;
   private final ConsumeOptions options;
@@ -101,6 +101,7 @@ final class Subscriber implements Consumer {
   private final Condition arrival = lock.newCondition();
   private final Condition idle = lock.newCondition();
   private final Condition written = lock.newCondition();
+  private final Condition extended = lock.newCondition();
 
   // All fields below are guarded by the lock.
 
@@ -130,6 +131,9 @@ final class Subscriber implements Consumer {
   private final Map<Delivery, Thread> handling = new HashMap<>();
 
   private final List<Settling> settlings = new ArrayList<>();
+
+  /** Settlements that have failed, and are sent again soon. */
+  private final List<Settling> retries = new ArrayList<>();
 
   /** Tasks for when the lock is released, because they call the code of the program. */
   private final List<Runnable> completions = new ArrayList<>();
@@ -290,7 +294,9 @@ final class Subscriber implements Consumer {
   private boolean isAwaitingAnswers() {
     lock.lock();
     try {
-      return !settlings.isEmpty() || (stream != null && !stream.unanswered().isEmpty());
+      return !settlings.isEmpty()
+          || !retries.isEmpty()
+          || (stream != null && !stream.unanswered().isEmpty());
     } finally {
       lock.unlock();
     }
@@ -299,6 +305,7 @@ final class Subscriber implements Consumer {
   /** Sends the last settlements, over the next stream if there is none now, and ends. */
   private void finish() {
     waiting.clear();
+    takeRetries();
     flush();
     if (stream == null) {
       if (settlings.isEmpty() || channel.isShutdown()) {
@@ -358,8 +365,10 @@ final class Subscriber implements Consumer {
   private void run(Delivery delivery, long now) {
     begun.put(delivery.id(), delivery);
     handling.put(delivery, Thread.currentThread());
-    delivery.start(now);
-    extendIfDue(delivery, now);
+    delivery.start(now + CHECK_NANOS_MAX); // The waits below do not count towards its time limit.
+    if (delivery.isExtensionDue(now)) {
+      awaitExtension(delivery, now);
+    }
     reportStart(delivery);
     long begunNanos = System.nanoTime();
     delivery.start(begunNanos);
@@ -370,7 +379,7 @@ final class Subscriber implements Consumer {
       failure = delivery.run(handler);
       nanos = System.nanoTime() - begunNanos;
       if (failure != null) {
-        log(delivery, failure.cause());
+        log(delivery, failure);
       }
     } finally {
       lock.lock();
@@ -380,9 +389,28 @@ final class Subscriber implements Consumer {
     boolean unused = Thread.interrupted(); // The flag would make the next job fail.
     idle.signalAll();
     if (!delivery.isSettled()) {
+      if (failure == null && delivery.stopReason() != null) {
+        warn(
+            ("the handler of message %s has returned after the stop signal (%s), so the job counts"
+                    + " as done. A handler that gives up must throw an exception")
+                .formatted(delivery.id(), delivery.stopReason()));
+      }
       settle(delivery.settle(failure));
     }
     grantMore();
+  }
+
+  /** Extends the lease of a message that has waited long. The answer may stop its job. */
+  private void awaitExtension(Delivery delivery, long now) {
+    extend(delivery, now);
+    flush();
+    try {
+      for (long nanos = CHECK_NANOS_MAX; nanos > 0 && !delivery.isConfirmedSince(now); ) {
+        nanos = extended.awaitNanos(nanos);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private @Nullable Delivery pollWaiting() {
@@ -423,11 +451,19 @@ final class Subscriber implements Consumer {
     }
   }
 
-  private void log(Delivery delivery, Throwable failure) {
+  private void log(Delivery delivery, Delivery.Failure failure) {
+    Throwable cause = failure.cause();
+    Verdict verdict = failure.verdict();
+    if (verdict instanceof Snooze || verdict instanceof Pause) {
+      return;
+    }
     try {
-      LOG.atLevel(failure instanceof Error ? Level.WARN : Level.DEBUG)
-          .setCause(failure)
-          .log("Queue {}: the handler failed for message {}", queue, delivery.id());
+      Warnings.log(
+          "Queue %s: the handler failed for message %s: %s"
+              .formatted(queue, delivery.id(), failure.text()),
+          verdict instanceof RetryAfter || cause.toString().length() > LOGGED_CHARS_MAX
+              ? null
+              : cause);
     } catch (Throwable unprintable) {
       // The exception is the program's code too, and its getMessage may throw.
     }
@@ -572,16 +608,26 @@ final class Subscriber implements Consumer {
     if (!handling.isEmpty() && latest != reported) {
       toReport = latest; // This handler may take longer than others before.
     }
+    if (!isFinishing()) {
+      takeRetries();
+      if (closing) { // Other workers need not wait for the last jobs of this one.
+        waiting
+            .values()
+            .forEach(each -> settlings.add(new Settling(each, Settling.Kind.RELEASE, 0)));
+        waiting.clear();
+      }
+    }
     if (stream != null) {
-      begun.values().forEach(each -> extendIfDue(each, now));
+      begun.values().stream()
+          .filter(each -> each.isExtensionDue(now))
+          .forEach(each -> extend(each, now));
       flush();
     }
   }
 
-  private void extendIfDue(Delivery delivery, long now) {
-    if (delivery.isExtensionDue(now)) {
-      extend(delivery, now);
-    }
+  private void takeRetries() {
+    settlings.addAll(retries);
+    retries.clear();
   }
 
   private void extend(Delivery delivery, long now) {
@@ -635,11 +681,9 @@ final class Subscriber implements Consumer {
       settle(new Delivery(delivery, codec, now).settle(null));
       return;
     }
-    if (!closing) {
-      waiting.remove(id); // The lease of an earlier delivery has expired.
-      waiting.put(id, new Delivery(delivery, codec, now));
-      arrival.signal();
-    }
+    waiting.remove(id); // The lease of an earlier delivery has expired.
+    waiting.put(id, new Delivery(delivery, codec, now));
+    arrival.signal();
   }
 
   /** Notes how long the broker took to answer settlements. */
@@ -651,6 +695,8 @@ final class Subscriber implements Consumer {
     settling.delivery().confirmed(System.nanoTime());
     if (settling.kind() != Settling.Kind.EXTEND) {
       over(settling.delivery());
+    } else {
+      extended.signalAll();
     }
   }
 
@@ -702,12 +748,10 @@ final class Subscriber implements Consumer {
    */
   void failed(Settling settling, VezException failure) {
     Delivery delivery = settling.delivery();
-    if (!closing
-        && (Failures.isRetryable(failure.reason())
-            || failure.reason().equals(Failures.OUTCOME_UNKNOWN))) {
+    if (Failures.isRetryable(failure.reason())
+        || failure.reason().equals(Failures.OUTCOME_UNKNOWN)) {
       noteRepetition(settling);
-      var unused =
-          timer.schedule(() -> locked(() -> settle(settling)), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      retries.add(settling);
     } else if (settling.verdict() != null && failure.code() == VezException.Code.INVALID_ARGUMENT) {
       warn(
           "the verdict for message %s is invalid, so the attempt fails without it: %s"
@@ -770,20 +814,18 @@ final class Subscriber implements Consumer {
     left.removeIf(each -> each.kind() == Settling.Kind.EXTEND);
     left.forEach(Subscriber::noteRepetition);
     settlings.addAll(0, left);
+    takeRetries();
   }
 
   void ended(SubscribeStream over, Status status, Metadata trailers) {
     if (stream != over) {
       return;
     }
+    boolean isComplete = status.isOk() && retries.isEmpty();
     leave(over);
     VezException failure = Failures.of(status, trailers);
-    boolean waitsForQueue = status.getCode() == Status.Code.NOT_FOUND && !closing;
-    boolean isFinal = FINAL.contains(status.getCode()) && !waitsForQueue;
-    if (status.isOk()
-        || isFinal
-        || channel.isShutdown()
-        || (isFinishing() && settlings.isEmpty())) {
+    boolean isFinal = FINAL.contains(status.getCode());
+    if (isComplete || isFinal || channel.isShutdown() || (isFinishing() && settlings.isEmpty())) {
       boolean isNormal = status.isOk() || (closing && !isFinal);
       if (!isNormal) {
         warn("the worker has ended and takes no more jobs: " + failure.getMessage());

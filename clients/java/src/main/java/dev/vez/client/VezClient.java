@@ -274,16 +274,18 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** Creates a queue and its dead-letter queue if they are missing. Changes no settings. */
   public void declareQueue(String queue) {
-    declare("Queue " + queue, DeclareRequest.newBuilder().setTarget(target(queue)));
+    declareQueue(queue, Settings.of());
   }
 
   /**
    * Creates a queue if it is missing, and replaces its declared settings: omitted settings return
    * to their defaults, except for scripts. An operator's overrides stay, and the client logs a
-   * warning if they hide declared values. Requires admin permission for the queue.
+   * warning if they hide declared values. With {@link Settings#of()} alone, it only creates the
+   * queue. Requires admin permission for the queue.
    */
   public void declareQueue(String queue, Settings settings) {
-    declare("Queue " + queue, declaration(target(queue), settings));
+    DeclareRequest.Builder request = declaration(target(queue), settings);
+    declare("Queue " + queue, settings.isNone() ? request.clearSettings() : request);
   }
 
   /**
@@ -375,7 +377,8 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /**
    * Cancels the message that was published with this tenant and {@linkplain Message#name name}. It
-   * is never delivered again. Requires permission to produce.
+   * is never delivered again. Requires permission to produce. If an answer is lost, the client
+   * repeats the call, so {@code NOT_FOUND} does not prove that the job has run.
    */
   public CancelResult cancel(String queue, String tenant, String name) {
     CancelRequest request =
@@ -394,10 +397,12 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /**
    * Cancels all messages that a tenant has in a queue, and gives its running jobs the stop signal.
-   * Later messages are not affected. Waits for other purges of the queue, and takes as long as the
-   * broker needs, whatever the client's timeout. Requires admin permission for the queue.
+   * Messages that are published after the call has returned are not affected. Waits for other
+   * purges of the queue, and takes as long as the broker needs, whatever the client's timeout.
+   * Requires admin permission for the queue.
    *
-   * @return the number of messages that were removed, without running jobs
+   * @return the number of messages that were removed, without running jobs; too low if the client
+   *     had to repeat the call
    */
   public long cancelAll(String queue, String tenant) {
     CancelAllRequest request =

@@ -1,6 +1,7 @@
 package dev.vez.client;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
@@ -15,12 +16,19 @@ final class Warnings {
   private long suppressed;
 
   static void log(String text) {
+    log(text, null);
+  }
+
+  static void log(String text, @Nullable Throwable cause) {
     // Not a constant: a program that logs nothing need not start its logging library.
     Logger logger = LoggerFactory.getLogger(VezClient.class);
     if (logger instanceof NOPLogger) {
       System.err.println("WARN vez - " + text);
+      if (cause != null) {
+        cause.printStackTrace(System.err);
+      }
     } else {
-      logger.warn(text);
+      logger.warn(text, cause);
     }
   }
 

@@ -97,6 +97,13 @@ final class HandlerTesterTest {
   }
 
   @Test
+  void shouldNotAddASecondContentType() {
+    Message message = Message.of(1).header("Content-Type", "application/ld+json");
+
+    assertThat(tester.run(_ -> {}, message).job().headers()).containsOnlyKeys("Content-Type");
+  }
+
+  @Test
   void shouldGiveTheStopSignal() {
     tester.stopped(StopReason.TIMEOUT);
 

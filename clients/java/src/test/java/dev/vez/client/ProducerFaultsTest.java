@@ -60,8 +60,8 @@ final class ProducerFaultsTest {
     rejects("idempotencyKey", () -> NOW.idempotencyKey(HALF_AN_EMOJI));
     rejects("delay", () -> NOW.delay(FOREVER));
     rejects("ttl", () -> NOW.ttl(Duration.ofNanos(-1)));
-    rejects("deliverAt", () -> NOW.deliverAt(Instant.MAX));
-    rejects("deliverAt", () -> NOW.deliverAt(null));
+    rejects("at", () -> NOW.at(Instant.MAX));
+    rejects("at", () -> NOW.at(null));
     rejects("visibilityTimeout", () -> Settings.of().visibilityTimeout(FOREVER.negated()));
     rejects("concurrency", () -> Limits.of().concurrency(-1));
     rejects("settings", () -> client.declareQueue("q", null));
@@ -79,7 +79,7 @@ final class ProducerFaultsTest {
   void shouldSendWhatIsOverdueAtOnce() {
     Producer producer = client.producer(ProducerOptions.DEFAULT.withTimeout(FOREVER));
     send(producer, NOW.delay(Duration.ofMillis(-1))).join();
-    send(producer, NOW.deliverAt(Instant.MIN)).join();
+    send(producer, NOW.at(Instant.MIN)).join();
 
     assertThat(broker.batches)
         .flatExtracting(batch -> batch.getMessagesList())

@@ -531,7 +531,7 @@ final class ProducerTest {
         };
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       producer
-          .send("q", Message.of("").deliverAt(Instant.now().plusSeconds(3_600)))
+          .send("q", Message.of("").at(Instant.now().plusSeconds(3_600)))
           .toCompletableFuture()
           .join();
     }

@@ -50,6 +50,20 @@ final class StopSignalTest {
   }
 
   @Test
+  void shouldNotStartAJobThatWasCancelledDuringALongWaitForAHandler() {
+    broker.leaseMillis = 6_000;
+    broker.deliver("first", "cancelled");
+    start(_ -> mayEnd.join());
+    until(() -> broker.settled.stream().anyMatch(request -> request.getExtendsCount() > 0));
+    broker.status = SettleStatus.SETTLE_STATUS_CANCELLED;
+
+    mayEnd.complete(null);
+
+    until(() -> broker.nacks().size() + broker.acked().size() >= 2);
+    assertThat(started).map(Job::text).startsWith("first").doesNotContain("cancelled");
+  }
+
+  @Test
   void shouldMeasureTheTimeLimitFromTheStartOfEachJob() {
     broker.timeoutMillis = 300;
     start(this::sleep);
@@ -131,6 +145,7 @@ final class StopSignalTest {
     consumer.close();
 
     assertThat(broker.acked()).containsExactly("a");
+    assertThat(warnings.containing("id-of-a has returned after the stop signal")).hasSize(1);
   }
 
   @Test

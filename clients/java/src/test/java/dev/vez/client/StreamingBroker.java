@@ -85,6 +85,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
 
   volatile boolean rejectsPauses;
 
+  /** Number of further requests with acks that fail with OUTCOME_UNKNOWN. */
+  final AtomicInteger failingAcks = new AtomicInteger();
+
   /** Time limit of jobs; 0 for none. */
   volatile long timeoutMillis;
 
@@ -370,6 +373,10 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   private SettleResponse answer(SettleRequest request) {
     SettleResponse.Builder response =
         SettleResponse.newBuilder().setSequence(request.getSequence());
+    if (request.getAcksCount() > 0 && failingAcks.getAndDecrement() > 0) {
+      Failure.Builder failure = Failure.newBuilder().setCode(Status.Code.UNAVAILABLE.value());
+      return response.setFailure(failure.setReason("OUTCOME_UNKNOWN")).build();
+    }
     int count =
         request.getAcksCount()
             + request.getNacksCount()

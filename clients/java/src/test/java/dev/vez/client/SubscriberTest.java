@@ -418,6 +418,39 @@ final class SubscriberTest {
   }
 
   @Test
+  void shouldReleasePrefetchedMessagesWhileItsLastJobRuns() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT.withPrefetch(3).withShutdownTimeout(Duration.ofHours(1));
+    Consumer consumer = client.consume("orders", options, noteUntil(released));
+    broker.deliver("running", "early");
+    until(() -> handled.size() == 1);
+    Thread closer = Thread.ofPlatform().start(consumer::close);
+    try {
+      until(() -> broker.released().size() == 1);
+      broker.deliver("late");
+      until(() -> broker.released().size() == 2);
+    } finally {
+      released.countDown();
+    }
+    closer.join();
+
+    assertThat(broker.released()).containsExactly("early", "late");
+    assertThat(handled).containsExactly("running");
+  }
+
+  @Test
+  void shouldRepeatAnAckThatFailsWhileItIsClosing() {
+    broker.failingAcks.set(2);
+    Consumer _ = client.consume("orders", 1, _ -> client.close());
+    broker.deliver("a");
+
+    client.run();
+
+    assertThat(broker.acked()).containsExactly("a", "a", "a");
+  }
+
+  @Test
   void shouldBeClosedByItsHandler() throws Exception {
     CompletableFuture<Consumer> itself = new CompletableFuture<>();
     Consumer consumer =

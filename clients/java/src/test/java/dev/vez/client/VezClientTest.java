@@ -77,7 +77,7 @@ final class VezClientTest {
 
     client.declareQueue("q", limited);
     client.declareQueue("q", limited.requireTenant(false));
-    client.declareQueue("q", Settings.of().maxAttempts(3));
+    client.declareQueue("q", Settings.of().perTenant(Limits.of()));
 
     assertThat(declared)
         .extracting(request -> request.getSettings().getRequireTenant())
@@ -88,8 +88,11 @@ final class VezClientTest {
   void shouldSendNoSettingsIfItOnlyCreatesAQueue() {
     client.declareQueue("q");
     client.declareQueue("q", Settings.of());
+    client.declareQueue("q", Settings.of().sharedLimits());
 
-    assertThat(declared).extracting(DeclareRequest::hasSettings).containsExactly(false, true);
+    assertThat(declared)
+        .extracting(DeclareRequest::hasSettings)
+        .containsExactly(false, false, true);
   }
 
   /** Fails if the protocol gets a setting that the client lacks. */

@@ -130,6 +130,10 @@ final class WorkerFaultsTest {
     assertThat(nacks().get(2).getPause().getLimit()).isEqualTo("api");
     assertThat(nacks().get(3).hasPermanent()).isTrue();
     assertThat(nacks().get(3).getError()).isEqualTo("bad request");
+    assertThat(warnings.containing("the handler failed"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("id-of-a"),
+            line -> assertThat(line).contains("id-of-d", "bad request"));
   }
 
   @Test
@@ -156,6 +160,23 @@ final class WorkerFaultsTest {
 
     until(() -> broker.acked().size() == 1);
     assertThat(warnings.containing("does not exist")).hasSize(1);
+  }
+
+  @Test
+  void shouldEndNormallyIfItsQueueIsDeletedWhileItIsClosing() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    Consumer consumer = subscribe(ConsumeOptions.DEFAULT, _ -> released.await());
+    broker.deliver("a");
+    until(() -> !broker.started.isEmpty());
+    Thread closer = Thread.ofPlatform().start(consumer::close);
+    until(() -> closer.getState() == Thread.State.TIMED_WAITING);
+
+    broker.endSubscription(StreamingBroker.status(Status.Code.NOT_FOUND, "QUEUE_NOT_FOUND"));
+    until(() -> !warnings.containing("Queue orders").isEmpty());
+    released.countDown();
+
+    closer.join();
+    assertThat(consumer.ended().toCompletableFuture()).isCompleted();
   }
 
   @Test

@@ -166,7 +166,7 @@ public final class PublishCommand extends BrokerCommand {
     if (delay != null) {
       return message.delay(delay);
     }
-    return deliverAt == null ? message : message.deliverAt(deliverAt);
+    return deliverAt == null ? message : message.at(deliverAt);
   }
 
   private Instant time(String text) {
