@@ -221,7 +221,8 @@ const (
 )
 
 // Cancel cancels the message that was published with a tenant and a Name. The tenant is empty if the message has none. The
-// message is never delivered again, also after a leader change.
+// message is never delivered again, also after a leader change. If an answer is lost, the client repeats the call, so
+// NotFound does not prove that the job has run.
 func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (CancelResult, error) {
 	request, response := &proto.CancelRequest{Queue: queue, Tenant: tenant, Names: []string{name}}, &proto.CancelResponse{}
 	if err := c.call(ctx, "VezService/Cancel", request, response, isHarmless); err != nil {
@@ -233,6 +234,9 @@ func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (Cancel
 // CancelAll cancels all messages that a tenant has in a queue, and tells its running jobs to stop. It returns the number of
 // removed messages, without running jobs. While the queue is being purged, it waits. It requires admin permission for the
 // queue.
+//
+// If an answer is lost, the client repeats the call. The number is then too low, and messages that were published meanwhile
+// are cancelled too. If Options.Timeout expires, a cancellation that has begun continues.
 func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, error) {
 	response := &proto.CancelAllResponse{}
 	err := c.call(ctx, "VezService/CancelAll", &proto.CancelAllRequest{Queue: queue, Tenant: tenant}, response,

@@ -226,10 +226,6 @@ func (n *nodes) call(
 	}
 }
 
-func isEmpty(message protobuf.Message) bool {
-	return protobuf.Size(message) == 0
-}
-
 // authorized returns a context with the API key.
 func (n *nodes) authorized(ctx context.Context) context.Context {
 	if n.apiKey == "" {

@@ -139,6 +139,8 @@ func (c *consumer) finish(task *task, result report, stack string) {
 			result.failure, result.verdict = err.Error(), nil
 		} else if verdict.Duration > verdictTimeMax {
 			c.warn("the verdict for message %s is shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
+		} else if 0 < verdict.Duration && verdict.Duration < time.Millisecond {
+			c.warn("the verdict for message %s lasts only %s. Did you forget a unit such as time.Second?", task.id, verdict.Duration)
 		}
 	}
 	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {
@@ -153,6 +155,10 @@ func (c *consumer) finish(task *task, result report, stack string) {
 		c.ignoring--
 		c.news.Broadcast()
 	} else if c.running[task.id] == task { // Otherwise, the consumer has ended.
+		if reason := task.signal.reason(); reason != "" && !result.isFailed {
+			c.warn("the handler of message %s has returned after the stop signal (%s), so the job counts as done. "+
+				"A handler that gives up must return an error", task.id, reason)
+		}
 		c.settle(task, result)
 	}
 }
@@ -318,7 +324,11 @@ func (c *consumer) deliver(delivery *proto.Delivery) {
 		c.settle(&task{id: id, lease: delivery, startedAt: time.Now()}, report{}) // The work was done, but outlasted its lease.
 	} else if before != nil && !before.isSettled {
 		before.continueUnder(delivery)
-	} else if !c.isStopping {
+		c.started = before
+	} else if c.isStopping { // Other workers need not wait for the last jobs of this one.
+		unwanted := report{isFailed: true, isReleased: true}
+		c.settled = append(c.settled, &task{report: unwanted, id: id, lease: delivery, isSettled: true, isLost: true})
+	} else {
 		task := newTask(delivery)
 		c.running[id] = task
 		c.started = task

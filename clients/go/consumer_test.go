@@ -223,3 +223,50 @@ func TestHandlerMayCloseTheClient(t *testing.T) {
 		t.Errorf("Expected ErrClosed and an abandoned job, but got %v and:\n%s", err, logged.String())
 	}
 }
+
+func TestMessageThatArrivesDuringTheShutdownIsReleased(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{ShutdownTimeout: time.Hour})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{VisibilityTimeout: time.Hour}))
+	publish(t, client, queue, "running")
+	started, finish := make(chan bool, 1), make(chan bool)
+	stop, ended := consume(t, client, queue, 10, func(_ context.Context, job *vez.Job) error {
+		if string(job.Payload) == "running" {
+			started <- true
+			<-finish
+		}
+		return nil
+	})
+	next(t, started)
+
+	stop()
+
+	// The worker may still take a message before it notices the stop.
+	await(t, "a message that the worker leaves", func() bool {
+		publish(t, client, queue, "late")
+		time.Sleep(100 * time.Millisecond)
+		depth, _ := stats(t, queue)
+		return depth > 1
+	})
+	await(t, "that the worker holds only its running job", func() bool {
+		_, leased := stats(t, queue)
+		return leased == 1
+	})
+	close(finish)
+	must(t, next(t, ended))
+}
+
+func TestSilentMistakesOfHandlersAreLogged(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{Timeout: time.Millisecond}))
+	returns, snoozes := publish(t, client, queue, "returns"), publish(t, client, queue, "snoozes")
+	consume(t, client, queue, 1, func(ctx context.Context, job *vez.Job) error {
+		if <-ctx.Done(); job.ID == snoozes {
+			return vez.Snooze(60)
+		}
+		return nil
+	})
+
+	await(t, "two warnings", func() bool {
+		return warnings(returns, "returned after the stop signal (timeout)") == 1 && warnings(snoozes, "60ns") > 0
+	})
+}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	protobuf "google.golang.org/protobuf/proto"
+
 	"example.com/vez/internal/proto"
 )
 
@@ -140,7 +142,7 @@ func (c *Client) DeclareQueue(ctx context.Context, queue string, settings Settin
 			encoded.RequireTenant = Bool(true) // A forgotten tenant would turn these limits into limits of the queue.
 		}
 	}
-	if isEmpty(encoded) {
+	if protobuf.Size(encoded) == 0 && settings.SharedLimits == nil {
 		encoded = nil
 	}
 	return c.declare(ctx, &proto.Target{Queue: queue}, encoded, check.err)

@@ -64,3 +64,14 @@ func TestInvalidSettingIsRejectedByItsName(t *testing.T) {
 		t.Errorf("Expected that the queue was not created, but got %v", err)
 	}
 }
+
+func TestEmptyListRemovesTheLastSharedLimit(t *testing.T) {
+	queue, client := queueName(), newClient(t, vez.Options{})
+	must(t, client.DeclareQueue(background, queue, vez.Settings{SharedLimits: []string{"api"}}))
+
+	must(t, client.DeclareQueue(background, queue, vez.Settings{SharedLimits: []string{}}))
+
+	if _, err := client.Publish(background, queue, nil, vez.Limit("api", 1)); reason(err) != "INVALID_ARGUMENT" {
+		t.Errorf("Expected that the queue no longer has the limit, but got %v", err)
+	}
+}
