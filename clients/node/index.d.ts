@@ -336,12 +336,16 @@ export class Client {
   /**
    * Cancels the message that was published with a name and, if it had one, a tenant. It is never delivered again, also
    * after a leader change. `RUNNING` means that its handler is told to stop within 5 seconds, but may still finish.
+   * If an answer is lost, the client repeats the call, so `NOT_FOUND` does not prove that the job has run.
    */
   cancel(queue: string, name: string, options?: { tenant?: string }): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
 
   /**
    * Cancels all messages that a tenant has in a queue, and tells its running jobs to stop. Resolves to the number of
    * removed messages, without running jobs. Waits while the queue is being purged. Requires admin permission for it.
+   *
+   * If an answer is lost, the client repeats the call. The number is then too low, and messages that were published
+   * meanwhile are cancelled too. If `timeoutMs` expires, a cancellation that has begun continues.
    */
   cancelAll(queue: string, tenant: string): Promise<number>;
 

@@ -50,6 +50,7 @@ export interface Broker {
   /**
    * Processes the jobs of a queue one after the other until none can start now, and resolves to their number. It does
    * not wait for delays, retries, rates or pauses. Rejects if the queue does not exist, or is not drained after a minute.
+   * Also rejects if an assertion in the handler has failed. Any other error only fails its job.
    */
   drain<T>(queue: string, handler: Handler<T>): Promise<number>;
 

@@ -280,6 +280,12 @@ class Consumer {
       this.#send();
       return;
     }
+    if (error === undefined && work.stopReason) {
+      this.#warn(
+        `the handler of message ${work.id} has returned after the stop signal (${work.stopReason}), so the job counts ` +
+          'as done. A handler that gives up must throw',
+      );
+    }
     try {
       work.used = validate.used(work.job.used);
     } catch (thrown) {
@@ -449,6 +455,7 @@ class Consumer {
     } else if (before && !before.isSettled) {
       this.#lose(before);
       before.lease(work); // The handler continues under the new lease.
+      this.#started = before;
     } else if (this.#isStopping) {
       this.#unwanted.push(work.leaseId);
     } else {

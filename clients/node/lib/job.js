@@ -69,8 +69,16 @@ class Stopped extends Error {
   }
 }
 
+/** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
+const JOB = Object.defineProperty({}, 'data', {
+  get() {
+    throw new TypeError('A job has no property data. Use job.json(), or job.payload');
+  },
+});
+
 /** Returns a job with these fields. Its methods also work if the handler destructures it. */
 const jobOf = (fields, controller) => ({
+  __proto__: JOB,
   ...fields,
   used: {},
   json() {

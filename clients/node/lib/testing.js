@@ -87,7 +87,16 @@ const broker = async (test, args = []) => {
   const drain = async (queue, handler) => {
     validate.handler(handler);
     let jobs = 0;
-    const consumer = client.consume(queue, (job) => (jobs++, handler(job)));
+    let assertion;
+    const consumer = client.consume(queue, async (job) => {
+      jobs++;
+      try {
+        await finished(handler(job));
+      } catch (error) {
+        assertion ??= error?.name === 'AssertionError' || error?.matcherResult ? error : undefined; // Jest has the latter.
+        throw error;
+      }
+    });
     try {
       for (const deadline = performance.now() + DRAIN_MS; await hasWork(printed.console, queue); await sleep(10)) {
         if (performance.now() > deadline) {
@@ -96,6 +105,9 @@ const broker = async (test, args = []) => {
       }
     } finally {
       await consumer.stop();
+    }
+    if (assertion) {
+      throw assertion;
     }
     return jobs;
   };

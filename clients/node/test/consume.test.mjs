@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
 import { Pause, Permanent, RetryAfter } from 'vez-client';
+import * as testing from 'vez-client/testing';
 import {
   call,
   clientOf,
@@ -64,6 +65,7 @@ test('acks no job whose handler has not done it', async (t) => {
     generator: () => (function* () {})(),
     asyncGenerator: async () => (async function* () {})(),
     error: () => new Error('returned'),
+    bullMq: (job) => JSON.stringify(job.data),
     promises: () => [sleep(1), sleep(20).then(() => assert.fail())],
     nested: () => [[sleep(20).then(() => assert.fail())]],
     child: () => spawn(process.execPath, ['--version']),
@@ -102,6 +104,26 @@ test('never acks a job that ignores its timeout, and keeps its slot', async (t) 
   finish();
   await drained(queue);
   assert.match(log(), new RegExp(`${id} ignores the stop signal`));
+});
+
+test('acks a job that returns after its stop signal, and logs that', async (t) => {
+  const log = logOf(t);
+  const client = clientOf(t);
+  const queue = await createQueue({ timeoutMs: 1, maxAttempts: 1 });
+  const { id } = await client.publish(queue, 'x');
+  client.consume(queue, (job) => until(() => job.stopReason));
+  await drained(queue);
+  assert.equal(await depth(`${queue}.dlq`), 0);
+  assert.match(log(), new RegExp(`${id} has returned after the stop signal \\(timeout`));
+});
+
+test('fails a drain if an assertion in its handler fails', async (t) => {
+  logOf(t);
+  const { client, drain } = await testing.broker(t);
+  await client.declareQueue('q', { maxAttempts: 1 });
+  await client.publishAll('q', ['error', 'assertion']);
+  const handle = async (job) => (`${job.payload}` === 'error' ? job.json() : assert.fail('in the handler'));
+  await assert.rejects(drain('q', handle), /in the handler/);
 });
 
 test('releases a job that is stopped by the shutdown, whatever its verdict', async (t) => {

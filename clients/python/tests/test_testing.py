@@ -41,6 +41,21 @@ def test_drains_what_can_start_now(broker, client, queue, handler):
         broker.temporary.drain("missing", handler)
 
 
+def check(job):
+    assert job.json()["is_right"], "in the handler"
+
+
+async def check_async(job):
+    check(job)
+
+
+@pytest.mark.parametrize("handler", [check, check_async])
+def test_drain_raises_only_a_failed_assertion(broker, client, queue, handler):
+    client.publish_all(queue, [{}, {"is_right": False}, {"is_right": True}])
+    with pytest.raises(AssertionError, match="in the handler"):
+        broker.temporary.drain(queue, handler)
+
+
 def test_stops_broker_after_a_failure():
     with pytest.raises(ZeroDivisionError), testing.broker() as broker:
         broker.client.declare_queue("q")

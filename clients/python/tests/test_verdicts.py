@@ -147,13 +147,26 @@ def test_stops_cancelled_job(broker, client, stop, dead_letters):
     assert broker.depth(queue + ".dlq") == dead_letters
 
 
-def test_timeout_is_a_failed_attempt_unless_the_handler_returns(broker, client, queue):
+def test_timeout_is_a_failed_attempt_unless_the_handler_returns(broker, client, queue, caplog):
     client.declare_queue(queue, timeout=0.1, max_attempts=1)
     client.consume(queue, lambda job: job.stop.wait(PATIENCE) and job.payload == b"gives up" and job.check_stop())
     client.publish_all(queue, ["returns", "gives up"])
     payload, headers = broker.take(queue + ".dlq")
     assert (payload, broker.depth(queue)) == (b"gives up", 0)
     assert "stopped (timeout)" in headers["vez-failure"]
+    assert caplog.text.count("has returned after the stop signal (timeout)") == 1
+
+
+def test_stop_signal_is_true_only_when_it_is_set():
+    assert not testing.job(b"").stop
+    assert testing.job(b"", stop_reason="timeout").stop
+
+
+def test_stop_signal_does_not_block_an_event_loop():
+    async def handle(job):
+        await job.stop.wait(0)
+
+    assert "would block the event loop" in str(testing.run(handle, b"").error)
 
 
 def test_shutdown_releases_the_message_whatever_the_verdict(broker, queue):

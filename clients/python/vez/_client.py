@@ -160,7 +160,8 @@ class Client:
         """Cancels the message that was published with this name and tenant. It is never delivered again.
 
         Returns ``"CANCELLED"``, ``"NOT_FOUND"``, or ``"RUNNING"`` if a worker has the message. Its handler then gets
-        the stop signal within 5 seconds, but may still finish.
+        the stop signal within 5 seconds, but may still finish. If an answer is lost, the client repeats the call, so
+        ``"NOT_FOUND"`` does not prove that the job has run.
         """
         request = service_pb2.CancelRequest(
             queue=_arguments.queue_name(queue),
@@ -175,6 +176,9 @@ class Client:
 
         Returns the number of removed messages, without running jobs. While the queue is being purged, it waits. It
         requires admin permission for the queue.
+
+        If an answer is lost, the client repeats the call. The number is then too low, and messages that were published
+        meanwhile are cancelled too. If the client's timeout expires, a cancellation that has begun continues.
         """
         response = self._call(
             "VezService/CancelAll",

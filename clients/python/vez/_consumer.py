@@ -206,8 +206,16 @@ class Consumer:
             if attempt.is_given_up:
                 self._ignoring -= 1
                 self._news.notify_all()
-            else:
-                self._settle(attempt, outcome)
+                return
+            self._settle(attempt, outcome)
+        if outcome.verdict == "ack" and attempt.stop_reason:
+            _LOG.warning(
+                "Queue %s: the handler of message %s has returned after the stop signal (%s), so the job counts as "
+                "done. A handler that gives up must raise an exception.",
+                self._queue,
+                attempt.id,
+                attempt.stop_reason,
+            )
 
     def _signal(self, attempt: _Attempt, reason: StopReason) -> None:
         """Tells a handler to stop."""

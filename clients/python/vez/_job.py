@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import threading
 from collections.abc import Mapping
@@ -20,6 +21,19 @@ class StopSignal(threading.Event):
         self.reason = reason
         if reason:
             self.set()
+
+    def __bool__(self) -> bool:
+        """Otherwise, ``while not job.stop`` would skip the work, and the job would be acked."""
+        return self.is_set()
+
+    def wait(self, timeout: float | None = None) -> bool:
+        try:
+            asyncio.get_running_loop()
+        except RuntimeError:
+            pass
+        else:  # All other jobs would stall, and keep their leases.
+            raise RuntimeError("job.stop.wait() would block the event loop. The stop signal cancels an async handler.")
+        return super().wait(timeout)
 
     def __reduce__(self) -> tuple[object, ...]:
         """Lets a job be pickled for a process pool. Later signals do not reach the copy."""
@@ -77,7 +91,10 @@ class Job:
 
     @property
     def stop(self) -> threading.Event:
-        """Is set when the handler should stop. Use ``job.stop.wait(seconds)`` instead of ``time.sleep``."""
+        """Is set when the handler should stop. Use ``job.stop.wait(seconds)`` instead of ``time.sleep``.
+
+        On an event loop, ``wait`` raises RuntimeError. Use ``asyncio.sleep``, which the stop signal cancels.
+        """
         return self._signal
 
     @property

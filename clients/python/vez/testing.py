@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import json
 import os
 import subprocess
@@ -116,6 +117,25 @@ def broker(*arguments: str) -> Iterator[Broker]:
             process.terminate()
 
 
+class _Jobs:
+    """Counts the jobs that run in its ``with`` blocks, and keeps a failed assertion, which the worker only logs."""
+
+    _count = 0
+    _assertion: AssertionError | None = None
+
+    def __enter__(self) -> None:
+        self._count += 1
+
+    def __exit__(self, _: object, error: BaseException | None, __: object) -> None:
+        if isinstance(error, AssertionError):
+            self._assertion = self._assertion or error
+
+    def result(self) -> int:
+        if self._assertion:
+            raise self._assertion
+        return self._count
+
+
 @dataclass(frozen=True)
 class Broker:
     """A temporary broker, from `broker` or from the pytest fixture ``vez_broker``.
@@ -135,34 +155,36 @@ class Broker:
 
         It does not wait for delays, retries, rates or pauses. An ``async def`` handler runs on a new event loop: in an
         async test, use `drain_async`. Raises RuntimeError if the queue does not exist, or has work after a minute.
+        Also raises an AssertionError of the handler. Any other error only fails its job.
         """
         if _handler.is_coroutine_function(handler):
             return asyncio.run(self.drain_async(queue, handler))
         _handler.validate(handler, is_async=False)
-        jobs = []
+        jobs = _Jobs()
 
         def count(job: Job) -> object:
-            jobs.append(job.id)
-            return handler(job)
+            with jobs:
+                return handler(job)
 
         with Client(self.address, api_key="", shutdown_timeout=1) as client:
             client.consume(queue, count)
             self._await_idle(queue)
-        return len(jobs)
+        return jobs.result()
 
     async def drain_async(self, queue: str, handler: Handler) -> int:
         """Like `drain`, for an ``async def`` handler on the running event loop."""
         _handler.validate(handler, is_async=True)
-        jobs = []
+        jobs = _Jobs()
 
         async def count(job: Job) -> object:
-            jobs.append(job.id)
-            return handler(job)  # The worker awaits it.
+            with jobs:
+                result = handler(job)
+                return await result if inspect.isawaitable(result) else result
 
         async with AsyncClient(self.address, api_key="", shutdown_timeout=1) as client:
             client.consume(queue, count)
             await asyncio.to_thread(self._await_idle, queue)
-        return len(jobs)
+        return jobs.result()
 
     def _await_idle(self, queue: str) -> None:
         deadline = time.monotonic() + _DRAIN_SECONDS
