@@ -1,5 +1,6 @@
 package dev.vez.adapters.luaj;
 
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.lua.vm.Execution;
@@ -78,8 +79,10 @@ final class EnqueueVerdictReader {
         : RequestedTiming.UNSET;
   }
 
+  /** The default also replaces the two keys that an operator could neither pause nor limit. */
   private String fairnessKey(Value value, String tenant) {
-    return KeyReader.isKey(value) ? keys.read(value) : EnqueueVerdict.keyOf(tenant);
+    String key = KeyReader.isKey(value) ? keys.read(value) : "";
+    return key.isEmpty() || key.equals(KeySettings.EACH_KEY) ? EnqueueVerdict.keyOf(tenant) : key;
   }
 
   private int weight(Value value) {

@@ -132,7 +132,8 @@ public final class SettingsTable {
    * of the shared limit with this name, and not only the rate of the tenant.
    */
   private static @Nullable RateLimit bucket(SettingsRecord tenant) {
-    String text = tenant.text(Objects.requireNonNull(Setting.RATE.configKey(tenant.target())));
+    String key = Setting.RATE.configKey(tenant.target());
+    String text = key == null ? null : tenant.text(key);
     return text == null ? null : RateLimit.parse(text);
   }
 

@@ -364,7 +364,11 @@ public enum Setting {
    * if there is none. A rate and its burst share a key.
    */
   public @Nullable String configKey(Target target) {
-    boolean isAmbiguous = this == PAUSED && target.kind() == Target.Kind.LIMIT;
+    // In a key, paused.NAME is a queue, and an asterisk after the slash is a wildcard.
+    boolean isAmbiguous =
+        target.kind() == Target.Kind.LIMIT
+            ? this == PAUSED
+            : target.key().contains(KeySettings.EACH_KEY);
     return configKey == null || isAmbiguous || !appliesTo(target.kind())
         ? null
         : configKey.replace("%s", target.name());

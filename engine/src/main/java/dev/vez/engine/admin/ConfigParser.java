@@ -149,6 +149,10 @@ final class ConfigParser {
     if (problem != null) {
       return new Invalid(problem);
     }
+    if (target.kind() == Target.Kind.TENANT && target.key().contains("*")) {
+      return invalid(
+          "key", "Expected one tenant without \"*\"; use vez tenant set if its name contains one");
+    }
     // Only Fila's throttle keys may contain a slash.
     if (target.kind() == Target.Kind.LIMIT
         && setting != Setting.RATE

@@ -1,5 +1,6 @@
 package dev.vez.engine.admin;
 
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
@@ -119,9 +120,9 @@ final class SettingsValidator {
     if (key.isEmpty()) {
       return new InvalidArgument(field, "Expected the name of a shared limit, but got none");
     }
-    if (target.kind() == Target.Kind.TENANT && key.contains("*")) {
+    if (target.kind() == Target.Kind.TENANT && key.equals(KeySettings.EACH_KEY)) {
       return new InvalidArgument(
-          field, "Expected one tenant, without \"*\"; per_tenant limits each tenant of a queue");
+          field, "Expected one tenant, not \"*\"; per_tenant limits each tenant of a queue");
     }
     return target.kind() == Target.Kind.TENANT || LimitName.parse(key).isValid()
         ? RequestValidator.size(field, key, EnqueueVerdict.KEY_BYTES_MAX)

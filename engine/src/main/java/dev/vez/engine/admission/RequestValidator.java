@@ -2,6 +2,7 @@ package dev.vez.engine.admission;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
+import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
@@ -115,7 +116,9 @@ public final class RequestValidator {
 
   /** Checks a tenant as producers send it; empty for none. */
   public static @Nullable InvalidArgument tenant(String tenant) {
-    return size("tenant", tenant, EnqueueBatch.TENANT_BYTES_MAX);
+    return tenant.equals(KeySettings.EACH_KEY)
+        ? new InvalidArgument("tenant", "Expected one tenant, but \"*\" stands for all tenants")
+        : size("tenant", tenant, EnqueueBatch.TENANT_BYTES_MAX);
   }
 
   private @Nullable InvalidArgument amounts(Map<String, Integer> amounts) {

@@ -70,6 +70,27 @@ class TenantsTest {
   }
 
   @Test
+  void shouldAcceptOnlyTenantsThatAnOperatorCanPause() {
+    node.createQueue(QUEUE);
+    for (String tenant : List.of("a*", "a/*", "**")) {
+      publish(of(tenant));
+      Target target = Target.ofTenant(QUEUE, tenant);
+      node.accepted(
+          node.change(SettingsChange.override(target, Settings.of(Setting.PAUSED, true))));
+      // SetConfig would take these names for patterns, so ListConfig must not show them.
+      assertThat(node.accepted(node.engine().config().listConfig(""))).isEmpty();
+      node.crashAndRestart();
+    }
+    publish(of("ab"));
+
+    RecordingSink sink = node.consume(QUEUE, 10);
+    node.scheduler.advanceMillis(100);
+
+    assertThat(sink.deliveries()).extracting(each -> each.fairnessKey()).containsExactly("ab");
+    assertThat(problem(of("*"))).startsWith("tenant: Expected one tenant");
+  }
+
+  @Test
   void shouldNotNeedTheHookThreadsWithoutAScript() {
     node.createQueue(QUEUE, LIMITS.with(Setting.REQUIRE_TENANT, true));
     node.process().pause("hooks-0");
@@ -166,15 +187,13 @@ class TenantsTest {
     node.hooks.deciding(
         "long",
         input ->
-            input.tenant().isEmpty()
-                ? new EnqueueVerdict("k".repeat(1_024), 1, List.of())
-                : EnqueueVerdict.withoutScript(input.tenant()));
+            new EnqueueVerdict(input.tenant().isEmpty() ? "k".repeat(1_024) : "*", 1, List.of()));
     node.createQueue(
         QUEUE,
         Settings.of(Setting.SHARED_LIMITS, List.of("customer:{tenant}"))
             .with(Setting.ON_ENQUEUE, "long"));
 
-    publish(of("*"), of(""));
+    publish(of("acme"), of(""));
 
     assertThat(limits().stream().flatMap(each -> each.keySet().stream()))
         .hasSize(2)
