@@ -704,6 +704,21 @@ final class BrokerCommandsTest {
   }
 
   @Test
+  void shouldRevealAnInheritedPauseAndNotOverrideIt() {
+    Settings paused = Settings.newBuilder().setPaused(true).build();
+    broker.overridden = SettingsView.newBuilder().setEffective(paused).build();
+    broker.settings = broker.overridden;
+
+    assertThat(vez("tenant", "resume", "orders", "acme").err())
+        .isEqualTo("Note: it gets no deliveries while the queue \"orders\" is paused\n");
+    assertThat(broker.requests).hasSize(1);
+    assertThat(vez("limit", "show", "llm:a:b").err()).contains("the prefix \"llm:*\" is paused");
+
+    broker.settings = broker.overridden.toBuilder().setOverridden(paused).build();
+    assertThat(vez("limit", "show", "llm:a:b").err()).isEmpty();
+  }
+
+  @Test
   void shouldShowScriptsAndWhetherTheyWork() {
     broker.settings =
         SettingsView.newBuilder()

@@ -92,6 +92,7 @@ final class CannedBroker implements AutoCloseable {
   volatile ListQueuesResponse queues = ListQueuesResponse.getDefaultInstance();
   volatile String configValue = "";
   volatile ListConfigResponse config = ListConfigResponse.getDefaultInstance();
+  volatile SettingsView overridden = SettingsView.getDefaultInstance();
   volatile long redriven = 1;
 
   /** Settings of all targets; null if the queue does not exist. */
@@ -209,7 +210,7 @@ final class CannedBroker implements AutoCloseable {
 
     @Override
     public void override(OverrideRequest request, StreamObserver<SettingsView> to) {
-      answer(request, SettingsView.getDefaultInstance(), to);
+      answer(request, overridden, to);
     }
 
     @Override

@@ -230,11 +230,12 @@ public final class SettingsService implements SettingsAdmin {
         defaults = defaults.with(setting, value);
       }
     }
+    Settings effective = defaults.withAll(record.effective(parent));
     return new View(
         record.target(),
         record.declared().values(),
         record.overridden().values(),
-        defaults.withAll(record.effective(parent)),
+        parent.own().flag(Setting.PAUSED) ? effective.with(Setting.PAUSED, true) : effective,
         status);
   }
 

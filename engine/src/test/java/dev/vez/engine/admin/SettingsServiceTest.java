@@ -117,6 +117,19 @@ class SettingsServiceTest {
   }
 
   @Test
+  void shouldShowThePauseOfAQueueOrPrefixInEverythingThatItStops() {
+    Settings paused = Settings.of(Setting.PAUSED, true);
+    node.createQueue(QUEUE, paused);
+    node.accepted(override(Target.ofLimit("llm:*"), paused));
+
+    View resumed = node.accepted(override(ACME, Settings.of(Setting.PAUSED, false)));
+
+    assertThat(resumed.effective()).isEqualTo(paused);
+    assertThat(get(Target.ofLimit("llm:tokens")).effective()).isEqualTo(paused);
+    assertThat(get(Target.ofLimit("llm")).effective().flag(Setting.PAUSED)).isFalse();
+  }
+
+  @Test
   void shouldShowTheTextThatWasSetOrElseTheValueUnderFilasNames() {
     node.createQueue(
         QUEUE, Settings.of(Setting.PER_TENANT_RATE, 500_000).with(Setting.PAUSED, true));

@@ -123,7 +123,7 @@ export function switchPause(target, isPaused, pending) {
     command: () => commandFor(target, verb.toLowerCase()),
     run: async () => {
       // Removing the override is enough to resume, unless the application has declared the pause.
-      const needsOverride = !isPaused || (await override(target, { clear: ['paused'] })).effective?.paused;
+      const needsOverride = !isPaused || (await override(target, { clear: ['paused'] })).declared?.paused;
       if (needsOverride) await override(target, { settings: { paused: !isPaused } });
       return `${nameOf(target)} is ${isPaused ? 'resumed' : 'paused'}.`;
     },

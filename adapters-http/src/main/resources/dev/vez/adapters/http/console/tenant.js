@@ -31,7 +31,7 @@ export async function tenant(queue, name) {
         : [counted(state.pending, isDead ? 'dead letter' : 'pending message'), ' in ', place, '.'],
       isDead
         ? number(state.pending) > 0 && redrive(queue, counted(state.pending, 'dead letter'), { tenant: name })
-        : switchPause(target, settings.effective?.paused, state.pending),
+        : switchPause(target, settings.overridden?.paused ?? settings.declared?.paused, state.pending),
       purge(queue, name, state),
       !isDead && cancelAll(queue, name, state),
     ),

@@ -18,11 +18,11 @@ public final class ResumeCommand extends TargetCommand {
   protected void run(BrokerSession session) {
     SettingsView view =
         override(session, OverrideRequest.newBuilder().addClear(Setting.PAUSED.path()));
-    if (view.getEffective().getPaused()) {
-      // The pause is declared.
+    if (view.getDeclared().getPaused()) {
       Settings.Builder running = Settings.newBuilder().setPaused(false);
       view = override(session, OverrideRequest.newBuilder().setSettings(running));
     }
     print(view, "Resumed " + targetText());
+    noteInheritedPause(view);
   }
 }

@@ -1,6 +1,7 @@
 package dev.vez.app.cli.settings;
 
 import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.protos.vez.v1.SettingsView;
 import picocli.CommandLine.Command;
 
 /** {@code vez queue show}, {@code vez tenant show} and {@code vez limit show}. */
@@ -12,6 +13,8 @@ public final class ShowCommand extends TargetCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    print(view(session), view -> SettingsTable.of(view, settings(), "").print(out()));
+    SettingsView view = view(session);
+    print(view, _ -> SettingsTable.of(view, settings(), "").print(out()));
+    noteInheritedPause(view);
   }
 }

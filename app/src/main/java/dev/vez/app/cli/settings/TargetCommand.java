@@ -98,6 +98,19 @@ public abstract class TargetCommand extends BrokerCommand {
         });
   }
 
+  /** Tells the user if the target is paused only because its queue or its prefix is. */
+  final void noteInheritedPause(SettingsView view) {
+    boolean isOwn =
+        (view.getOverridden().hasPaused() ? view.getOverridden() : view.getDeclared()).getPaused();
+    if (view.getEffective().getPaused() && !isOwn) {
+      String parent =
+          kind == Kind.TENANT
+              ? "queue \"%s\"".formatted(parameter(0))
+              : "prefix \"%s\"".formatted(parameter(0).replaceFirst("(?s):.*", ":*"));
+      note("Note: it gets no deliveries while the %s is paused".formatted(TerminalText.of(parent)));
+    }
+  }
+
   private String parameter(int index) {
     return spec().positionalParameters().get(index).getValue();
   }
