@@ -37,7 +37,7 @@ public final class FakeConfigAdmin implements ConfigAdmin {
   }
 
   @Override
-  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix) {
+  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix, String startAfter) {
     asked.add(prefix);
     return answer(entries);
   }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
+import dev.vez.ports.api.ConfigAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +102,25 @@ final class DefinitionsIT {
       done(second, "import", file, "--yes");
       assertThat(done(second, "export")).isEqualTo(exported);
       assertThat(done(second, "import", file)).startsWith("The broker has the definitions");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shouldExportMoreEntriesThanOneListHolds() throws IOException {
+    StringBuilder toml = new StringBuilder("format_version = 1\nconfig.zone = 'eu'\n[queues.q]\n");
+    // Each tenant has five entries under Fila's names, which all precede "zone".
+    for (int i = 0; i <= ConfigAdmin.ENTRIES_MAX / 5; i++) {
+      toml.append("tenants.t" + i)
+          .append(" = { concurrency = 1, rate = 1, backlog = 1, weight = 2, paused = true }\n");
+    }
+    Path file = Files.writeString(folder.resolve("vez.toml"), toml);
+    try (VezServer server = start("data")) {
+      done(server, "import", file.toString(), "--yes");
+
+      assertThat(done(server, "export"))
+          .contains("[queues.q.tenants.t2000]")
+          .endsWith("[config]\nzone = \"eu\"\n");
     }
   }
 

@@ -41,15 +41,15 @@ record CheckedConfigAdmin(AdminAccess access, Caller caller, ConfigAdmin config)
 
   /** Who does not administer all queues gets only the settings of queues that it may view. */
   @Override
-  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix) {
+  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix, String startAfter) {
     return access.run(
         caller,
         RequiredRole.ANY_VIEWER::check,
         () ->
             caller.permissions().isGlobalAdmin()
-                ? config.listConfig(prefix)
+                ? config.listConfig(prefix, startAfter)
                 : config
-                    .listConfig(prefix)
+                    .listConfig(prefix, startAfter)
                     .thenApply(
                         listed ->
                             listed.map(

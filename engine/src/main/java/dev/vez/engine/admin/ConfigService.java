@@ -83,16 +83,20 @@ public final class ConfigService implements ConfigAdmin {
   }
 
   @Override
-  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix) {
-    return calls.admit(
-        RequestValidator.size("prefix", prefix, ScriptConfig.KEY_BYTES_MAX),
-        answer -> answer.complete(Result.accepted(list(prefix))));
+  public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix, String startAfter) {
+    Rejection problem = RequestValidator.size("prefix", prefix, ScriptConfig.KEY_BYTES_MAX);
+    if (problem == null) {
+      problem = RequestValidator.size("start_after", startAfter, ScriptConfig.KEY_BYTES_MAX);
+    }
+    // No key lies between a key and the same key with a NUL appended.
+    String first = startAfter.compareTo(prefix) < 0 ? prefix : startAfter + '\0';
+    return calls.admit(problem, answer -> answer.complete(Result.accepted(list(prefix, first))));
   }
 
-  private List<ConfigEntry> list(String prefix) {
+  private List<ConfigEntry> list(String prefix, String first) {
     List<ConfigEntry> list = new ArrayList<>();
     long bytes = 0;
-    for (Map.Entry<String, String> entry : group.catalogue().config().from(prefix).entrySet()) {
+    for (Map.Entry<String, String> entry : group.catalogue().config().from(first).entrySet()) {
       if (!entry.getKey().startsWith(prefix) || list.size() == ENTRIES_MAX) {
         break;
       }

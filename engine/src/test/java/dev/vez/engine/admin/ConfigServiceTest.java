@@ -218,6 +218,10 @@ class ConfigServiceTest {
     assertThat(roomy.accepted(admin.listConfig("small.")))
         .hasSize(ConfigAdmin.ENTRIES_MAX)
         .endsWith(new ConfigEntry("small.09999", "v"));
+    assertThat(roomy.accepted(admin.listConfig("small.", "small.09999")))
+        .containsExactly(new ConfigEntry("small.10000", "v"));
+    assertThat(roomy.accepted(admin.listConfig("small.1", "large.1"))).hasSize(1);
+    assertThat(roomy.accepted(admin.listConfig("", "small.10000"))).isEmpty();
     assertThat(roomy.accepted(admin.listConfig("large.")))
         .hasSizeBetween(3_000, ConfigAdmin.LIST_BYTES_MAX / 1_000);
   }

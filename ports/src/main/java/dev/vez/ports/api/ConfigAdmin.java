@@ -39,6 +39,13 @@ public interface ConfigAdmin {
   /**
    * Returns the entries whose keys start with {@code prefix}, ordered by key. The list ends at
    * {@link #ENTRIES_MAX} entries or {@link #LIST_BYTES_MAX} bytes.
+   *
+   * @param startAfter lists only greater keys; empty to start with the first key
    */
-  CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix);
+  CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix, String startAfter);
+
+  /** Returns the first part of that list. */
+  default CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix) {
+    return listConfig(prefix, "");
+  }
 }

@@ -152,7 +152,7 @@ final class VezAdminMethods {
             value -> GetConfigResponse.newBuilder().setValue(value).build())
         .unary(
             VezAdminGrpc.getListConfigMethod(),
-            (request, by) -> config(by).listConfig(request.getPrefix()),
+            (request, by) -> config(by).listConfig(request.getPrefix(), request.getStartAfter()),
             AdminResponses::config)
         // Not relayed, so that the new key is not sent to another node.
         .unaryHere(

@@ -4,18 +4,14 @@ import dev.vez.adapters.grpc.codec.SettingsCodec;
 import dev.vez.app.cli.definitions.Definitions.Layers;
 import dev.vez.app.cli.settings.SettingsLists;
 import dev.vez.app.cli.support.BrokerSession;
-import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Target;
 import dev.vez.engine.catalogue.ConfigView;
-import dev.vez.ports.api.ConfigAdmin;
-import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ConfigEntry;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
 import dev.vez.protos.vez.v1.ListConfigRequest;
-import dev.vez.protos.vez.v1.ListConfigResponse;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
@@ -54,20 +50,14 @@ record BrokerState(
   }
 
   private static NavigableMap<String, String> config(BrokerSession session) {
-    ListConfigResponse list =
-        session.call(VezAdminGrpc.getListConfigMethod(), ListConfigRequest.getDefaultInstance());
-    int longestEntry = ScriptConfig.KEY_BYTES_MAX + ConfigAdmin.VALUE_BYTES_MAX;
-    if (list.getEntriesCount() == ConfigAdmin.ENTRIES_MAX
-        || list.getSerializedSize() > ConfigAdmin.LIST_BYTES_MAX - longestEntry) {
-      throw new CommandFailure(
-          "the runtime configuration is too long for a file of definitions: expected fewer than %d"
-                  .formatted(ConfigAdmin.ENTRIES_MAX)
-              + " entries, and less than 3 MiB");
-    }
     NavigableMap<String, String> config = new TreeMap<>();
-    for (ConfigEntry entry : list.getEntriesList()) {
-      config.put(entry.getKey(), entry.getValue());
-    }
+    List<ConfigEntry> page;
+    do {
+      String last = config.isEmpty() ? "" : config.lastKey();
+      ListConfigRequest request = ListConfigRequest.newBuilder().setStartAfter(last).build();
+      page = session.call(VezAdminGrpc.getListConfigMethod(), request).getEntriesList();
+      page.forEach(entry -> config.put(entry.getKey(), entry.getValue()));
+    } while (!page.isEmpty());
     return config;
   }
 
