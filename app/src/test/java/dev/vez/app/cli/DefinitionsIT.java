@@ -125,6 +125,34 @@ final class DefinitionsIT {
   }
 
   @Test
+  void shouldImportTheExportOfBurstsWhoseRatesAreElsewhereOrGone() throws IOException {
+    try (VezServer first = start("first");
+        VezServer second = start("second")) {
+      for (String command :
+          List.of(
+              "queue create q --tenant-rate 1/s",
+              "queue set q --tenant-rate 2/s",
+              "queue create q --tenant-burst 3",
+              "tenant set q a* --burst 4",
+              "limit set llm --rate 1/s --burst 5 --concurrency 6",
+              "limit reset llm --rate")) {
+        done(first, command.split(" "));
+      }
+
+      Invocation export = vez(first, "export");
+      String file = Files.writeString(folder.resolve("vez.toml"), export.out()).toString();
+      done(second, "import", file, "--dry-run");
+      done(second, "import", file, "--yes");
+
+      assertThat(export.err())
+          .isEqualTo("Note: the burst of limits.llm is not exported, because it has no rate\n");
+      assertThat(done(second, "export"))
+          .isEqualTo(export.out())
+          .contains("per_tenant.burst = 3", "burst = 4", "concurrency = 6");
+    }
+  }
+
+  @Test
   void shouldShowAndApplyOnlyWhatDiffers() throws IOException {
     Path file = folder.resolve("vez.toml");
     try (VezServer server = start("data")) {

@@ -16,6 +16,7 @@ import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -73,11 +74,13 @@ record BrokerState(
   /**
    * Returns the definitions from which another broker can be set up. Dead-letter queues are created
    * with their queues, so they are missing unless they have settings. If several API keys have the
-   * same name, the newest one counts.
+   * same name, the newest one counts. A burst whose rate was removed is missing, because a broker
+   * would reject it.
    */
   Definitions definitions() {
     Definitions portable =
         new Definitions(new TreeMap<>(targets), new TreeMap<>(config), new TreeMap<>());
+    portable.targets().replaceAll(this::withoutLoneBurst);
     portable.targets().keySet().removeIf(this::isCreatedWithAnother);
     apiKeys.forEach(key -> portable.apiKeys().put(key.getName(), key));
     for (Target target : targets.keySet()) {
@@ -90,6 +93,26 @@ record BrokerState(
     portable.config().remove(ConfigView.BACKUP_BROKER);
     portable.config().remove(ConfigView.LATEST_BACKUP);
     return portable;
+  }
+
+  /** Returns the targets that have a burst but no rate. */
+  List<Target> loneBursts() {
+    return targets.entrySet().stream()
+        .filter(each -> !withoutLoneBurst(each.getKey(), each.getValue()).equals(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private Layers withoutLoneBurst(Target target, Layers layers) {
+    return hasRate(layers) || hasRate(targets.getOrDefault(target.parent(), Layers.NONE))
+        ? layers
+        : new Layers(
+            Definitions.withoutBurst(layers.declared()),
+            Definitions.withoutBurst(layers.overridden()));
+  }
+
+  private static boolean hasRate(Layers layers) {
+    return Definitions.hasRate(layers.declared()) || Definitions.hasRate(layers.overridden());
   }
 
   private boolean isCreatedWithAnother(Target target) {

@@ -89,6 +89,14 @@ record Definitions(
     values.present().forEach(each -> toml.append(line(each.path(), valueOf(values, each))));
   }
 
+  static boolean hasRate(Settings values) {
+    return values.has(Setting.RATE) || values.has(Setting.PER_TENANT_RATE);
+  }
+
+  static Settings withoutBurst(Settings values) {
+    return values.only(each -> each != Setting.BURST && each != Setting.PER_TENANT_BURST);
+  }
+
   /** Returns the value of a setting as the file has it; empty if it is not set. */
   static Object valueOf(Settings values, Setting setting) {
     if (!values.has(setting)) {

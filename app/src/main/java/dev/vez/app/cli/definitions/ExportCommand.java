@@ -2,6 +2,8 @@ package dev.vez.app.cli.definitions;
 
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
+import dev.vez.app.cli.support.TerminalText;
+import dev.vez.domain.config.Target;
 import org.tomlj.Toml;
 import picocli.CommandLine.Command;
 
@@ -19,7 +21,12 @@ public final class ExportCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    String toml = BrokerState.read(session).definitions().toToml();
+    BrokerState state = BrokerState.read(session);
+    for (Target target : state.loneBursts()) {
+      String table = TerminalText.of(Definitions.tableOf(target));
+      note("Note: the burst of %s is not exported, because it has no rate".formatted(table));
+    }
+    String toml = state.definitions().toToml();
     switch (format()) {
       case TABLE -> out().print(toml);
       case JSON -> out().print(Toml.parse(toml).toJson());

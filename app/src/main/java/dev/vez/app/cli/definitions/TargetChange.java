@@ -90,14 +90,16 @@ final class TargetChange {
     if (!isQueueMissing || createsQueue()) {
       // As one declaration: an override can depend on a queue or a rate that is not declared yet.
       Settings declared = wanted.declared().isEmpty() ? present.declared() : wanted.declared();
-      declare(session, declared, /* isDryRun= */ true);
+      declare(session, beforeOverrides(declared), /* isDryRun= */ true);
       declare(session, declared.withAll(wanted.overridden()), /* isDryRun= */ true);
     }
   }
 
   void apply(BrokerSession session) {
-    if (!ofDeclared().isEmpty()) {
-      declare(session, wanted.declared(), /* isDryRun= */ false);
+    boolean declares = !ofDeclared().isEmpty();
+    Settings first = beforeOverrides(wanted.declared());
+    if (declares) {
+      declare(session, first, /* isDryRun= */ false);
     }
     if (!changedOverrides().isEmpty()) {
       session.call(
@@ -107,6 +109,16 @@ final class TargetChange {
               .setSettings(SettingsCodec.toWire(changedOverrides()))
               .build());
     }
+    if (declares && !first.equals(wanted.declared())) {
+      declare(session, wanted.declared(), /* isDryRun= */ false);
+    }
+  }
+
+  /** A declared burst must wait for its rate if that rate is an override. */
+  private Settings beforeOverrides(Settings declared) {
+    return !Definitions.hasRate(declared) && Definitions.hasRate(changedOverrides())
+        ? Definitions.withoutBurst(declared)
+        : declared;
   }
 
   private void declare(BrokerSession session, Settings values, boolean isDryRun) {
