@@ -217,11 +217,17 @@ final class JsonApiIT {
   }
 
   @Test
-  void shouldSayThatPayloadsMustBeBase64() throws IOException, InterruptedException {
+  void shouldNameTheFieldWithAValueOfTheWrongType() throws IOException, InterruptedException {
     try (VezServer server = start();
         ApiClient client = new ApiClient(server.httpPort())) {
       assertThat(client.post(PUBLISH, "{'messages': [{'payload': 'hello'}]}").body())
-          .contains("expected binary data in Base64");
+          .contains("\"messages.payload: expected binary data in Base64");
+      assertThat(client.post(PUBLISH, "{'messages': [{}, {'tenant': 'a', 'delayMs': -1}]}").body())
+          .contains("\"messages.delay_ms: Out of range uint64");
+      assertThat(client.post(PUBLISH, "{'messages': [{'limits': {'llm': 1.5}}]}").body())
+          .contains("\"messages.limits: ");
+      String deep = "{'queue': " + "[".repeat(20_000) + "]".repeat(20_000) + "}";
+      assertThat(client.post(PUBLISH, deep).statusCode()).isEqualTo(400);
     }
   }
 

@@ -164,7 +164,11 @@ public final class ApiHandler extends Handler.Abstract {
       // From the decoder of Base64, whose messages do not say what was expected.
       boolean isBase64 =
           e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
-      throw invalid((isBase64 ? "expected binary data in Base64: " : "") + e.getMessage());
+      String field = InvalidField.in(json, message.getDefaultInstanceForType());
+      throw invalid(
+          (field.isEmpty() ? "" : field + ": ")
+              + (isBase64 ? "expected binary data in Base64: " : "")
+              + e.getMessage());
     }
     return message.build();
   }
