@@ -1,6 +1,5 @@
 package dev.vez.adapters.luaj;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.lua.vm.Execution;
@@ -79,10 +78,8 @@ final class EnqueueVerdictReader {
         : RequestedTiming.UNSET;
   }
 
-  /** The default also replaces the two keys that an operator could neither pause nor limit. */
   private String fairnessKey(Value value, String tenant) {
-    String key = KeyReader.isKey(value) ? keys.read(value) : "";
-    return key.isEmpty() || key.equals(KeySettings.EACH_KEY) ? EnqueueVerdict.keyOf(tenant) : key;
+    return KeyReader.isKey(value) ? keys.read(value) : EnqueueVerdict.keyOf(tenant);
   }
 
   private int weight(Value value) {

@@ -41,9 +41,6 @@ class VerdictTest {
         "4.5         | 4.5",
         "2^53        | 9007199254740992",
         "123456789012345 | 123456789012345",
-        "'a*'        | a*",
-        "'*'         | default",
-        "''          | default",
         "nil         | default",
         "true        | default",
         "{}          | default",
@@ -51,6 +48,11 @@ class VerdictTest {
       })
   void shouldTakeStringsAndNumbersAsFairnessKey(String value, String expected) {
     assertThat(verdict("{ fairness_key = " + value + " }").fairnessKey()).isEqualTo(expected);
+  }
+
+  @Test
+  void shouldTakeAnEmptyFairnessKey() {
+    assertThat(verdict("{ fairness_key = '' }").fairnessKey()).isEmpty();
   }
 
   @ParameterizedTest
