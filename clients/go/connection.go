@@ -112,6 +112,7 @@ func (s *stream) receive(response interface{}) *Error {
 type nodes struct {
 	options []grpc.DialOption
 	apiKey  string
+	logger  Logger
 	closed  chan struct{}
 
 	mutex       sync.Mutex
@@ -159,6 +160,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	return &nodes{
 		options:     options,
 		apiKey:      apiKey,
+		logger:      logger,
 		closed:      make(chan struct{}),
 		targets:     targets,
 		connections: map[string]*grpc.ClientConn{},
@@ -213,17 +215,25 @@ func (n *nodes) call(
 		if failure.Code == codes.Unavailable {
 			n.leaveTarget(target)
 		}
-		delay := failure.RetryAfter
-		if delay == 0 {
-			delay = retry.next()
-		}
 		select {
-		case <-time.After(delay):
+		case <-time.After(n.delayAfter(failure, &retry)):
 		case <-ctx.Done():
 			failure.cause = ctx.Err()
 			return failure
 		}
 	}
+}
+
+// delayAfter returns the delay before a call is repeated. It warns once if no broker is available for a second or two.
+func (n *nodes) delayAfter(failure *Error, retry *delays) time.Duration {
+	if failure.RetryAfter > 0 {
+		return failure.RetryAfter
+	}
+	delay := retry.next()
+	if retry.hasPeaked && failure.Code == codes.Unavailable {
+		n.logger.Warn("No broker is available, trying again: " + failure.message)
+	}
+	return delay
 }
 
 // authorized returns a context with the API key.

@@ -410,9 +410,5 @@ func (o *outbox) pause(failure *Error) {
 	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING") {
 		o.leave()
 	}
-	if failure.RetryAfter > 0 {
-		time.Sleep(failure.RetryAfter)
-	} else {
-		time.Sleep(o.delays.next())
-	}
+	time.Sleep(o.publisher.nodes.delayAfter(failure, &o.delays))
 }

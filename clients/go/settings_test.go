@@ -1,8 +1,10 @@
 package vez_test
 
 import (
+	"context"
 	"encoding/json"
 	"math"
+	"net"
 	"reflect"
 	"strings"
 	"testing"
@@ -73,5 +75,22 @@ func TestEmptyListRemovesTheLastSharedLimit(t *testing.T) {
 
 	if _, err := client.Publish(background, queue, nil, vez.Limit("api", 1)); reason(err) != "INVALID_ARGUMENT" {
 		t.Errorf("Expected that the queue no longer has the limit, but got %v", err)
+	}
+}
+
+func TestCallsSayWhyTheyWait(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	must(t, listener.Close())
+	address := listener.Addr().String()
+	client := newClient(t, vez.Options{Address: address, Timeout: 4 * time.Second})
+	if client.DeclareQueue(context.Background(), "orders", vez.Settings{}) == nil {
+		t.Error("Expected an error")
+	}
+	if _, err = client.Publish(context.Background(), "orders", ""); err == nil {
+		t.Error("Expected an error")
+	}
+	if count := warnings("No broker is available", address); count != 2 {
+		t.Errorf("Expected one warning for each call, but got %d", count)
 	}
 }

@@ -2,6 +2,8 @@ package vez
 
 import (
 	"fmt"
+	"net/http"
+	"strconv"
 	"time"
 
 	"example.com/vez/internal/proto"
@@ -42,6 +44,18 @@ type Verdict struct {
 // RetryAfter retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
 func RetryAfter(delay time.Duration) error {
 	return &Verdict{Kind: KindRetryAfter, Duration: delay}
+}
+
+// RetryAfterHeader is RetryAfter for the value of the HTTP header Retry-After: seconds or a date. If the value is empty or
+// invalid, it returns an ordinary error, so that the job is retried with a backoff.
+func RetryAfterHeader(header string) error {
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		return RetryAfter(time.Duration(seconds) * time.Second)
+	}
+	if date, err := http.ParseTime(header); err == nil {
+		return RetryAfter(time.Until(date).Truncate(time.Millisecond))
+	}
+	return fmt.Errorf("Retry-After: expected seconds or a date, but got %.40q", header)
 }
 
 // Snooze delivers the message again after a delay of at least a second. The attempt does not count.

@@ -191,6 +191,12 @@ export type Handler<T = unknown> = (job: Job<T>) => unknown;
  */
 export class RetryAfter extends Error {
   constructor(delay: number | Date, options?: { cause?: unknown });
+
+  /**
+   * Returns the verdict for the value of the HTTP header `Retry-After`: seconds or a date. If the value is missing or
+   * invalid, returns an ordinary error, so that the job is retried with a backoff.
+   */
+  static fromHeader(header: string | null | undefined): Error;
 }
 
 /** A verdict: delivers the message again after a delay of at least a second. The attempt does not count. */

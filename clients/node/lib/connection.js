@@ -229,6 +229,7 @@ class Node {
 class Nodes {
   #nodes;
   #metadata = new grpc.Metadata();
+  #warn;
 
   constructor(addresses, apiKey, tls, warn) {
     const { targets, isSecure } = parse(addresses);
@@ -239,6 +240,7 @@ class Nodes {
     if (apiKey && !isSecure && !targets.every((target) => LOOPBACK.test(target))) {
       warn(`The API key is sent to ${addresses} in clear text, so others on the network can read it. Use https://`);
     }
+    this.#warn = warn;
     this.#nodes = targets.map((target) => new Node(target, credentials));
     // So that clients with the same addresses use all nodes.
     this.#nodes.unshift(...this.#nodes.splice(Math.floor(Math.random() * this.#nodes.length)));
@@ -278,7 +280,7 @@ class Nodes {
       if (!(answer instanceof VezError)) {
         return answer;
       }
-      const delay = answer.retryAfterMs ?? backoff.next();
+      const delay = this.delayAfter(answer, backoff);
       if (!shouldRepeat(answer)) {
         throw answer;
       }
@@ -290,6 +292,18 @@ class Nodes {
       }
       await sleep(delay);
     }
+  }
+
+  /** Returns the delay before a call is repeated. Warns once if no broker is available for about a second. */
+  delayAfter(error, backoff) {
+    if (error.retryAfterMs !== undefined) {
+      return error.retryAfterMs;
+    }
+    const delay = backoff.next();
+    if (backoff.hasPeaked && error.code === 'UNAVAILABLE') {
+      this.#warn(`No broker is available, trying again: ${error.message}`);
+    }
+    return delay;
   }
 
   /** Ends a stream. New calls go to another node. */

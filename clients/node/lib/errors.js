@@ -53,7 +53,8 @@ const ofStatus = ({ code, details, metadata }) => {
   if (code === grpc.status.OK) {
     return new VezError('UNAVAILABLE', 'the node has ended the stream');
   }
-  return new VezError(grpc.status[code], details, reason, retryAfterMs);
+  // gRPC appends this label even if it has no note.
+  return new VezError(grpc.status[code], details.replace(/ Resolution note: $/, ''), reason, retryAfterMs);
 };
 
 /** Describes any value that can be thrown, as valid Unicode of at most `charsMax` characters. Never throws. */

@@ -1,7 +1,7 @@
 // What a handler gets, and how it says what a failure means.
 'use strict';
 
-const { types } = require('node:util');
+const { inspect, types } = require('node:util');
 const validate = require('./validate.js');
 
 // Unlike instanceof, this also recognizes a verdict from another copy of the package.
@@ -23,6 +23,16 @@ class RetryAfter extends Error {
     const durationMs = duration('the delay of RetryAfter', delay);
     super(`retry after ${durationMs} ms`, options);
     this[VERDICT] = { verdict: 'retry_after', durationMs };
+  }
+
+  static fromHeader(header) {
+    if (/^\d{1,9}$/.test(header)) {
+      return new RetryAfter(header * 1_000);
+    }
+    const date = new Date(/ GMT$/.test(header) ? header : NaN); // Date would accept almost any text.
+    return Number.isNaN(date.getTime())
+      ? new Error(`Expected the header Retry-After to be seconds or a date, but got ${inspect(header)}`)
+      : new RetryAfter(date);
   }
 }
 

@@ -158,7 +158,7 @@ class Outbox {
         this.#leave();
       }
       // The timers of the messages keep the process alive as long as necessary.
-      await sleep(this.#lastError.retryAfterMs ?? this.#backoff.next(), undefined, { ref: false });
+      await sleep(this.#nodes.delayAfter(this.#lastError, this.#backoff), undefined, { ref: false });
     }
   }
 

@@ -347,3 +347,13 @@ for (const [request, afterwards] of [
     await until(() => worker.log.includes(`lost the lease of message ${id}`));
   });
 }
+
+test('takes a delay from the header Retry-After, or else leaves it to the backoff', async () => {
+  const outcomeOf = (header) => testing.run(() => Promise.reject(RetryAfter.fromHeader(header)), {});
+  assert.equal((await outcomeOf('120')).durationMs, 120_000);
+  const { durationMs } = await outcomeOf(new Date(Date.now() + 3_600_000).toUTCString());
+  assert.ok(durationMs > 3_500_000 && durationMs <= 3_600_000);
+  for (const header of [null, undefined, '', '-1', '1.5', 'soon 1', 'soon GMT', '9'.repeat(30)]) {
+    assert.equal((await outcomeOf(header)).verdict, 'retry', header);
+  }
+});

@@ -360,3 +360,12 @@ test('warns about an API key that leaves the machine in clear text', (t) => {
   clientOf(t, { address: 'http://localhost,127.0.0.1.example', apiKey: 'secret' });
   assert.match(log(), /^(?!.*secret).*clear text.*$/);
 });
+
+test('says why a call waits', async (t) => {
+  const [port, warnings] = [await freePort(), []];
+  const logger = { warn: (text) => warnings.push(text) };
+  const client = clientOf(t, { address: `127.0.0.1:${port}`, timeoutMs: 4_000, logger });
+  await Promise.all([assert.rejects(client.declareQueue('orders')), assert.rejects(client.publish('orders', ''))]);
+  assert.equal(warnings.length, 2);
+  assert.match(warnings[0], new RegExp(`No broker is available.*:${port}\\D{0,2}$`));
+});

@@ -182,3 +182,8 @@ def test_uses_tls_variable_unless_address_says_http(address, monkeypatch):
     vez.Client("http://localhost")
     with pytest.raises(ValueError, match="VEZ_TLS_CA_CERT"):
         vez.Client(address)
+
+
+def test_unknown_option_lists_the_known_ones():
+    with vez.Client() as client, pytest.raises(TypeError, match=r"^countdown: unknown option.* delay, at, ttl"):
+        client.publish("orders", b"", countdown=5)

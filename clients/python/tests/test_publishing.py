@@ -171,3 +171,11 @@ def test_loopback_bypasses_proxy(python, broker, host):
     dead = f"http://127.0.0.1:{free_port()}"
     variables = {"http_proxy": dead, "https_proxy": dead, "no_proxy": "", "VEZ_ADDR": f"http://{host}:{broker.port}"}
     python("vez.Client(timeout=10).publish(queue, b'')", **variables).finish()
+
+
+@pytest.mark.parametrize("call", [lambda client: client.declare_queue("a"), lambda client: client.publish("a", b"")])
+def test_says_why_a_call_waits(call, caplog):
+    address = f"127.0.0.1:{free_port()}"
+    with vez.Client(address, timeout=4) as client, pytest.raises(vez.VezError):
+        call(client)
+    assert len([each for each in caplog.messages if "No broker is available" in each and address in each]) == 1

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import random
 import threading
 import time
@@ -14,6 +15,8 @@ from . import _errors
 from ._endpoints import Endpoints, is_loopback
 from ._errors import VezError
 from ._proto import service_pb2
+
+_LOG = logging.getLogger("vez")
 
 # Codes with which any stream ends if a retry cannot succeed.
 REJECTED = {"UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED"}
@@ -59,6 +62,15 @@ class Backoff:
         self.has_peaked = delay < self._LAST == self._next
         self._failed_at = now
         return delay * random.uniform(0.5, 1)
+
+    def after(self, error: VezError) -> float:
+        """Returns the delay before a call is repeated. Warns once if no broker is available for about a second."""
+        if error.retry_after:
+            return error.retry_after
+        delay = self.next()
+        if self.has_peaked and error.code == "UNAVAILABLE":
+            _LOG.warning("No broker is available, trying again: %s", error)
+        return delay
 
 
 class Stream(Generic[Response]):
@@ -148,7 +160,7 @@ class Nodes:
                 return call(request, timeout=max(0, deadline - time.monotonic()), metadata=self._metadata)
             except grpc.RpcError as failure:
                 error = _errors.of_call(failure)
-            delay = error.retry_after or backoff.next()
+            delay = backoff.after(error)
             if error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
                 self.leave(node)
             if not should_repeat(error) or time.monotonic() + delay > deadline:

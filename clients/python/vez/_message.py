@@ -108,6 +108,9 @@ class Published:
 
 
 def encode(payload: object, options: MessageOptions) -> service_pb2.NewMessage:
+    known = MessageOptions.__annotations__
+    if unknown := options.keys() - known.keys():
+        raise TypeError(f"{min(unknown)}: unknown option. Expected one of: {', '.join(known)}")
     if isinstance(payload, Message) and options:
         raise TypeError(f"{min(options)}: expected as an argument of vez.Message, because the payload is one")
     message = payload if isinstance(payload, Message) else Message(payload, **options)

@@ -231,7 +231,7 @@ class _Outbox:
             except Exception as error:  # For example, gRPC cannot start a thread.
                 self._fail_all(VezError("INTERNAL", f"the client failed: {error!r}"))
             if self._obstacle:
-                time.sleep(self._obstacle.retry_after or self._backoff.next())
+                time.sleep(self._backoff.after(self._obstacle))
         self._close_stream()
 
     def take_overdue(self) -> list[tuple[_Outgoing, Published | VezError]]:

@@ -15,6 +15,7 @@ final class Backoff {
   private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private long nextNanos = FIRST_NANOS;
+  private boolean hasPeaked;
 
   /**
    * Returns the next delay in nanoseconds: a random value between half of the current delay and all
@@ -23,7 +24,13 @@ final class Backoff {
   long next() {
     long nanos = nextNanos;
     nextNanos = Math.min(LAST_NANOS, nanos * 2);
+    hasPeaked = nanos < LAST_NANOS && nextNanos == LAST_NANOS;
     return nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1);
+  }
+
+  /** Whether the next delay is the longest for the first time, so that a person should know. */
+  boolean hasPeaked() {
+    return hasPeaked;
   }
 
   /** Starts again with the shortest delay. Called when the broker was reached. */

@@ -56,6 +56,9 @@ final class Calls {
             || !isTemporary(failure, isRepeatable)) {
           throw failure;
         }
+        if (backoff.hasPeaked() && failure.code() == VezException.Code.UNAVAILABLE) {
+          Warnings.unavailable(failure);
+        }
         try {
           TimeUnit.NANOSECONDS.sleep(pause);
         } catch (InterruptedException interrupted) {

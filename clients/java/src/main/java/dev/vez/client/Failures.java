@@ -9,6 +9,7 @@ import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Optional;
@@ -83,6 +84,11 @@ final class Failures {
             ? Status.Code.UNAVAILABLE
             : status.getCode();
     String description = status.getDescription();
+    if (description != null
+        && status.getCause() instanceof IOException cause
+        && cause.getMessage() != null) {
+      description += ": " + cause.getMessage(); // Otherwise, it says only "io exception".
+    }
     return new VezException(
         code,
         description == null ? status.getCode().name() : description,

@@ -152,6 +152,13 @@ public final class Job {
     }
   }
 
+  /** Describes the job without its payload and headers, which may be confidential. */
+  @Override
+  public String toString() {
+    return "Job[id=%s, queue=%s, tenant=%s, attempts=%s]"
+        .formatted(id(), queue(), tenant(), attempts());
+  }
+
   void stop(StopReason reason) {
     stopReason = reason;
   }

@@ -56,6 +56,9 @@ public final class Message {
       fields.setPayload(ByteString.copyFromUtf8(Arguments.text("payload", text.toString())));
     } else if (payload instanceof Message) {
       throw new IllegalArgumentException("payload: expected a payload, but got a Message");
+    } else if (payload.getClass().isSynthetic()) { // Jackson would encode it as {}.
+      throw new IllegalArgumentException(
+          "payload: expected data, but got a lambda. The worker's handler contains the code");
     } else {
       return new Message(fields, payload, null);
     }

@@ -427,6 +427,8 @@ public final class Producer implements Publisher, AutoCloseable {
       connectNanos = System.nanoTime() + backoff.next();
       if (isFinal) {
         unsent.takeAll().forEach(each -> fail(each, failure));
+      } else if (backoff.hasPeaked()) {
+        Warnings.unavailable(failure);
       }
     }
   }

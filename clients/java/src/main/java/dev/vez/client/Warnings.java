@@ -32,6 +32,11 @@ final class Warnings {
     }
   }
 
+  /** Logs why a call has been waiting for about a second. */
+  static void unavailable(VezException failure) {
+    log("No broker is available, trying again: " + failure.getMessage());
+  }
+
   /**
    * Logs that a message has failed, because the client cannot tell whether the program will look at
    * the result. Logs one message every 10 seconds, and counts the others.

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Messages, jobs and the helpers for tests. This module has no Jackson; the module app has. */
@@ -52,6 +53,31 @@ final class HandlerTesterTest {
     assertThat(tester.published("next"))
         .containsExactly(Message.of(42).tenant("acme"))
         .doesNotContain(Message.of(42), Message.of(41).tenant("acme"));
+  }
+
+  @Test
+  void shouldRejectALambdaAsPayload() {
+    Runnable code = () -> {};
+
+    assertThatThrownBy(() -> Message.of(code)).hasMessageContaining("but got a lambda");
+  }
+
+  @Test
+  void shouldDescribeAJobWithoutItsPayload() {
+    Job job = tester.run(_ -> {}, Message.of("secret").tenant("acme")).job();
+
+    assertThat(job.toString()).contains(job.id(), "tenant=acme").doesNotContain("secret");
+  }
+
+  @Test
+  void shouldTakeADelayFromTheHeaderRetryAfter() {
+    assertThat(((RetryAfter) RetryAfter.fromHeader("120")).delay()).hasMinutes(2);
+    assertThat(((RetryAfter) RetryAfter.fromHeader("Wed, 21 Oct 2015 07:28:00 GMT")).delay())
+        .isZero();
+    assertThat(((RetryAfter) RetryAfter.fromHeader("Fri, 31 Dec 9999 23:59:59 GMT")).delay())
+        .hasDays(7);
+    assertThat(Stream.of(null, "", "-1", "1.5", "soon", "9".repeat(30)).map(RetryAfter::fromHeader))
+        .hasOnlyElementsOfType(IllegalArgumentException.class);
   }
 
   @Test

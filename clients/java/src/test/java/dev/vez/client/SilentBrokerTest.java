@@ -34,6 +34,24 @@ class SilentBrokerTest {
   }
 
   @Test
+  void shouldSayWhyCallsWait() throws IOException {
+    String address;
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      address = "127.0.0.1:" + listener.getLocalPort();
+    }
+    ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(5));
+    try (LoggedWarnings warnings = new LoggedWarnings();
+        VezClient client = VezClient.of(BrokerAddress.parse(address), options)) {
+      assertThatCode(() -> client.declareQueue("orders")).hasMessageContaining(address);
+      assertThatCode(() -> client.publish("orders", Message.of(""))).hasMessageContaining(address);
+
+      assertThat(warnings.containing("No broker is available"))
+          .hasSize(2)
+          .allMatch(line -> line.contains(address));
+    }
+  }
+
+  @Test
   void shouldNotWaitForItWhenClosed() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       VezClient client = VezClient.of(BrokerAddress.parse("127.0.0.1:" + listener.getLocalPort()));
