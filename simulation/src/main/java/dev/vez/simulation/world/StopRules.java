@@ -33,7 +33,15 @@ final class StopRules {
   private final Map<QueueId, Sweep> now = new LinkedHashMap<>();
 
   /** The jobs that the current entry should stop, and whether it should drop their messages. */
-  private final Map<MessageId, Boolean> stopped = new LinkedHashMap<>();
+  private final Map<Job, Boolean> stopped = new LinkedHashMap<>();
+
+  /** A stop names its queue, which the message may have left as a dead letter or by a redrive. */
+  private record Job(QueueId queue, MessageId message) {
+
+    static Job of(Standing standing) {
+      return new Job(standing.queue(), standing.message().id());
+    }
+  }
 
   private EnqueueReading enqueued = new EnqueueReading(0, List.of(), List.of());
   private long index;
@@ -69,7 +77,7 @@ final class StopRules {
     enqueued = newlyEnqueued;
     for (Executed each : commands) {
       if (each.command() instanceof StopJob stop) {
-        stopped.merge(stop.message(), stop.isDropped(), Boolean::logicalOr);
+        stopped.merge(new Job(stop.queue(), stop.message()), stop.isDropped(), Boolean::logicalOr);
       }
     }
   }
@@ -93,14 +101,14 @@ final class StopRules {
 
   /** Whether the entry may have cancelled a message that had this state, other than by its name. */
   boolean mayDrop(Standing standing) {
-    return stopped.getOrDefault(standing.message().id(), false)
+    return stopped.getOrDefault(Job.of(standing), false)
         || cancellationOf(standing, before) != null
         || hasBegunCancellation(standing.fairnessKey());
   }
 
   /** Whether the job of a lease was stopped, or the entry may have stopped it. */
   boolean mayBeStopped(Standing leased) {
-    return isStopped(leased) || stopped.containsKey(leased.message().id());
+    return isStopped(leased) || stopped.containsKey(Job.of(leased));
   }
 
   /** Whether the grace period of a lease from an earlier entry is over at this log time. */
@@ -137,7 +145,7 @@ final class StopRules {
   private void judgeLease(Standing earlier, Standing later) {
     boolean isNameCancelled = enqueued.cancelled.contains(earlier.name());
     long earliestMicros = earlier.stopMicros();
-    if (isNameCancelled || stopped.containsKey(earlier.message().id())) {
+    if (isNameCancelled || stopped.containsKey(Job.of(earlier))) {
       earliestMicros = Math.min(earliestMicros, nowMicros + GRACE_MICROS);
     }
     for (Map<QueueId, Sweep> cancellations : List.of(before, now)) {
@@ -168,9 +176,12 @@ final class StopRules {
    */
   void judgeEntry(Function<MessageId, @Nullable Standing> leased, Supplier<Stream<Standing>> all) {
     stopped.forEach(
-        (message, isDropped) -> {
-          Standing job = leased.apply(message);
-          if (job != null && job.lease().index() < index && !job.isFailed()) {
+        (named, isDropped) -> {
+          Standing job = leased.apply(named.message());
+          if (job != null
+              && Job.of(job).equals(named)
+              && job.lease().index() < index
+              && !job.isFailed()) {
             expectStopped(job, nowMicros, isDropped);
           }
         });
