@@ -91,7 +91,7 @@ final class ConfigLoaderTest {
             [telemetry]
             otlp_endpoint = "http://localhost:4317"
             service_name = "orders-broker"
-            fairness_keys = false
+            tenant_labels = false
             [log]
             level = "debug"
             format = "json"

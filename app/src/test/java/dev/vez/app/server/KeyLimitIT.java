@@ -118,7 +118,7 @@ class KeyLimitIT extends SharedBroker {
       join(other);
       assertThatThrownBy(() -> join(third))
           .hasCauseInstanceOf(VezException.class)
-          .hasMessageContaining("2 messages are already pending");
+          .hasMessageContaining("already has 2 pending messages");
     }
   }
 
