@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -56,6 +58,9 @@ abstract class ClientScenarios {
 
   /** Exit code of a Java process that was ended by SIGTERM. */
   private static final int TERMINATED = 128 + 15;
+
+  /** A test that restarts brokers or changes their leader must hold this lock. */
+  static final String BROKERS = "brokers";
 
   private final Map<Language, List<String>> commands = new EnumMap<>(Language.class);
   private final Map<Language, ClientDriver> drivers = new EnumMap<>(Language.class);
@@ -255,8 +260,9 @@ abstract class ClientScenarios {
     assertThat(take(queue).attempts()).isZero();
   }
 
-  /** Nested, so that its scenarios run in parallel with each other, but not with the others. */
+  /** Nested, so that its scenarios run in parallel, except with tests that disturb the brokers. */
   @Nested
+  @ResourceLock(value = BROKERS, mode = ResourceAccessMode.READ)
   final class Jobs extends JobScenarios {
     Jobs() {
       super(ClientScenarios.this);

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs the scenarios with a cluster of three nodes. Only for Java, to keep the default build short.
@@ -70,6 +71,7 @@ class ClusterClientsIT extends ClientScenarios {
 
   @Test
   @Tag("long")
+  @ResourceLock(BROKERS)
   void shouldContinueWhileTheLeaderChanges() throws Exception {
     checkThatAllClientsContinue(
         "transferred",
@@ -87,6 +89,7 @@ class ClusterClientsIT extends ClientScenarios {
   }
 
   @Test
+  @ResourceLock(BROKERS)
   void shouldContinueDuringARollingRestart() throws Exception {
     checkThatAllClientsContinue(
         "restarted",
