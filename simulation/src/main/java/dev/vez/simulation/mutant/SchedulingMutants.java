@@ -9,6 +9,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -99,6 +100,7 @@ final class SchedulingMutants {
     return code -> code.aload(0).invokevirtual(FLOW, method, MethodTypeDesc.of(CD_void)).return_();
   }
 
+  /** Makes a lease look as if it had been charged far in advance. */
   private static StateRecord uncharged(StateRecord record) {
     return record instanceof LeaseRecord lease
         ? new LeaseRecord(
@@ -110,8 +112,8 @@ final class SchedulingMutants {
             lease.consumer(),
             lease.deadlineMicros(),
             lease.state(),
-            0,
-            0,
+            lease.startMicros(),
+            TimeUnit.DAYS.toMicros(1),
             lease.fate(),
             lease.stopMicros())
         : record;

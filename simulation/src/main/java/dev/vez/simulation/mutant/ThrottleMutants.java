@@ -138,7 +138,7 @@ final class ThrottleMutants {
                             change,
                             Setting.CONCURRENCY,
                             change.settings().number(Setting.CONCURRENCY) + 1)))
-            .foundBy(Invariant.ACCEPTED_CONFIG_STAYS),
+            .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
         new Mutant(
                 "slot-never-freed",
                 "A throttle key at its concurrency limit stays there when messages are settled.",
