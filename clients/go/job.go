@@ -70,7 +70,7 @@ type Job struct {
 	stop *stopSignal
 }
 
-// NewJob returns the job that a handler would get for a message, for unit tests. The arguments and errors are those of Publish.
+// NewJob returns the job that a handler would get for a message, for unit tests. It validates its arguments as Publish does.
 func NewJob(payload any, options ...Option) (*Job, error) {
 	message, err := Message{payload, options}.encode(nil)
 	if err != nil {

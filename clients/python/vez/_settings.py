@@ -18,7 +18,7 @@ class Limits:
     Attributes:
         concurrency: the maximum number of running jobs, 0 to 1,000,000.
         rate: the maximum number of deliveries per second.
-        burst: how many deliveries can be saved up and made at once; by default those of one second.
+        burst: how many deliveries can be saved up and made at once; by default one second's worth.
         backlog: the maximum number of pending messages. Further ones are rejected (``TENANT_BACKLOG_FULL``).
     """
 
@@ -75,7 +75,7 @@ class LimitSettings(TypedDict, total=False):
     Attributes:
         concurrency: the maximum number of running jobs in all queues together, 0 to 1,000,000.
         rate: the amount that messages may take per second.
-        burst: the amount that can be saved up and taken at once; by default that of one second.
+        burst: the amount that can be saved up and taken at once; by default one second's worth.
         paused: whether the delivery of all messages with this limit is stopped.
     """
 

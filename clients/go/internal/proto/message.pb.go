@@ -1,6 +1,6 @@
 // Messages as workers see them.
 //
-// The wire format is that of fila.v1.Message, so the broker encodes a message once for both protocols. It
+// The wire format matches fila.v1.Message, so the broker encodes a message once for both protocols. It
 // passes on the headers, the payload and all fields from 16 on, even if it does not know them. So a new
 // field that concerns only clients needs no code in the broker. Add it with the same number to NewMessage.
 

@@ -1458,7 +1458,7 @@ type SettleRequest struct {
 	Extends []*Extend `protobuf:"bytes,4,rep,name=extends,proto3" json:"extends,omitempty"`
 	// Messages to ack, with a report on what they used.
 	Done []*Done `protobuf:"bytes,5,rep,name=done,proto3" json:"done,omitempty"`
-	// The queue, for SettleMessages. On a stream, it is that of the subscription.
+	// The queue, for SettleMessages. A stream uses the queue of its subscription.
 	Queue string `protobuf:"bytes,6,opt,name=queue,proto3" json:"queue,omitempty"`
 	// Lease IDs of messages that the client returns without having worked on them. They return to their
 	// old positions at once, and the attempt does not count.

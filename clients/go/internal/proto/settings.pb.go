@@ -32,7 +32,7 @@ const (
 	// on_enqueue, messages are rejected. If it is on_failure, failed messages are retried as
 	// without a script.
 	ScriptState_SCRIPT_STATE_BROKEN ScriptState = 2
-	// Scripts are disabled on the node. The effects are those of SCRIPT_STATE_BROKEN.
+	// Scripts are disabled on the node. Messages are handled as with SCRIPT_STATE_BROKEN.
 	ScriptState_SCRIPT_STATE_OFF ScriptState = 3
 )
 
@@ -898,7 +898,7 @@ type SettingDescription struct {
 
 	// The path of its field in Settings, such as `max_attempts` or `per_tenant.rate`.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// Where it applies: `queue`, `tenant` or `limit`.
+	// The kinds of target that accept the setting: `queue`, `tenant` or `limit`.
 	Targets []string `protobuf:"bytes,2,rep,name=targets,proto3" json:"targets,omitempty"`
 	// `duration`, `integer`, `decimal`, `boolean`, `choice`, `list` or `script`.
 	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`

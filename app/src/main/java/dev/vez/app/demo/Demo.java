@@ -128,7 +128,7 @@ public final class Demo {
 
   private void explain() {
     out.println(
-        "A noisy tenant publishs %s messages. Then %d quiet tenants publish %d each."
+        "A noisy tenant publishes %s messages. Then %d quiet tenants publish %d each."
             .formatted(DemoTable.number(noisyMessages), Lane.QUIET_TENANTS, Lane.QUIET_MESSAGES));
     out.println(
         "Two queues get the same messages. Each queue has %d workers, which need %d ms per"
@@ -167,7 +167,7 @@ public final class Demo {
   }
 
   /**
-   * Publishs all messages of the noisy tenant, then those of the quiet ones in turn.
+   * Publishes the noisy tenant's messages, then the quiet tenants' messages in round-robin order.
    *
    * @return the number of noisy messages, which is lower than planned if the time limit was reached
    */

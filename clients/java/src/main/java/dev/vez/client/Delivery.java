@@ -20,8 +20,8 @@ final class Delivery {
   private static final int ERROR_CODE_POINTS_MAX = 1_000;
 
   /**
-   * With the subscriber's timer, extensions are at most 5 seconds apart. Their answers tell whether
-   * the job is cancelled.
+   * Maximum interval between lease extensions, whose responses report cancellations. It is below 5
+   * seconds to allow for the period of the subscriber's timer.
    */
   private static final long EXTEND_MILLIS_MAX = 4_700;
 

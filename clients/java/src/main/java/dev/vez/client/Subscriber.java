@@ -675,7 +675,7 @@ final class Subscriber implements Consumer {
       return;
     }
     if (before != null) {
-      over(before); // The answer to its nack or release is still on its way.
+      over(before); // The broker has not yet confirmed the earlier nack or release.
     }
     if (late.remove(id)) {
       settle(new Delivery(delivery, codec, now).settle(null));

@@ -109,7 +109,7 @@ public final class ConfigView implements ScriptConfig {
         .collect(Collectors.toMap(ConfigRecord::name, ConfigRecord::value));
   }
 
-  /** Replaces the whole content with that of a recovered catalogue. */
+  /** Replaces all configuration entries and settings with the recovered records. */
   void replace(Collection<ConfigRecord> texts, Collection<SettingsRecord> records) {
     Map<String, String> nextEntries = new HashMap<>();
     Map<Target, SettingsRecord> nextSettings = new HashMap<>();

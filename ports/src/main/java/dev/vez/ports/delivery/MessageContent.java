@@ -151,7 +151,7 @@ public record MessageContent(Bytes encoded) {
     return joined(List.of(encoded, Bytes.wrap(out.toByteArray())));
   }
 
-  /** Returns a copy with more amounts. They replace those of the same shared limits. */
+  /** Returns a copy with added amounts, which overwrite existing ones for the same limits. */
   public MessageContent withLimits(Map<String, Integer> added) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     added.forEach(
