@@ -14,6 +14,8 @@ const RESULT_BYTES_MAX = 65_536;
 // Unlike instanceof, this also recognizes a verdict from another copy of the package.
 const VERDICT = Symbol.for('vez-client.verdict');
 
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
 /** A wrong type fails the job like any other error of its handler, with a text that names the mistake. */
 const duration = (field, value) => {
   const ms = types.isDate(value) ? value.getTime() - Date.now() : value;
@@ -169,24 +171,58 @@ class Effects {
   }
 }
 
+const STATE = Symbol('state');
+
+/**
+ * Own properties of each job, so that `{ ...job }` copies them. All jobs share these functions: with closures as
+ * accessors, V8 would give each job a hidden class of its own, which costs more than the rest of an empty job.
+ */
+const ACCESSORS = {
+  progress: {
+    enumerable: true,
+    get() {
+      return fromJson(this[STATE].effects.progress);
+    },
+    set() {
+      throw new TypeError('Use job.setProgress(value)');
+    },
+  },
+  stop: {
+    enumerable: true,
+    get() {
+      return this[STATE].controller.signal; // Node.js creates it on first use.
+    },
+  },
+  stopReason: {
+    enumerable: true,
+    get() {
+      return this[STATE].controller.signal.reason?.reason;
+    },
+  },
+  then: {
+    get() {
+      return this[STATE].isResolving ? undefined : this[STATE].next;
+    },
+  },
+};
+
 /** Returns the job of a vez.v1.Delivery. Its methods also work if the handler destructures it. */
 const jobOf = (delivery, controller, effects) => {
   const { id, headers, payload, metadata, timestamps } = delivery.message;
   const tenant = delivery.message.tenant || metadata.tenant;
   const add = (queue, message, batch) => effects.add(queue, validate.within(tenant, message, batch));
-  let isResolving = false;
 
-  const then = (queue, value, options = {}, ...rest) => {
+  const next = (queue, value, options = {}, ...rest) => {
     if (typeof queue === 'function') {
       if (typeof value !== 'function') {
         throw new TypeError('job.then takes a queue and a payload, not a callback. Consume that queue to run the step');
       }
       // `await job` and `return job` treat the job as a thenable. Hide `then` while resolving, to avoid an endless loop.
-      isResolving = true;
+      state.isResolving = true;
       try {
         return void queue(job);
       } finally {
-        isResolving = false;
+        state.isResolving = false;
       }
     }
     validate.noMore('then(queue, payload, options)', rest);
@@ -195,6 +231,8 @@ const jobOf = (delivery, controller, effects) => {
     const message = validate.encode(value, given);
     add(queue, message, validate.boolean('outsideBatch', outsideBatch) || message.repeat ? undefined : effects.batch);
   };
+
+  const state = { controller, effects, next, isResolving: false };
 
   const fillBatch = async (reference, fill) => {
     let isOpen = true;
@@ -216,8 +254,7 @@ const jobOf = (delivery, controller, effects) => {
     }
   };
 
-  const job = {
-    __proto__: JOB,
+  const job = Object.assign(Object.create(JOB, ACCESSORS), {
     id,
     queue: metadata.queue,
     tenant,
@@ -232,7 +269,7 @@ const jobOf = (delivery, controller, effects) => {
     used: {},
     json() {
       try {
-        return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(payload));
+        return JSON.parse(UTF8.decode(payload));
       } catch (cause) {
         throw new Permanent(`cannot decode the payload as JSON: ${cause.message}`, { cause });
       }
@@ -246,24 +283,12 @@ const jobOf = (delivery, controller, effects) => {
       effects.filling.add(filled);
       return filled;
     },
-    get progress() {
-      return fromJson(effects.progress);
-    },
-    set progress(value) {
-      throw new TypeError('Use job.setProgress(value)');
-    },
     setProgress(value) {
       effects.progress = validate.json('progress', value, PROGRESS_BYTES_MAX);
     },
-    get stop() {
-      return controller.signal; // Node.js creates it on first use.
-    },
-    get stopReason() {
-      return controller.signal.reason?.reason;
-    },
     checkStop: () => controller.signal.throwIfAborted(),
-  };
-  return Object.defineProperty(job, 'then', { get: () => (isResolving ? undefined : then) });
+  });
+  return Object.defineProperty(job, STATE, { value: state });
 };
 
 module.exports = { Effects, Pause, Permanent, RetryAfter, Snooze, Stopped, fromJson, jobOf, verdictOf };

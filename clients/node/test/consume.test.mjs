@@ -142,6 +142,20 @@ test('releases a job that is stopped by the shutdown, whatever its verdict', asy
   assert.deepEqual([job.stopReason, again.attempts], ['shutdown', 0]);
 });
 
+test('keeps the stop signal, the progress and the methods in a copy of a job', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue();
+  await client.publish(queue, { n: 1 });
+  const [job, copy] = await new Promise((started) =>
+    client.consume(queue, (each) => {
+      each.setProgress(50);
+      started([each, { ...each }]);
+    }),
+  );
+  assert.equal(copy.stop, job.stop);
+  assert.deepEqual([copy.stop.aborted, copy.progress, copy.json()], [false, 50, { n: 1 }]);
+});
+
 test('acks a finished job whose handler has damaged it, and logs an invalid report', async (t) => {
   const log = logOf(t);
   const reports = [null, new Map(), { a: NaN }, { a: -1 }, { a: '1' }, { a: 1e10 }, { '\ud83d': 1 }];
