@@ -55,7 +55,8 @@ final class SustainedKeysIT {
   }
 
   private void sustain(int windowSeconds, UnaryOperator<Message> keyed) throws IOException {
-    BrokerSpec spec = BrokerSpec.in(folder);
+    // With C1 alone, as in other tests, the broker is too slow for this rate on two cores.
+    BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-XX:TieredStopAtLevel=4");
     AtomicLong processed = new AtomicLong();
     try (BrokerProcess broker = BrokerProcess.startServing(spec, Duration.ofMinutes(5));
         TestClient client = TestClient.of(broker.address())) {
@@ -79,6 +80,7 @@ final class SustainedKeysIT {
 
         assertThat(load.accepted).as("accepted").hasValue(load.sent);
         assertThat(last.perSecond).as("messages per second").isGreaterThan(RATE * 0.98);
+        assertThat(last.backlog).as("backlog").isLessThan(5L * RATE);
         assertThat(last.heapMib).as("heap").isLessThan(middle.heapMib + 16);
         assertThat(last.diskMib).as("disk").isLessThan(middle.diskMib * 5 / 4 + 256);
         Conditions.await("all messages to be processed", () -> processed.get() >= load.sent);
@@ -87,7 +89,10 @@ final class SustainedKeysIT {
     }
   }
 
-  /** The rate of a third of the run, the live heap at its end, and its greatest disk space. */
+  /**
+   * The rate of a third of the run, the live heap and backlog at its end, and its greatest disk
+   * space.
+   */
   private record Usage(double perSecond, long heapMib, long diskMib, long backlog) {}
 
   private static final class Load {
