@@ -136,6 +136,14 @@ func TestCellsThatRejectADeclarationAreNamedAndStopTheWorker(t *testing.T) {
 	if err := client.DeclareQueue(background, queue, vez.Settings{}); !strings.HasPrefix(fmt.Sprint(err), "Not declared in cells b, c ") {
 		t.Errorf("Got %v", err)
 	}
+	pinned := newClient(t, vez.Options{Address: fmt.Sprintf("a=%s;b=%s;pin:bob=b", broker.Address, listener.Addr())})
+	_, ofLookup := pinned.Lookup(background, queue, "bob", "name", 0)
+	_, ofCancel := pinned.Cancel(background, queue, "bob", "name")
+	for _, err := range []error{ofLookup, ofCancel} {
+		if !strings.HasPrefix(fmt.Sprint(err), "Cell b: ") {
+			t.Errorf("Got %v", err)
+		}
+	}
 	publish(t, broker.Client, queue, "x")
 	_, ended := consume(t, client, queue, 3, func(context.Context, *vez.Job) error { return nil })
 	if failure := (*vez.Error)(nil); !errors.As(next(t, ended), &failure) || failure.Code != codes.Unimplemented {

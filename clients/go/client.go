@@ -100,7 +100,7 @@ func (c *Client) call(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
-	return cell.nodes.call(ctx, method, request, response, shouldRepeat)
+	return cell.publisher.inCell(cell.nodes.call(ctx, method, request, response, shouldRepeat))
 }
 
 func first(values ...string) string {

@@ -252,17 +252,24 @@ func (p *publisher) finish(result *Result, last outcome) {
 	if result.err != nil && result.waiters == 0 {
 		p.failures.add(result.queue, result.err)
 	}
-	if failure, isKnown := result.err.(*Error); isKnown && p.isOneOfSeveral {
-		named := *failure
-		named.message = "Cell " + p.cell + ": " + failure.message
-		result.err = &named
-	}
+	result.err = p.inCell(result.err)
 	result.message = nil
 	result.timeout.Stop()
 	close(result.done)
 	p.unanswered -= result.size + messageBytes
 	close(p.answered)
 	p.answered = make(chan struct{})
+}
+
+// inCell returns the same error with the name of the cell, if the client has several.
+func (p *publisher) inCell(err error) error {
+	failure, isKnown := err.(*Error)
+	if !isKnown || !p.isOneOfSeveral {
+		return err
+	}
+	named := *failure
+	named.message = "Cell " + p.cell + ": " + failure.message
+	return &named
 }
 
 // close waits until every message has succeeded or failed.

@@ -69,14 +69,15 @@ func (c *Client) Lookup(ctx context.Context, queue, tenant, name string, wait ti
 	if err := firstError(checkDuration("wait", wait), checkUnit("wait", wait)); err != nil {
 		return Status{}, err
 	}
+	cell := c.cells.of(queue, tenant)
 	for deadline := time.Now().Add(wait); ; {
 		step := min(wait, waitTimeMax)
 		request := &proto.LookupRequest{Queue: queue, Tenant: tenant, Name: name, WaitMs: uint32(millis(step))}
 		response := &proto.LookupResponse{}
 		limited, cancel := context.WithTimeout(ctx, min(c.options.Timeout, tenYears)+step)
-		err := c.cells.of(queue, tenant).nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
+		err := cell.nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
 		if cancel(); err != nil {
-			return Status{}, err
+			return Status{}, cell.publisher.inCell(err)
 		}
 		status := statusOf(response)
 		switch status.State {

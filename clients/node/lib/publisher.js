@@ -287,14 +287,9 @@ class Publisher {
         });
         this.#outboxes.set(queue, outbox);
       }
-      const result = this.#outboxes.get(queue).add(message);
-      return this.#cell ? result.catch(this.#nameCell) : result;
+      return this.#outboxes.get(queue).add(message);
     });
   }
-
-  #nameCell = ({ code, message, reason, retryAfterMs }) => {
-    throw new VezError(code, `Cell ${this.#cell}: ${message}`, reason, retryAfterMs);
-  };
 
   call(method, request, shouldRepeat, waitMs = 0) {
     return this.#track(() => this.#nodes.call(method, request, this.#timeoutMs + waitMs, shouldRepeat));
@@ -310,6 +305,10 @@ class Publisher {
     }
     try {
       return await call;
+    } catch (error) {
+      const { code, message, reason, retryAfterMs } = error;
+      const isNamed = this.#cell && error instanceof VezError;
+      throw isNamed ? new VezError(code, `Cell ${this.#cell}: ${message}`, reason, retryAfterMs) : error;
     } finally {
       this.#pending.delete(call);
       if (this.#pending.size === 0) {

@@ -153,8 +153,10 @@ it('names the cells that reject a declaration, and stops a worker that one cell 
   assert.match(log(), /Cell [bc]: .*the worker stops/);
 });
 
-it('names the cell that has not accepted a message', async (t) => {
+it('names the cell in errors', async (t) => {
   const client = clientOf(t, { address: `a=127.0.0.1:1;b=${process.env.VEZ_ADDR};${PINS}` });
   const published = client.publish(randomUUID(), 'x', { tenant: 'in-b' });
   await assert.rejects(published, { reason: 'QUEUE_NOT_FOUND', message: /^Cell b: queue / });
+  const cancelled = client.cancel(randomUUID(), 'name', { tenant: 'in-b' });
+  await assert.rejects(cancelled, { reason: 'QUEUE_NOT_FOUND', message: /^Cell b: queue / });
 });

@@ -172,9 +172,9 @@ def test_cells_that_reject_a_declaration_are_named_and_stop_the_worker(broker, o
     assert f"Queue {other} in cell " in caplog.text
 
 
-def test_error_names_the_cell_that_has_not_accepted_a_message(second, other):
-    with (
-        vez.Client(f"a=127.0.0.1:1;b={second.address};{PINS}") as client,
-        pytest.raises(vez.VezError, match=r"^Cell b: queue "),
-    ):
-        client.publish(other, b"x", tenant="in-b")
+def test_errors_name_the_cell(second, other):
+    with vez.Client(f"a=127.0.0.1:1;b={second.address};{PINS}") as client:
+        with pytest.raises(vez.VezError, match=r"^Cell b: queue "):
+            client.publish(other, b"x", tenant="in-b")
+        with pytest.raises(vez.VezError, match=r"^Cell b: queue "):
+            client.cancel(other, "name", tenant="in-b")

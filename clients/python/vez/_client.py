@@ -401,7 +401,10 @@ class Client:
         wait: float = 0,
     ) -> Any:
         _process.claim()
-        return cell.nodes.call(method, request, response, self._timeout + wait, should_repeat)
+        try:
+            return cell.nodes.call(method, request, response, self._timeout + wait, should_repeat)
+        except VezError as error:
+            raise cell.publisher.in_cell(error) from error.__cause__
 
     @property
     def _is_in_handler(self) -> bool:

@@ -198,9 +198,9 @@ class Publisher:
                 if isinstance(result, Published):
                     outgoing.outcome.set_result(result)
                 elif outgoing.is_unknown and result.reason != OUTCOME_UNKNOWN:
-                    outgoing.outcome.set_exception(self._in_cell(_unknown(str(result))))
+                    outgoing.outcome.set_exception(self.in_cell(_unknown(str(result))))
                 else:
-                    outgoing.outcome.set_exception(self._in_cell(result))
+                    outgoing.outcome.set_exception(self.in_cell(result))
             except BaseException:  # A future catches only Exception, and SystemExit would end this thread.
                 _LOG.exception("A callback of a future from send() failed")
         with self.lock:
@@ -230,7 +230,8 @@ class Publisher:
             for each in self.outboxes.values():
                 each.arrival.notify()
 
-    def _in_cell(self, error: VezError) -> VezError:
+    def in_cell(self, error: VezError) -> VezError:
+        """Returns the same error with the name of the cell, if the client has several."""
         if not self._cell:
             return error
         return VezError(error.code, f"Cell {self._cell}: {error}", error.reason, error.retry_after)

@@ -98,6 +98,17 @@ final class CellCommandsIT {
   }
 
   @Test
+  void shouldNotReportAnEmptyQueueWhileACellIsDown() {
+    vez("queue create empty");
+
+    Invocation consume = run("c=127.0.0.1:1;" + address, "consume empty --timeout 1s");
+
+    assertThat(consume.code()).isOne();
+    assertThat(consume.err()).contains("127.0.0.1:1").doesNotContain("no message arrived");
+    assertThat(run(address, "consume empty --timeout 1s").code()).isEqualTo(3);
+  }
+
+  @Test
   void shouldRequireAKnownCellForCommandsOfOneCell() {
     assertThat(run(address, "export").err()).contains("--cell", "[a, b]");
     assertThat(run(address, "export --cell x").err()).contains("[a, b]", "\"x\"");

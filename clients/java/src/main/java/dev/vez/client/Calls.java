@@ -12,16 +12,21 @@ import java.util.concurrent.TimeUnit;
 final class Calls {
 
   private final ManagedChannel channel;
+  private final String cell;
   private final long timeoutNanos;
 
-  Calls(ManagedChannel channel, Duration timeout) {
+  /**
+   * @param cell name for errors if the client has several cells, otherwise empty
+   */
+  Calls(ManagedChannel channel, String cell, Duration timeout) {
     this.channel = channel;
+    this.cell = cell;
     this.timeoutNanos = Arguments.nanos(timeout);
   }
 
   /** Returns calls with a longer timeout, for a broker that waits before it answers. */
   Calls waiting(Duration wait) {
-    return new Calls(channel, wait.plusNanos(timeoutNanos));
+    return new Calls(channel, cell, wait.plusNanos(timeoutNanos));
   }
 
   /** Makes a call that may be executed twice. */
@@ -52,7 +57,7 @@ final class Calls {
       try {
         return ClientCalls.blockingUnaryCall(channel, method, options, request);
       } catch (StatusRuntimeException e) {
-        VezException failure = VezException.of(e);
+        VezException failure = Failures.inCell(cell, VezException.of(e));
         long pause = backoff.next();
         if (isPurge && failure.reason().equals("ALREADY_RUNNING")) {
           deadline = System.nanoTime() + pause + timeoutNanos;

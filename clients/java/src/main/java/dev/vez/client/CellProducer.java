@@ -383,7 +383,7 @@ final class CellProducer {
                     + failure.getMessage(),
                 failure)
             : failure;
-    VezException told = hasSiblings ? Failures.prefixed("Cell " + cell + ": ", cause) : cause;
+    VezException told = hasSiblings ? Failures.inCell(cell, cause) : cause;
     warnings.publishFailed(message.queue(), told);
     answer(message, () -> message.answer().completeExceptionally(told));
   }

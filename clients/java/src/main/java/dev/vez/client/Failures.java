@@ -138,6 +138,11 @@ final class Failures {
     return of(Status.Code.UNAVAILABLE, text, "", null);
   }
 
+  /** Returns the same failure with the name of its cell, unless that is empty. */
+  static VezException inCell(String cell, VezException failure) {
+    return cell.isEmpty() ? failure : prefixed("Cell " + cell + ": ", failure);
+  }
+
   /** Returns the same failure with a prefix in its message. */
   static VezException prefixed(String text, VezException failure) {
     return new VezException(

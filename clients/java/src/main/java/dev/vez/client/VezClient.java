@@ -129,7 +129,8 @@ public final class VezClient implements Publisher, AutoCloseable {
     this.options = options;
     for (String name : cells.names()) {
       ManagedChannel channel = channels.apply(name);
-      connections.put(name, new Cell(name, channel, new Calls(channel, options.timeout())));
+      Calls calls = new Calls(channel, cells.names().size() > 1 ? name : "", options.timeout());
+      connections.put(name, new Cell(name, channel, calls));
     }
     this.handlers = newHandlers();
     this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "vez-timer"));

@@ -77,6 +77,23 @@ final class SeveralCellsTest {
   }
 
   @Test
+  void shouldNameTheCellInErrors() {
+    b.onBatch = _ -> null;
+    try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
+      CompletionStage<Published> sent = producer.send("q", Message.of("1").tenant("bob"));
+      until(() -> !b.batches.isEmpty());
+      b.endPublishing(Status.PERMISSION_DENIED.withDescription("revoked").asRuntimeException());
+
+      assertThatThrownBy(sent.toCompletableFuture()::join)
+          .cause()
+          .hasMessageStartingWith("Cell b: ");
+    }
+    assertThatThrownBy(() -> client.cancelAll("q", "ann"))
+        .hasMessageStartingWith("Cell a: ")
+        .hasFieldOrPropertyWithValue("code", VezException.Code.UNIMPLEMENTED);
+  }
+
+  @Test
   void shouldDivideTheConcurrency() {
     var _ = client.consume("q", 5, _ -> {});
 

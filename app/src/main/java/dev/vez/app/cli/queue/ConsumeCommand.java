@@ -19,12 +19,11 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -93,7 +92,9 @@ public final class ConsumeCommand extends BrokerCommand {
   /** Leases to release at the end, which does not count as an attempt. */
   private final Map<BrokerSession, List<ByteString>> unsettled = new HashMap<>();
 
-  private final Set<BrokerSession> down = new HashSet<>();
+  /** Cells whose last call has failed. */
+  private final Map<BrokerSession, CommandFailure> down = new HashMap<>();
+
   private volatile boolean isStopping;
   private long idleSinceNanos;
 
@@ -130,11 +131,11 @@ public final class ConsumeCommand extends BrokerCommand {
 
   @Override
   protected void run(BrokerSession session) {
-    runTogether(List.of(session));
+    runTogether(List.of(session), List.of());
   }
 
   @Override
-  protected void runTogether(List<BrokerSession> sessions) {
+  protected void runTogether(List<BrokerSession> sessions, List<CommandFailure> unreachable) {
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Thread onInterrupt =
         new Thread(
@@ -145,7 +146,7 @@ public final class ConsumeCommand extends BrokerCommand {
             "interrupted");
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
-      consume(sessions);
+      consume(sessions, unreachable);
     } finally {
       unsettled.forEach(this::release);
       ended.complete(true);
@@ -153,7 +154,7 @@ public final class ConsumeCommand extends BrokerCommand {
     }
   }
 
-  private void consume(List<BrokerSession> sessions) {
+  private void consume(List<BrokerSession> sessions, List<CommandFailure> unreachable) {
     long left = count == null ? Long.MAX_VALUE : count;
     idleSinceNanos = System.nanoTime();
     int waitMillis = sessions.size() == 1 ? WAIT_MILLIS : CELL_WAIT_MILLIS;
@@ -177,8 +178,11 @@ public final class ConsumeCommand extends BrokerCommand {
         idleSinceNanos = System.nanoTime();
         settle(session, printed);
       } else if (timeout != null && turn == sessions.size() - 1 && millisUntilTimeout() <= 0) {
-        throw new CommandFailure(
-            "no message arrived within " + DurationConverter.text(timeout), NOTHING_ARRIVED);
+        // A cell that is down may have messages, so the queue must not appear to be empty.
+        String idle = "no message arrived within " + DurationConverter.text(timeout);
+        throw Stream.concat(unreachable.stream(), down.values().stream())
+            .findFirst()
+            .orElse(new CommandFailure(idle, NOTHING_ARRIVED));
       } else if (down.size() == sessions.size()) {
         Polling.pause();
       }
@@ -195,7 +199,7 @@ public final class ConsumeCommand extends BrokerCommand {
       if (!BrokerSession.isTemporary(failure)) {
         throw failure;
       }
-      if (down.add(session)) {
+      if (down.put(session, failure) == null) {
         note("Warning: " + failure.getMessage() + "; reconnecting");
       }
       return List.of();

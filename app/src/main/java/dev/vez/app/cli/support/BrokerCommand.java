@@ -23,8 +23,12 @@ public abstract class BrokerCommand extends BaseCommand {
   /** Runs the command. */
   protected abstract void run(BrokerSession session);
 
-  /** Runs a command whose route is {@link Route.Scope#CONSUMED}. */
-  protected void runTogether(List<BrokerSession> sessions) {
+  /**
+   * Runs a command whose route is {@link Route.Scope#CONSUMED}.
+   *
+   * @param unreachable the errors of the cells that have no session
+   */
+  protected void runTogether(List<BrokerSession> sessions, List<CommandFailure> unreachable) {
     sessions.forEach(this::run);
   }
 
@@ -98,18 +102,20 @@ public abstract class BrokerCommand extends BaseCommand {
 
   private void runInReachable(List<String> cells, ClientOptions client) {
     List<BrokerSession> sessions = new ArrayList<>();
+    List<CommandFailure> unreachable = new ArrayList<>();
     try {
       for (String cell : cells) {
         try {
           sessions.add(connect(cell, client));
         } catch (CommandFailure failure) {
           note("Warning: continuing without cell " + cell + ": " + failure.getMessage());
+          unreachable.add(failure);
         }
       }
       if (sessions.isEmpty()) {
         throw new CommandFailure("no cell can be reached");
       }
-      runTogether(sessions);
+      runTogether(sessions, unreachable);
     } finally {
       sessions.forEach(BrokerSession::close);
     }
