@@ -15,7 +15,8 @@ import org.slf4j.Marker;
 /**
  * Suppresses repeated log messages of libraries. While a node is down, the consensus libraries log
  * the same warnings many times per second. In each minute, only the first few messages of a logger
- * that differ only in their values pass. Messages of Vez itself always pass.
+ * that differ only in their values pass. Messages of Vez itself always pass, and warnings about
+ * routine events never do.
  */
 final class DuplicateLogFilter extends TurboFilter {
 
@@ -32,6 +33,12 @@ final class DuplicateLogFilter extends TurboFilter {
 
   /** Matches values in messages that were formatted before they were passed to the logger. */
   private static final Pattern VALUES = Pattern.compile("[0-9]+");
+
+  /**
+   * JRaft warns of a first start, of the search for a follower's last entry, and of flow control.
+   */
+  private static final Pattern ROUTINE =
+      Pattern.compile("No data for snapshot reader|reject term_unmatched|log manager is busy");
 
   private final LongSupplier nanoTime;
   private final Map<String, Integer> counts = new HashMap<>();
@@ -56,6 +63,9 @@ final class DuplicateLogFilter extends TurboFilter {
       return FilterReply.NEUTRAL;
     }
     String prefix = format.substring(0, Math.min(PREFIX_CHARS, format.length()));
+    if (ROUTINE.matcher(prefix).find()) {
+      return FilterReply.DENY;
+    }
     String kind = logger.getName() + " " + VALUES.matcher(prefix).replaceAll("0");
     return count(kind) > ALLOWED ? FilterReply.DENY : FilterReply.NEUTRAL;
   }

@@ -33,7 +33,7 @@ final class SnapshotCopyIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /** At 1 MiB per second, the copy outlasts the 30 seconds after which a node misses a leader. */
-  private static final int MESSAGES = 40;
+  private static final int MESSAGES = 55;
 
   @ParameterizedTest
   @ValueSource(strings = {"jraft", "ratis"})
@@ -61,14 +61,29 @@ final class SnapshotCopyIT {
                   .matches("(?s).*\n +2 +copying .*Node 2 is copying a snapshot: .* s left.*"));
       joining.process().awaitPort(PATIENCE);
       assertThat(healthOf(joining)).isEqualTo(ServingStatus.NOT_SERVING);
+      checkThatAThirdNodeWaits(cluster.member(3), address);
       assertThat(
               Invocation.of("cluster", "status", "--addr", address, "--wait-in-sync", "180").code())
           .isZero();
       Conditions.await(() -> healthOf(joining) == ServingStatus.SERVING);
       assertThat(joining.process().output())
           .containsPattern("Node 2 is catching up with the leader, copying a snapshot: .* MB/s")
-          .doesNotContain("hears no leader");
+          .doesNotContain("hears no leader", "No data for snapshot reader", "term_unmatched");
+      assertThat(leader.process().output())
+          .contains("Completed: make node 2 a voter")
+          .doesNotContain("another membership change is in progress");
     }
+  }
+
+  private static void checkThatAThirdNodeWaits(ClusterMember third, String leader) {
+    third.start();
+    Conditions.await(
+        "node 3 to say why it waits",
+        PATIENCE,
+        () -> third.process().output().contains("Node 3 is waiting for the leader to add it"));
+    assertThat(third.process().output()).doesNotContain("hears no leader");
+    third.kill();
+    assertThat(Invocation.of("cluster", "remove", "3", "--addr", leader).code()).isZero();
   }
 
   private static ServingStatus healthOf(ClusterMember node) {

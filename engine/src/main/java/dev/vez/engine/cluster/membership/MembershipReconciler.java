@@ -61,6 +61,9 @@ public final class MembershipReconciler {
   /** Number of steps that have failed. */
   private final AtomicInteger failures = new AtomicInteger();
 
+  /** The result of the last step that took longer than {@link #STEP_MILLIS}. */
+  private volatile CompletableFuture<?> slowStep = CompletableFuture.completedFuture(null);
+
   /** Number of checks since which this node has had no leader, or was no member of the group. */
   private int outside;
 
@@ -187,11 +190,20 @@ public final class MembershipReconciler {
     long before = appliedIndex;
     appliedIndex = queueGroup.replica().appliedIndex();
     outside = hasPlace || copying > 0 || appliedIndex > before ? 0 : outside + 1;
-    if (outside > 0 && outside % OUTSIDE_CHECKS == 0) {
+    if (outside == 0 || outside % OUTSIDE_CHECKS != 0) {
+      return;
+    }
+    if (appliedIndex == 0) {
+      LOG.info(
+          "Node {} is waiting for the leader to add it. Nodes are added one at a time. If vez"
+              + " cluster status shows no node that is copying, check that the cluster has a leader"
+              + " that can reach this node's cluster.advertise_addr",
+          setup.nodeId());
+    } else {
       LOG.warn(
           "Node {} hears no leader of the cluster. Most other nodes are down or unreachable, or the"
-              + " cluster has not added this node yet, has removed it, or has another"
-              + " cluster.advertise_addr for it. To join again after a removal or at another"
+              + " cluster has removed this node, or has another cluster.advertise_addr for it."
+              + " To join again after a removal or at another"
               + " address, start the node with an empty data folder and cluster.peers",
           setup.nodeId());
     }
@@ -256,11 +268,14 @@ public final class MembershipReconciler {
         };
     return timers
         .within(STEP_MILLIS, result, NO_RESULT)
-        .thenApply(outcome -> report(step, outcome, states));
+        .thenApply(outcome -> report(step, outcome, result, states));
   }
 
   private boolean report(
-      ReplicaPlacement.Step step, ChangeResult result, Map<Long, NodeState> states) {
+      ReplicaPlacement.Step step,
+      ChangeResult result,
+      CompletionStage<ChangeResult> finalResult,
+      Map<Long, NodeState> states) {
     switch (result) {
       case ChangeResult.Done() -> LOG.info("Completed: {}", step);
       case ChangeResult.NotLeader() ->
@@ -268,11 +283,13 @@ public final class MembershipReconciler {
       case ChangeResult.Behind(var entries) ->
           LOG.debug("Postponed, because the node is {} entries behind: {}", entries, step);
       case ChangeResult.Failed(var why) -> {
-        if (states.values().stream().anyMatch(state -> state.snapshotCopy().isPresent())) {
-          // The members cannot change while a new node catches up.
-          LOG.debug("Postponed while a node copies a snapshot: {}: {}", step, why);
-        } else if (result.equals(NO_RESULT)) {
+        if (result.equals(NO_RESULT)) {
           LOG.info("Still in progress after {} ms: {}; see vez cluster status", STEP_MILLIS, step);
+          slowStep = finalResult.thenAccept(late -> reportLate(step, late)).toCompletableFuture();
+        } else if (!slowStep.isDone()
+            || states.values().stream().anyMatch(state -> state.snapshotCopy().isPresent())) {
+          // The members cannot change while a new node catches up.
+          LOG.debug("Postponed while a node catches up: {}: {}", step, why);
         } else {
           LOG.warn("Failed, will retry: {}: {}", step, why);
         }
@@ -280,5 +297,13 @@ public final class MembershipReconciler {
       }
     }
     return result instanceof ChangeResult.Done;
+  }
+
+  private static void reportLate(ReplicaPlacement.Step step, ChangeResult result) {
+    if (result instanceof ChangeResult.Failed(var why)) {
+      LOG.info("Not completed yet, will retry: {}: {}", step, why);
+    } else if (result instanceof ChangeResult.Done) {
+      LOG.info("Completed: {}", step);
+    }
   }
 }
