@@ -156,7 +156,7 @@ func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMe
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if err := p.awaitRoom(ctx, result.size+messageBytes, start); err != nil {
-		return nil, err
+		return nil, p.inCell(err)
 	}
 	if p.unanswered == 0 {
 		p.answeredAt = time.Now()

@@ -79,7 +79,7 @@ func TestNobodyWaitsForRoomInACellThatDoesNotAnswer(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	_, err := publisher.send(ctx, "q", nil, true)
-	if failure, ok := err.(*Error); !ok || !failure.Retryable() {
+	if failure, ok := err.(*Error); !ok || !failure.Retryable() || !strings.Contains(err.Error(), "Cell a: ") {
 		t.Errorf("Got %v", err)
 	}
 }

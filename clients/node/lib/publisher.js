@@ -261,7 +261,7 @@ class Publisher {
   #timeoutMs;
   #isIdempotent;
   #warn;
-  #cell; // Its name, if it has one.
+  #cell; // Its name, if the client has several.
   #outboxes = new Map();
   #pending = new Set();
   #isClosed = false;

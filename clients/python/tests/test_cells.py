@@ -147,6 +147,7 @@ def test_silent_cell_does_not_hold_up_other_tenants(broker, proxy, queue, monkey
         waiting = client.send(queue, bytes(20_000), tenant="in-b")
         error = client.send(queue, "x", tenant="in-b").exception(0)
         assert (error.is_retryable, "its buffer is full" in str(error)) == (True, True)
+        assert str(error).startswith("Cell b: ")
         client.consume(queue, lambda job: "done")
         name = client.publish(queue, "x", tenant="in-a", keep=60).name
         assert client.lookup(queue, name, tenant="in-a", wait=PATIENCE).result == "done"

@@ -155,7 +155,7 @@ class Publisher:
         with self.lock:
             if self._cell:
                 if may_block and not self._await_room():
-                    return [_stalled(queue) for _ in messages]
+                    return [_failed(queue, self.in_cell(_stalled())) for _ in messages]
                 may_block = False
                 if not self._unanswered:
                     self.answered_at = time.monotonic()
@@ -418,10 +418,14 @@ def _may_repeat(outgoing: _Outgoing, error: VezError) -> bool:
     return error.is_retryable
 
 
-def _stalled(queue: str) -> Outcome:
+def _failed(queue: str, error: VezError) -> Outcome:
     outcome = Outcome(queue)
-    outcome.set_exception(VezError("UNAVAILABLE", "not sent: the cell does not answer, and its buffer is full"))
+    outcome.set_exception(error)
     return outcome
+
+
+def _stalled() -> VezError:
+    return VezError("UNAVAILABLE", "not sent: the cell does not answer, and its buffer is full")
 
 
 def _too_large(size: int, size_max: int) -> VezError:

@@ -6,6 +6,7 @@
     </encoder>
   </appender>
   <logger name="dev.vez.engine.delivery.ClockJumpWarnings" level="INFO"/>
+  <logger name="dev.vez.engine.cluster.membership.MembershipReconciler" level="WARN"/>
   <root level="ERROR">
     <appender-ref ref="OUT"/>
   </root>

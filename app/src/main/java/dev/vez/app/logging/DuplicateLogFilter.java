@@ -34,11 +34,9 @@ final class DuplicateLogFilter extends TurboFilter {
   /** Matches values in messages that were formatted before they were passed to the logger. */
   private static final Pattern VALUES = Pattern.compile("[0-9]+");
 
-  /**
-   * JRaft warns of a first start, of the search for a follower's last entry, and of flow control.
-   */
+  /** JRaft warns of a first start, and of the search for a follower's last entry. */
   private static final Pattern ROUTINE =
-      Pattern.compile("No data for snapshot reader|reject term_unmatched|log manager is busy");
+      Pattern.compile("No data for snapshot reader|reject term_unmatched");
 
   private final LongSupplier nanoTime;
   private final Map<String, Integer> counts = new HashMap<>();

@@ -104,7 +104,9 @@ final class CellCommandsIT {
     Invocation consume = run("c=127.0.0.1:1;" + address, "consume empty --timeout 1s");
 
     assertThat(consume.code()).isOne();
-    assertThat(consume.err()).contains("127.0.0.1:1").doesNotContain("no message arrived");
+    assertThat(consume.err())
+        .contains("Error: cell c was skipped")
+        .doesNotContain("no message arrived");
     assertThat(run(address, "consume empty --timeout 1s").code()).isEqualTo(3);
   }
 

@@ -58,6 +58,14 @@ final class DuplicateLogFilterTest {
   }
 
   @Test
+  void shouldDropWarningsAboutRoutineEvents() {
+    library.warn("No data for snapshot reader {}.", "/data");
+    library.warn("No space left in {}.", "/data");
+
+    assertThat(texts()).containsExactly("No space left in /data.");
+  }
+
+  @Test
   void shouldBeginAnewAfterAMinute() {
     IntStream.range(0, 100).forEach(_ -> library.warn("the same"));
     now.addAndGet(DuplicateLogFilter.PERIOD_NANOS - 1);

@@ -145,11 +145,11 @@ final class CellProducer {
         long now = System.nanoTime();
         long patienceNanos = hasSiblings ? progressNanos + SILENCE_NANOS - now : Long.MAX_VALUE;
         if (patienceNanos <= 0) {
-          return rejected(queue, Failures.stalled(channel));
+          return rejected(queue, named(Failures.stalled(channel)));
         }
         long unused = room.awaitNanos(Math.min(deadlineNanos - now, patienceNanos));
         if (System.nanoTime() - deadlineNanos >= 0) {
-          return rejected(queue, Failures.tooLate(options.timeout(), lastFailure));
+          return rejected(queue, named(Failures.tooLate(options.timeout(), lastFailure)));
         }
       }
       if (closing) {
@@ -179,6 +179,10 @@ final class CellProducer {
   private CompletionStage<Published> rejected(String queue, RuntimeException failure) {
     warnings.publishFailed(queue, failure);
     return CompletableFuture.failedFuture(failure);
+  }
+
+  private VezException named(VezException failure) {
+    return hasSiblings ? Failures.inCell(cell, failure) : failure;
   }
 
   private boolean hasRoom(long bytes) {
@@ -383,7 +387,7 @@ final class CellProducer {
                     + failure.getMessage(),
                 failure)
             : failure;
-    VezException told = hasSiblings ? Failures.inCell(cell, cause) : cause;
+    VezException told = named(cause);
     warnings.publishFailed(message.queue(), told);
     answer(message, () -> message.answer().completeExceptionally(told));
   }

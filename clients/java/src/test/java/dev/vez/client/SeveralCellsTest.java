@@ -67,6 +67,7 @@ final class SeveralCellsTest {
       CompletionStage<Published> waiting = producer.send("q", Message.of("1").tenant("bob"));
 
       assertThatThrownBy(() -> producer.publish("q", Message.of("2").tenant("bob")))
+          .hasMessageStartingWith("Cell b: ")
           .hasMessageContaining("accepts nothing");
       assertThat(producer.publish("q", Message.of("3").tenant("ann")).id()).isEqualTo("id-of-3");
 

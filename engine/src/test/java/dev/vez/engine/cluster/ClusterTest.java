@@ -33,6 +33,9 @@ import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +87,25 @@ class ClusterTest {
         .extracting(ClusterStatus.Node::snapshotCopy)
         .containsExactly(Optional.empty(), Optional.empty(), Optional.of(copy));
     assertThat(cluster.engine(3).monitor().snapshotCopy()).contains(copy);
+  }
+
+  /** logback-test.xml sends the log to standard output. */
+  @Test
+  void shouldWarnIfAMemberHasNoLeaderUnlessItCopiesASnapshot() {
+    PrintStream out = System.out;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      cluster.logs.copying(3, new SnapshotCopy(100, 900, 50));
+      cluster.logs.lead(0);
+      cluster.scheduler.advanceMillis(35_000);
+    } finally {
+      System.setOut(out);
+    }
+
+    assertThat(log.toString(StandardCharsets.UTF_8))
+        .contains("WARN MembershipReconciler: Node 2 hears no leader")
+        .doesNotContain("Node 3");
   }
 
   @Test

@@ -81,7 +81,8 @@ public final class ConsumeCommand extends BrokerCommand {
       description =
           "End with exit code "
               + NOTHING_ARRIVED
-              + " if no message arrives for this long, such as 10s (default: never).")
+              + " if no message arrives for this long, such as 10s (default: never)."
+              + " If a cell was skipped or is down, fail with its error instead.")
   private @Nullable Duration timeout;
 
   @ArgGroup private Settlement settlement = new Settlement();

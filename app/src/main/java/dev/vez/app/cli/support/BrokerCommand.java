@@ -109,7 +109,8 @@ public abstract class BrokerCommand extends BaseCommand {
           sessions.add(connect(cell, client));
         } catch (CommandFailure failure) {
           note("Warning: continuing without cell " + cell + ": " + failure.getMessage());
-          unreachable.add(failure);
+          unreachable.add(
+              new CommandFailure("cell " + cell + " was skipped: " + failure.getMessage()));
         }
       }
       if (sessions.isEmpty()) {

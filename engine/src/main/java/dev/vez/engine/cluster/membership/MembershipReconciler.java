@@ -193,11 +193,12 @@ public final class MembershipReconciler {
     if (outside == 0 || outside % OUTSIDE_CHECKS != 0) {
       return;
     }
-    if (appliedIndex == 0) {
+    if (control.viewHere().lastIndex() == 0) {
       LOG.info(
           "Node {} is waiting for the leader to add it. Nodes are added one at a time. If vez"
               + " cluster status shows no node that is copying, check that the cluster has a leader"
-              + " that can reach this node's cluster.advertise_addr",
+              + " that can reach this node's cluster.advertise_addr. If it does not list this node,"
+              + " the node was removed: start it with an empty data folder",
           setup.nodeId());
     } else {
       LOG.warn(
@@ -301,7 +302,7 @@ public final class MembershipReconciler {
 
   private static void reportLate(ReplicaPlacement.Step step, ChangeResult result) {
     if (result instanceof ChangeResult.Failed(var why)) {
-      LOG.info("Not completed yet, will retry: {}: {}", step, why);
+      LOG.warn("Failed, will retry: {}: {}; see vez cluster status", step, why);
     } else if (result instanceof ChangeResult.Done) {
       LOG.info("Completed: {}", step);
     }
