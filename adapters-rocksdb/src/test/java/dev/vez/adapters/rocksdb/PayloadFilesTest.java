@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
@@ -115,6 +117,27 @@ final class PayloadFilesTest {
     }
   }
 
+  /**
+   * If workers keep up, each file of the other tables has only deletions, and overlaps no other.
+   */
+  @ParameterizedTest
+  @EnumSource(value = ColumnFamily.class, mode = EnumSource.Mode.EXCLUDE, names = "PAYLOADS")
+  @Timeout(60)
+  void shouldNotCollectFilesOfDeletionsInOtherTables(ColumnFamily table) throws Exception {
+    try (var memory = new SharedMemory(OPTIONS);
+        var database = Database.create(folder.resolve("db"), OPTIONS, memory)) {
+      ColumnFamilyHandle family = database.family(table);
+      for (int i = 0; i < 100; i++) {
+        database.db().put(family, key(i), new byte[1]);
+        database.db().delete(family, key(i));
+        flush(database);
+      }
+
+      assertThat(database.db().getColumnFamilyMetaData(family).fileCount())
+          .isLessThanOrEqualTo(table.filesToMerge());
+    }
+  }
+
   private void put(Database database, int from, int count) throws Exception {
     for (int i = from; i < from + count; i++) {
       put(database, i);
@@ -156,16 +179,18 @@ final class PayloadFilesTest {
   }
 
   private static void awaitCompactions(Database database) throws Exception {
-    while (isCompacting(database, database.family(ColumnFamily.PAYLOADS))) {
-      Thread.sleep(10);
+    for (ColumnFamilyHandle family : database.families()) {
+      while (isCompacting(database, family)) {
+        Thread.sleep(10);
+      }
     }
   }
 
-  private static boolean isCompacting(Database database, ColumnFamilyHandle payloads)
+  private static boolean isCompacting(Database database, ColumnFamilyHandle family)
       throws RocksDBException {
-    return database.db().getLongProperty(payloads, "rocksdb.mem-table-flush-pending") > 0
-        || database.db().getLongProperty(payloads, "rocksdb.num-running-flushes") > 0
-        || database.db().getLongProperty(payloads, "rocksdb.compaction-pending") > 0
-        || database.db().getLongProperty(payloads, "rocksdb.num-running-compactions") > 0;
+    return database.db().getLongProperty(family, "rocksdb.mem-table-flush-pending") > 0
+        || database.db().getLongProperty(family, "rocksdb.num-running-flushes") > 0
+        || database.db().getLongProperty(family, "rocksdb.compaction-pending") > 0
+        || database.db().getLongProperty(family, "rocksdb.num-running-compactions") > 0;
   }
 }

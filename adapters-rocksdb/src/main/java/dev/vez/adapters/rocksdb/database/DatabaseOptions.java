@@ -41,6 +41,13 @@ public final class DatabaseOptions {
   private static final long DELETION_SECONDS = 3_600;
 
   /**
+   * Maximum age of a file of payloads on the last level, in seconds. While a single queue is in use
+   * and its workers keep up, files with nothing but deletions are moved there, and no other
+   * compaction would ever remove them.
+   */
+  private static final long PAYLOAD_FILE_SECONDS = 7 * 24 * 3_600;
+
+  /**
    * Number of files on level 0 at which RocksDB slows down writes. Far above the number at which it
    * compacts them.
    */
@@ -138,13 +145,16 @@ public final class DatabaseOptions {
     // rewriting it, but only if all levels use the same compression.
     return table == ColumnFamily.PAYLOADS
         ? made.setCompressionType(CompressionType.LZ4_COMPRESSION)
+            .setPeriodicCompactionSeconds(PAYLOAD_FILE_SECONDS)
         // Most rows are deleted before they reach the third level, so compression pays only from
-        // there on.
+        // there on. The last level is always compressed, so that RocksDB cannot move a new file
+        // there: files with nothing but deletions would pile up, one for each flush.
         : made.setCompressionPerLevel(
-            List.of(
-                CompressionType.NO_COMPRESSION,
-                CompressionType.NO_COMPRESSION,
-                CompressionType.LZ4_COMPRESSION));
+                List.of(
+                    CompressionType.NO_COMPRESSION,
+                    CompressionType.NO_COMPRESSION,
+                    CompressionType.LZ4_COMPRESSION))
+            .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
   }
 
   /**
