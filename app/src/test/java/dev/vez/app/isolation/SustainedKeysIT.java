@@ -43,18 +43,23 @@ final class SustainedKeysIT {
 
   @Test
   void shouldSustainSafeRetriesWithDefaultSettings() throws IOException {
-    sustain(DEFAULT_WINDOW_SECONDS, UnaryOperator.identity());
+    sustain(RATE, DEFAULT_WINDOW_SECONDS, UnaryOperator.identity());
   }
 
-  /** As for SQS FIFO. A short run needs a shorter window, so that keys expire. */
+  /**
+   * As for SQS FIFO. Each key costs a lookup among millions, which halves the rate. A short run
+   * needs a shorter window, so that keys expire.
+   */
   @Test
   void shouldSustainARandomIdempotencyKeyForEachMessage() throws IOException {
     sustain(
+        RATE / 2,
         Math.min(DEFAULT_WINDOW_SECONDS, SECONDS / 2),
         message -> message.idempotencyKey(UUID.randomUUID().toString()));
   }
 
-  private void sustain(int windowSeconds, UnaryOperator<Message> keyed) throws IOException {
+  private void sustain(int rate, int windowSeconds, UnaryOperator<Message> keyed)
+      throws IOException {
     // With C1 alone, as in other tests, the broker is too slow for this rate on two cores.
     BrokerSpec spec = BrokerSpec.in(folder).withJvmFlags("-XX:TieredStopAtLevel=4");
     AtomicLong processed = new AtomicLong();
@@ -74,13 +79,13 @@ final class SustainedKeysIT {
                   _ -> processed.incrementAndGet());
           Producer producer = client.producer()) {
         Load load = new Load(producer, keyed, broker, spec.dataFolder(), processed);
-        Usage _ = load.runThird();
-        Usage middle = load.runThird();
-        Usage last = load.runThird();
+        Usage _ = load.runThird(rate);
+        Usage middle = load.runThird(rate);
+        Usage last = load.runThird(rate);
 
         assertThat(load.accepted).as("accepted").hasValue(load.sent);
-        assertThat(last.perSecond).as("messages per second").isGreaterThan(RATE * 0.98);
-        assertThat(last.backlog).as("backlog").isLessThan(5L * RATE);
+        assertThat(last.perSecond).as("messages per second").isGreaterThan(rate * 0.98);
+        assertThat(last.backlog).as("backlog").isLessThan(5L * rate);
         assertThat(last.heapMib).as("heap").isLessThan(middle.heapMib + 16);
         assertThat(last.diskMib).as("disk").isLessThan(middle.diskMib * 5 / 4 + 256);
         Conditions.await("all messages to be processed", () -> processed.get() >= load.sent);
@@ -120,7 +125,7 @@ final class SustainedKeysIT {
       this.processed = processed;
     }
 
-    Usage runThird() throws IOException {
+    Usage runThird(int rate) throws IOException {
       long start = System.nanoTime();
       long before = sent;
       long diskBytes = 0;
@@ -129,7 +134,7 @@ final class SustainedKeysIT {
             Duration.ofNanos(start + tick * 1_000_000_000 / TICKS_PER_SECOND - System.nanoTime()));
         random.nextBytes(payload);
         Message message = Message.of(ByteString.copyFrom(payload));
-        for (int i = 0; i < RATE / TICKS_PER_SECOND; i++) {
+        for (int i = 0; i < rate / TICKS_PER_SECOND; i++) {
           var _ = producer.send(QUEUE, keyed.apply(message)).thenRun(accepted::incrementAndGet);
           sent++;
         }

@@ -36,7 +36,7 @@ final class IdempotencyKeys {
   /** Pages of retry keys expire in steps, so that not every entry has to search the store. */
   private static final long PAGE_STEP_MICROS = 10_000;
 
-  /** A key that the current entry has used, or removed if the record is null. */
+  /** A key that the current entry has read or changed. The record is null if there is none. */
   private record Touched(@Nullable IdempotencyKeyRecord record) {}
 
   private record KeyOf(QueueId queue, String key) {}
@@ -277,12 +277,16 @@ final class IdempotencyKeys {
     touched.clear();
   }
 
-  /** Returns the record of a key, also if it is no longer valid; null if there is none. */
+  /**
+   * Returns the record of a key, also if it is no longer valid; null if there is none. Reads each
+   * key once per entry.
+   */
   @Nullable IdempotencyKeyRecord find(MessageQueue queue, String key) {
-    Touched known = touched.get(new KeyOf(queue.id, key));
-    return known == null
-        ? group.reader.readIdempotencyKey(queue.id, key).orElse(null)
-        : known.record();
+    return touched
+        .computeIfAbsent(
+            new KeyOf(queue.id, key),
+            _ -> new Touched(group.reader.readIdempotencyKey(queue.id, key).orElse(null)))
+        .record();
   }
 
   private void touch(MessageQueue queue) {
