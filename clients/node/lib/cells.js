@@ -84,7 +84,12 @@ class Cells {
     const names = [...addresses.keys()];
     this.all = names.map((name) => {
       const warnOfCell = (text) => warn(`Cell ${name}: ${text}`);
-      const parts = connect(addresses.get(name), apiKeyOf(apiKey, name, names), warnOfCell, names.length > 1 ? name : '');
+      const parts = connect(
+        addresses.get(name),
+        apiKeyOf(apiKey, name, names),
+        warnOfCell,
+        names.length > 1 ? name : '',
+      );
       return {
         name,
         warn: warnOfCell,
