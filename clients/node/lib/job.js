@@ -212,6 +212,7 @@ const jobOf = (delivery, controller, effects) => {
   const tenant = delivery.message.tenant || metadata.tenant;
   const add = (queue, message, batch) => effects.add(queue, validate.within(tenant, message, batch));
 
+  // This is job.then.
   const next = (queue, value, options = {}, ...rest) => {
     if (typeof queue === 'function') {
       if (typeof value !== 'function') {

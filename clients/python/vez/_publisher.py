@@ -155,7 +155,7 @@ class Publisher:
         with self.lock:
             if self._cell:
                 if may_block and not self._await_room():
-                    return [_failed(queue, self.in_cell(_stalled())) for _ in messages]
+                    return [self._stalled(queue) for _ in messages]
                 may_block = False
                 if not self._unanswered:
                     self.answered_at = time.monotonic()
@@ -235,6 +235,12 @@ class Publisher:
         if not self._cell:
             return error
         return VezError(error.code, f"Cell {self._cell}: {error}", error.reason, error.retry_after)
+
+    def _stalled(self, queue: str) -> Outcome:
+        outcome = Outcome(queue)
+        error = VezError("UNAVAILABLE", "not sent: the cell does not answer, and its buffer is full")
+        outcome.set_exception(self.in_cell(error))
+        return outcome
 
     def _start(self, name: str, work: Callable[[], None]) -> None:
         def run() -> None:
@@ -416,16 +422,6 @@ def _may_repeat(outgoing: _Outgoing, error: VezError) -> bool:
         outgoing.is_unknown = True
         return bool(outgoing.first or outgoing.message.idempotency_key)
     return error.is_retryable
-
-
-def _failed(queue: str, error: VezError) -> Outcome:
-    outcome = Outcome(queue)
-    outcome.set_exception(error)
-    return outcome
-
-
-def _stalled() -> VezError:
-    return VezError("UNAVAILABLE", "not sent: the cell does not answer, and its buffer is full")
 
 
 def _too_large(size: int, size_max: int) -> VezError:

@@ -34,7 +34,7 @@ final class DuplicateLogFilter extends TurboFilter {
   /** Matches values in messages that were formatted before they were passed to the logger. */
   private static final Pattern VALUES = Pattern.compile("[0-9]+");
 
-  /** JRaft warns of a first start, and of the search for a follower's last entry. */
+  /** JRaft warns if a new node has no snapshot, and while a leader probes a follower's log. */
   private static final Pattern ROUTINE =
       Pattern.compile("No data for snapshot reader|reject term_unmatched");
 

@@ -32,7 +32,7 @@ final class SnapshotCopyIT {
   private static final int MIB = 1 << 20;
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** At 1 MiB per second, the copy outlasts the 30 seconds after which a node misses a leader. */
+  /** At 1 MiB per second, the copy outlasts a third node's start and its 30 seconds of waiting. */
   private static final int MESSAGES = 70;
 
   @ParameterizedTest

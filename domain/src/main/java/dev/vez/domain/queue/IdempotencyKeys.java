@@ -36,7 +36,7 @@ final class IdempotencyKeys {
   /** Pages of retry keys expire in steps, so that not every entry has to search the store. */
   private static final long PAGE_STEP_MICROS = 10_000;
 
-  /** A key that the current entry has read or changed. The record is null if there is none. */
+  /** A key that the current entry has read or changed. Null means absent or removed. */
   private record Touched(@Nullable IdempotencyKeyRecord record) {}
 
   private record KeyOf(QueueId queue, String key) {}

@@ -61,7 +61,7 @@ public final class MembershipReconciler {
   /** Number of steps that have failed. */
   private final AtomicInteger failures = new AtomicInteger();
 
-  /** The result of the last step that took longer than {@link #STEP_MILLIS}. */
+  /** Completes when the last step that exceeded {@link #STEP_MILLIS} has ended. */
   private volatile CompletableFuture<?> slowStep = CompletableFuture.completedFuture(null);
 
   /** Number of checks since which this node has had no leader, or was no member of the group. */
@@ -204,8 +204,8 @@ public final class MembershipReconciler {
       LOG.warn(
           "Node {} hears no leader of the cluster. Most other nodes are down or unreachable, or the"
               + " cluster has removed this node, or has another cluster.advertise_addr for it."
-              + " To join again after a removal or at another"
-              + " address, start the node with an empty data folder and cluster.peers",
+              + " To join again after a removal or at another address, start the node with an"
+              + " empty data folder and cluster.peers",
           setup.nodeId());
     }
   }
