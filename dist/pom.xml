@@ -99,7 +99,6 @@
                     <exclude>examples/*/package-lock.json</exclude>
                     <exclude>examples/sqs/opentofu/.terraform*/**</exclude>
                     <exclude>examples/sqs/opentofu/*.tfstate*</exclude>
-                    <exclude>clients/go/go.sum</exclude>
                     <exclude>clients/node/package-lock.json</exclude>
                     <exclude>clients/python/build/**</exclude>
                     <exclude>**/*.egg-info/**</exclude>

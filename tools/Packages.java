@@ -104,13 +104,12 @@ record Packages(Path root, Path target, String version, String time) {
       }
     }
     execute(
-        "/usr/bin/python3",
+        "python3",
         "-m",
         "pip",
         "wheel",
         "--quiet",
         "--no-deps",
-        "--no-build-isolation",
         "--wheel-dir=" + target,
         copy.toString());
   }

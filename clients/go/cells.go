@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"math/rand/v2"
 	"net/url"
 	"regexp"
 	"strings"
@@ -189,7 +190,7 @@ func (c *cells) divide(concurrency int) ([]int, error) {
 		return nil, invalid("concurrency: expected at least %d, one for each cell, but got %d. Raise it, or choose cells "+
 			"with consume:NAME in the address", count, concurrency)
 	}
-	offset := newRandom().Intn(count) // So that many workers spread their remainders evenly.
+	offset := rand.IntN(count) // So that many workers spread their remainders evenly.
 	parts := make([]int, count)
 	for i := range parts {
 		parts[i] = (concurrency + (i+offset)%count) / count

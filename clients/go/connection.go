@@ -5,7 +5,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"math"
-	"math/rand"
+	"math/rand/v2"
 	"net"
 	"net/url"
 	"os"
@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	protobuf "google.golang.org/protobuf/proto"
@@ -55,21 +56,7 @@ func (d *delays) next() time.Duration {
 	}
 	d.hasPeaked = before < lastDelay && d.last == lastDelay
 	d.failedAt = now
-	return d.last/2 + time.Duration(rand.Int63n(int64(d.last/2)))
-}
-
-func min(a, b time.Duration) time.Duration {
-	if a < b {
-		return a
-	}
-	return b
-}
-
-func max(a, b time.Duration) time.Duration {
-	if a > b {
-		return a
-	}
-	return b
+	return d.last/2 + rand.N(d.last/2)
 }
 
 // stream is a call with any number of requests and responses.
@@ -126,7 +113,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 		return nil, err
 	}
 	// So that clients with the same addresses use all nodes.
-	newRandom().Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
+	rand.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
 	options := []grpc.DialOption{
 		// The broker has a limit. That of gRPC, 4 MiB, may be lower.
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
@@ -151,7 +138,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	case config != nil:
 		return nil, fmt.Errorf("expected an address that begins with https:// for TLS, but got %s", addresses)
 	default:
-		options = append(options, grpc.WithInsecure())
+		options = append(options, grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if apiKey != "" && !areLoopback(targets) {
 			logger.Warn(fmt.Sprintf("The API key is sent in clear text to %s. Use https:// to protect it", addresses))
 		}
@@ -164,11 +151,6 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 		targets:     targets,
 		connections: map[string]*grpc.ClientConn{},
 	}, nil
-}
-
-// newRandom returns a generator that differs between processes, which the global one does only since Go 1.20.
-func newRandom() *rand.Rand {
-	return rand.New(rand.NewSource(time.Now().UnixNano()))
 }
 
 // areLoopback returns whether all targets are this machine, as far as can be told without DNS.
@@ -274,7 +256,7 @@ func (n *nodes) current() (target string, connection *grpc.ClientConn, err error
 		return target, nil, ErrClosed
 	}
 	if n.connections[target] == nil {
-		if connection, err = grpc.Dial("dns:///"+target, n.options...); err != nil {
+		if connection, err = grpc.NewClient("dns:///"+target, n.options...); err != nil {
 			return target, nil, err
 		}
 		n.connections[target] = connection

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -33,7 +34,7 @@ func TestFragment(t *testing.T) {
 }
 `
 
-// TestSamplesOfTheReadme builds and runs the program, and then its tests.
+// TestSamplesOfTheReadme installs the client in a new module, and runs the program and its tests there.
 func TestSamplesOfTheReadme(t *testing.T) {
 	readme, err := os.ReadFile("README.md")
 	must(t, err)
@@ -41,7 +42,12 @@ func TestSamplesOfTheReadme(t *testing.T) {
 	if len(samples) != 3 {
 		t.Fatalf("Expected a program, its tests and a fragment, but got %d samples", len(samples))
 	}
-	folder := t.TempDir()
+	// The README expects a clone of Vez next to the project.
+	folder := filepath.Join(t.TempDir(), "reports")
+	clone, err := filepath.Abs("../..")
+	must(t, err)
+	must(t, os.Mkdir(folder, 0o700))
+	must(t, os.Symlink(clone, filepath.Join(folder, "../vez")))
 	fragment := regexp.MustCompile(`(?m)^client\..*\)`).ReplaceAllString(samples[2][1], "succeeds($0)")
 	for name, source := range map[string]string{
 		"main.go":          samples[0][1],
@@ -50,11 +56,12 @@ func TestSamplesOfTheReadme(t *testing.T) {
 	} {
 		must(t, os.WriteFile(filepath.Join(folder, name), []byte(source), 0o600))
 	}
-	for _, arguments := range [][]string{{"build", "-race", "-o", "example"}, {"test", "-race"}} {
-		command := exec.Command("go", arguments...)
+	install := regexp.MustCompile(`(?m)^    go mod .*`).FindAllString(string(readme), -1)
+	for _, line := range slices.Concat([]string{"go mod init reports"}, install, []string{"go build -o example", "go test"}) {
+		command := exec.Command("go", strings.Fields(line)[1:]...)
 		command.Dir = folder
 		if output, err := command.CombinedOutput(); err != nil {
-			t.Fatalf("go %s: %v: %s", arguments[0], err, output)
+			t.Fatalf("%s: %v: %s", line, err, output)
 		}
 	}
 

@@ -1,5 +1,5 @@
 module example.com/webhooks
 
-go 1.19
+go 1.22
 
 replace example.com/vez => ../../clients/go

@@ -37,7 +37,7 @@ def follow(page, start, folder):
     """Returns the output of each command, by its first use.
 
     A block that begins with a file name is saved. An indented block has commands, and a block of text has lines that
-    the worker prints. Shell blocks install Vez and start the broker, which the fixtures have done.
+    the worker prints. Shell blocks install Vez and start the broker, which `check` and the fixtures have done.
     """
     programs, worker = {}, None
     for language, content, commands in BLOCK.findall((ROOT / page).read_text()):

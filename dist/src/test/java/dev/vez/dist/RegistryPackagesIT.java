@@ -1,7 +1,6 @@
 package dev.vez.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -60,14 +59,13 @@ class RegistryPackagesIT {
 
   @Test
   void shouldPackThePythonClient() {
-    assumeTrue(
-        Files.exists(Path.of("/usr/lib/python3/dist-packages/grpc")), "requires python3-grpcio");
-    ProcessBuilder python =
-        new ProcessBuilder("/usr/bin/python3", "-c", "import vez; print(vez.Client)");
-    // Python can import from a wheel.
+    Host.run(new ProcessBuilder("python3", "-m", "venv", folder.toString()));
     Path wheel = Artifacts.file("vez_client-" + RELEASE + "-py3-none-any.whl");
-    python.environment().put("PYTHONPATH", wheel.toString());
-    assertThat(Host.run(python)).contains("vez._client.Client");
+    Host.run(new ProcessBuilder(folder + "/bin/pip", "install", "--no-compile", wheel.toString()));
+    assertThat(
+            Host.run(
+                new ProcessBuilder(folder + "/bin/python", "-c", "import vez; print(vez.Client)")))
+        .contains("vez._client.Client");
   }
 
   @Test

@@ -2,15 +2,17 @@ package dev.vez.app.clients;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.vez.app.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /** The languages for which there is a client, and how to start the driver of each. */
 enum Language {
-  JAVA("a JDK", Path.of(System.getProperty("java.home"))) {
+  JAVA("a JDK", () -> true) {
     @Override
     List<String> prepare(Path folder) {
       return List.of(
@@ -25,38 +27,41 @@ enum Language {
           JavaDriver.class.getName());
     }
   },
-  PYTHON("python3-grpcio", Path.of("/usr/lib/python3/dist-packages/grpc")) {
+  PYTHON("python3 with grpcio", () -> Programs.hasPythonModule("grpc")) {
     @Override
     List<String> prepare(Path folder) {
-      return List.of("/usr/bin/python3", CLIENTS.resolve("conformance/driver.py").toString());
+      return List.of("python3", CLIENTS.resolve("conformance/driver.py").toString());
     }
   },
-  NODE("'npm install' in clients/node", Path.of("..", "clients", "node", "node_modules")) {
+  NODE(
+      "'npm install' in clients/node",
+      () -> Files.exists(Path.of("../clients/node/node_modules"))) {
     @Override
     List<String> prepare(Path folder) {
       return List.of("node", CLIENTS.resolve("conformance/driver.mjs").toString());
     }
   },
-  GO("golang-google-grpc-dev", Path.of("/usr/share/gocode/src/google.golang.org/grpc")) {
+  GO("go", () -> Programs.isInstalled("go")) {
     @Override
     List<String> prepare(Path folder) throws IOException, InterruptedException {
-      Path packages = Files.createDirectories(folder.resolve("src/example.com"));
-      Path client = packages.resolve("vez");
-      Path program = packages.resolve("driver");
-      Files.createSymbolicLink(client, CLIENTS.resolve("go"));
-      Files.createSymbolicLink(program, CLIENTS.resolve("conformance/driver"));
-      String driver = folder.resolve("driver").toString();
-      ProcessBuilder build =
+      String driver = folder.resolve("driver").toAbsolutePath().toString();
+      // Built within the client's module, whose go.mod names the oldest supported gRPC.
+      Process build =
           new ProcessBuilder(
-                  "go", "build", "-trimpath", "-ldflags=-s -w", "-o", driver, "example.com/driver")
-              .inheritIO();
-      build.environment().put("GO111MODULE", "off"); // Debian's libraries instead of modules.
-      build.environment().put("GOPATH", folder + ":/usr/share/gocode");
-      if (build.start().waitFor() != 0) {
-        throw new AssertionError("The Go client cannot be built");
+                  "go",
+                  "build",
+                  "-trimpath",
+                  "-ldflags=-s -w",
+                  "-o",
+                  driver,
+                  "../conformance/driver/main.go")
+              .directory(CLIENTS.resolve("go").toFile())
+              .redirectErrorStream(true)
+              .start();
+      List<String> output = build.inputReader().lines().toList();
+      if (build.waitFor() != 0) {
+        throw new AssertionError("Cannot build the Go driver: " + String.join("\n", output));
       }
-      Files.delete(client); // JUnit warns about links when it deletes the folder.
-      Files.delete(program);
       return List.of(driver);
     }
   };
@@ -64,21 +69,21 @@ enum Language {
   /** The folder with the clients and their drivers. */
   static final Path CLIENTS = Path.of("..", "clients").toAbsolutePath().normalize();
 
-  /** What a machine without the language lacks, such as the name of a Debian package. */
+  /** What a machine without the language lacks. */
   private final String requirement;
 
-  private final Path installed;
+  private final BooleanSupplier isInstalled;
 
-  Language(String requirement, Path installed) {
+  Language(String requirement, BooleanSupplier isInstalled) {
     this.requirement = requirement;
-    this.installed = installed;
+    this.isInstalled = isInstalled;
   }
 
   /** Whether the language is installed, and listed in the property vez.languages if that is set. */
   boolean isAvailable() {
     String name = name().toLowerCase(Locale.ROOT);
-    return Files.exists(installed)
-        && List.of(System.getProperty("vez.languages", name).split(",", -1)).contains(name);
+    return List.of(System.getProperty("vez.languages", name).split(",", -1)).contains(name)
+        && isInstalled.getAsBoolean();
   }
 
   /** Skips the test if the language is not available. */

@@ -1,7 +1,6 @@
 package dev.vez.app.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.examples.WebStub.Request;
@@ -59,7 +58,7 @@ final class ExamplesIT {
 
   private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath().normalize();
   private static final Path CLIENTS = EXAMPLES.resolveSibling("clients");
-  private static final String PYTHON = "/usr/bin/python3";
+  private static final String PYTHON = "python3";
   private static final String PROTOS =
       Path.of("..", "protos", "src", "main", "protobuf").toAbsolutePath().normalize().toString();
   private static final String API_KEY = "a-bootstrap-key-of-more-than-32-characters";
@@ -115,12 +114,11 @@ final class ExamplesIT {
 
   @Test
   void shouldDeliverWebhooksWhileTheServerOfOneTenantHangs() throws Exception {
-    assumeTrue(
-        Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
-        "requires golang-google-grpc-dev");
-    copy(EXAMPLES.resolve("webhooks"), folder.resolve("src/example.com/webhooks"));
-    copy(CLIENTS.resolve("go"), folder.resolve("src/example.com/vez"));
-    run("go", "build", "-trimpath", "-o", "webhooks", "example.com/webhooks");
+    Programs.assumeInstalled("go");
+    copy(EXAMPLES.resolve("webhooks"), folder.resolve("examples/webhooks"));
+    copy(CLIENTS.resolve("go"), folder.resolve("clients/go"));
+    run("go", "-C", "examples/webhooks", "mod", "tidy");
+    run("go", "-C", "examples/webhooks", "build", "-trimpath", "-o", folder + "/webhooks");
     Process worker = startWorker("webhooks", folder + "/webhooks");
 
     for (int i = 0; i < 5; i++) {
@@ -168,9 +166,7 @@ final class ExamplesIT {
 
   @Test
   void shouldChargeTheEstimatedTokensAndThenTheUsedOnes() throws Exception {
-    assumeTrue(
-        Files.exists(Path.of("/usr/lib/python3/dist-packages/aiohttp")),
-        "requires python3-aiohttp");
+    Programs.assumePythonModules("grpc", "aiohttp");
     Process worker = startWorker("summaries", PYTHON, EXAMPLES + "/llm/worker.py");
     // The estimate is a minute of the budget, so only a report of the worker can end the debt soon.
     run(PYTHON, EXAMPLES + "/llm/publish.py", "acme", write("text", "word".repeat(200_000)) + "");
@@ -384,11 +380,7 @@ final class ExamplesIT {
                 "PYTHONPATH",
                 CLIENTS.resolve("python").toString(),
                 "PYTHONDONTWRITEBYTECODE",
-                "1",
-                "GO111MODULE",
-                "off",
-                "GOPATH",
-                folder + ":/usr/share/gocode"));
+                "1"));
     builder.environment().putAll(Map.of("LLM_URL", web.url(), "LLM_MODEL", "stub"));
     return builder.start();
   }

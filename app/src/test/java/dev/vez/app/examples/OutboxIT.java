@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vez.app.harness.NewQueue;
+import dev.vez.app.harness.Programs;
 import dev.vez.app.harness.TestClient;
 import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
@@ -41,7 +42,6 @@ final class OutboxIT {
 
   private static final Path EXAMPLE = Path.of("..", "examples", "outbox").toAbsolutePath();
   private static final Path CLIENT = Path.of("..", "clients", "python").toAbsolutePath();
-  private static final Path DEBIAN = Path.of("/usr/lib/python3/dist-packages");
   private static final int TRANSACTIONS = 3_000;
 
   /** A relay is killed after so many messages on average. */
@@ -57,8 +57,7 @@ final class OutboxIT {
 
   @BeforeEach
   void startDatabase() throws IOException {
-    assumeTrue(Files.exists(DEBIAN.resolve("psycopg")), "requires python3-psycopg");
-    assumeTrue(Files.exists(DEBIAN.resolve("grpc")), "requires python3-grpcio");
+    Programs.assumePythonModules("grpc", "psycopg");
     Path versions = Path.of("/usr/lib/postgresql");
     assumeTrue(Files.exists(versions), "requires postgresql");
     try (Stream<Path> found = Files.list(versions)) {
@@ -148,8 +147,7 @@ final class OutboxIT {
   }
 
   private Process startRelay(VezServer broker) {
-    ProcessBuilder relay =
-        new ProcessBuilder("/usr/bin/python3", EXAMPLE.resolve("relay.py").toString());
+    ProcessBuilder relay = new ProcessBuilder("python3", EXAMPLE.resolve("relay.py").toString());
     relay
         .environment()
         .putAll(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** Builds the command line of a broker process, and runs small tools. */
@@ -24,6 +25,8 @@ public final class Programs {
 
   /** A smaller archive is from a process that failed to start. It has almost no classes. */
   private static final long ARCHIVE_BYTES_MIN = 10_000_000;
+
+  private static final Map<String, Boolean> PYTHON_MODULES = new ConcurrentHashMap<>();
 
   private Programs() {}
 
@@ -46,6 +49,31 @@ public final class Programs {
    */
   public static void assumeInstalled(String program) {
     assumeTrue(isInstalled(program), "requires " + program);
+  }
+
+  /** Whether the {@code python3} on the {@code PATH} can import this top-level module. */
+  public static boolean hasPythonModule(String module) {
+    return PYTHON_MODULES.computeIfAbsent(module, Programs::findPythonModule);
+  }
+
+  private static boolean findPythonModule(String module) {
+    String check =
+        "import importlib.util, sys; sys.exit(not importlib.util.find_spec(sys.argv[1]))";
+    try {
+      return new ProcessBuilder("python3", "-c", check, module).start().onExit().join().exitValue()
+          == 0;
+    } catch (IOException notInstalled) {
+      return false;
+    }
+  }
+
+  /**
+   * Skips the current test unless {@code python3} has these modules. This fails {@code .ci/run}.
+   */
+  public static void assumePythonModules(String... modules) {
+    for (String module : modules) {
+      assumeTrue(hasPythonModule(module), "requires python3 with " + module);
+    }
   }
 
   /**

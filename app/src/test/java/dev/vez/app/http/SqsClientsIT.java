@@ -188,8 +188,8 @@ final class SqsClientsIT {
 
   private static String python(String library, boolean isRecent) {
     if (isRecent) {
-      Programs.assumeInstalled("celery");
-      return Programs.find("celery").orElseThrow().resolveSibling("python3").toString();
+      Programs.assumePythonModules(library);
+      return "python3";
     }
     assumeTrue(
         Files.exists(Path.of("/usr/lib/python3/dist-packages", library)),

@@ -38,12 +38,9 @@ final class QuietTenants implements Workload {
   private static final long WINDOW_MILLIS = 1_500;
   private static final int ROUNDS = 3;
 
-  /** Builds the Go worker in the folder $0. GOPATH mode needs no module proxy. */
+  /** Builds the Go worker into the folder $0, within the module of the client. */
   private static final String BUILD_GO =
-      """
-      mkdir -p "$0/src/example.com" && cp -r ../../clients/go "$0/src/example.com/vez" &&
-      GO111MODULE=off GOPATH="$0:/usr/share/gocode" go build -trimpath -o "$0/quiet" quiet.go
-      """;
+      "go -C ../../clients/go build -trimpath -o \"$0/quiet\" \"$PWD/quiet.go\"";
 
   @Override
   public String group() {

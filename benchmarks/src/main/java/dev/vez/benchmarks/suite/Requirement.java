@@ -26,24 +26,15 @@ record Requirement(String description, List<String> check) {
 
   static final Requirement PYTHON =
       of(
-          "python3 with gRPC (Debian: python3-grpcio python3-protobuf; conda-forge: grpcio protobuf)",
+          "python3, and: pip install grpcio protobuf",
           "python3",
           "-c",
           "import grpc, google.protobuf");
 
   static final Requirement CELERY =
-      of(
-          "python3 with Celery (Debian: python3-celery python3-redis; conda-forge: celery redis-py)",
-          "python3",
-          "-c",
-          "import celery, redis");
+      of("python3, and: pip install celery redis", "python3", "-c", "import celery, redis");
 
-  static final Requirement GO =
-      of(
-          "go with gRPC (Debian: golang-go golang-google-grpc-dev)",
-          "sh",
-          "-c",
-          "go version && test -d /usr/share/gocode/src/google.golang.org/grpc");
+  static final Requirement GO = of("Go 1.22 or later", "go", "version");
 
   static final Requirement REDIS =
       of("redis-server (Debian or conda-forge)", "redis-server", "--version");
