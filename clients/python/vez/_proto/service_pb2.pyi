@@ -115,8 +115,9 @@ class CloseBatchResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class Delivery(_message.Message):
-    __slots__ = ["batch", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "message", "name", "progress", "timed", "timeout_ms"]
+    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "message", "name", "progress", "timed", "timeout_ms", "visibility_timeout_ms"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
     FIRST_DELIVERY_MS_FIELD_NUMBER: _ClassVar[int]
@@ -129,7 +130,9 @@ class Delivery(_message.Message):
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
     TIMED_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    VISIBILITY_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     batch: BatchRef
+    client_deadline_ms: int
     counts: BatchCounts
     deadline_ms: int
     first_delivery_ms: int
@@ -142,7 +145,8 @@ class Delivery(_message.Message):
     progress: bytes
     timed: bool
     timeout_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., first_delivery_ms: _Optional[int] = ..., name: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
+    visibility_timeout_ms: int
+    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., first_delivery_ms: _Optional[int] = ..., name: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
 
 class Done(_message.Message):
     __slots__ = ["lease_id", "publish", "result", "used", "worked_ms"]
@@ -353,14 +357,16 @@ class PublishResult(_message.Message):
     def __init__(self, message_id: _Optional[str] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., duplicate: bool = ...) -> None: ...
 
 class ReceiveRequest(_message.Message):
-    __slots__ = ["max_messages", "queue", "wait_ms"]
+    __slots__ = ["client_time_ms", "max_messages", "queue", "wait_ms"]
+    CLIENT_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     MAX_MESSAGES_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
+    client_time_ms: int
     max_messages: int
     queue: str
     wait_ms: int
-    def __init__(self, queue: _Optional[str] = ..., max_messages: _Optional[int] = ..., wait_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., max_messages: _Optional[int] = ..., wait_ms: _Optional[int] = ..., client_time_ms: _Optional[int] = ...) -> None: ...
 
 class ReceiveResponse(_message.Message):
     __slots__ = ["deliveries"]
@@ -461,16 +467,18 @@ class SubscribeOpen(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., worker: _Optional[_Union[WorkerInfo, _Mapping]] = ...) -> None: ...
 
 class SubscribeRequest(_message.Message):
-    __slots__ = ["credit", "open", "settle", "started"]
+    __slots__ = ["client_time_ms", "credit", "open", "settle", "started"]
+    CLIENT_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     OPEN_FIELD_NUMBER: _ClassVar[int]
     SETTLE_FIELD_NUMBER: _ClassVar[int]
     STARTED_FIELD_NUMBER: _ClassVar[int]
+    client_time_ms: int
     credit: int
     open: SubscribeOpen
     settle: SettleRequest
     started: bytes
-    def __init__(self, open: _Optional[_Union[SubscribeOpen, _Mapping]] = ..., credit: _Optional[int] = ..., settle: _Optional[_Union[SettleRequest, _Mapping]] = ..., started: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, open: _Optional[_Union[SubscribeOpen, _Mapping]] = ..., credit: _Optional[int] = ..., settle: _Optional[_Union[SettleRequest, _Mapping]] = ..., started: _Optional[bytes] = ..., client_time_ms: _Optional[int] = ...) -> None: ...
 
 class SubscribeResponse(_message.Message):
     __slots__ = ["deliveries", "settled"]

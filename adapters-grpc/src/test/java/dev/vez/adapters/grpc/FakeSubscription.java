@@ -29,6 +29,7 @@ public final class FakeSubscription implements Subscription {
   public final SubscribeRequest request;
   public final DeliverySink sink;
   final BlockingQueue<Asked> settled = new LinkedBlockingQueue<>();
+  public final BlockingQueue<LeaseId> dropped = new LinkedBlockingQueue<>();
   private final AtomicLong granted = new AtomicLong();
   public final AtomicInteger ready = new AtomicInteger();
   private final List<LeaseId> sent = new ArrayList<>();
@@ -57,6 +58,11 @@ public final class FakeSubscription implements Subscription {
   @Override
   public void grant(long messages) {
     granted.addAndGet(messages);
+  }
+
+  @Override
+  public void dropped(LeaseId lease) {
+    dropped.add(lease);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.domain.message.Bytes;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
 import dev.vez.ports.result.Result;
@@ -50,6 +51,7 @@ class ReceiveTest {
             .setQueue("orders")
             .setMaxMessages(3)
             .setWaitMs(waitMillis)
+            .setClientTimeMs(1_000_000)
             .build());
   }
 
@@ -70,6 +72,20 @@ class ReceiveTest {
     assertThat(subscription.started).isEqualTo(Deliveries.lease(2));
     Eventually.until("the subscription is closed", () -> subscription.timesClosed() == 1);
     assertThat(subscription.timesDisconnected()).isZero();
+  }
+
+  @Test
+  void shouldKeepWaitingInsteadOfReturningAnExpiredLease() throws Exception {
+    Future<ReceiveResponse> response = receive(20_000);
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+
+    subscription.deliver(Deliveries.delivery(1, Bytes.EMPTY, 0));
+    assertThat(Eventually.next(subscription.dropped)).isEqualTo(Deliveries.lease(1));
+    subscription.deliver(Deliveries.delivery(2));
+
+    assertThat(response.get().getDeliveriesList())
+        .extracting(each -> each.getClientDeadlineMs())
+        .containsExactly(1_000_000 + Deliveries.LEASE_MILLIS);
   }
 
   @Test

@@ -108,6 +108,24 @@ class SubscribeTest {
   }
 
   @Test
+  void shouldDropAnExpiredLeaseAndStateDeadlinesInTheClockOfTheClient() throws Exception {
+    Subscriber subscriber = open().read(1);
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+    subscriber.send(SubscribeRequest.newBuilder().setCredit(2).setClientTimeMs(1_000_000));
+    Eventually.until("credit arrives", () -> subscription.granted() == 2);
+    server.time.suspendMillis(10_000);
+
+    subscription.sink.deliver(Deliveries.delivery(1, Bytes.EMPTY, 0));
+    subscription.deliver(Deliveries.delivery(2, Bytes.EMPTY, 4));
+
+    Delivery sent = Eventually.next(subscriber.responses).getDeliveries(0);
+    assertThat(sent.getLeaseMs()).isEqualTo(4);
+    assertThat(sent.getVisibilityTimeoutMs()).isEqualTo(30_000);
+    assertThat(sent.getClientDeadlineMs()).as("allows for drift").isEqualTo(1_000_000 + 9_990 + 4);
+    assertThat(subscription.dropped).containsExactly(Deliveries.lease(1));
+  }
+
+  @Test
   void shouldDeliverTheTimeLimitOfTheQueue() throws Exception {
     Subscriber subscriber = open().read(1);
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);

@@ -54,6 +54,11 @@ record CheckedSubscription(Caller caller, Subscription subscription) implements 
   }
 
   @Override
+  public void dropped(LeaseId lease) {
+    subscription.dropped(lease);
+  }
+
+  @Override
   public void ready() {
     subscription.ready();
   }

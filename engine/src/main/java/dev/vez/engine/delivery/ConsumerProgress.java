@@ -147,7 +147,7 @@ final class ConsumerProgress {
     if (overtaken.containsKey(lease) || lease.compareTo(started) <= 0) {
       return true;
     }
-    if (reportsStarts(started)) {
+    if (reportsStarts(started) || lease.compareTo(subscription.lastSent()) > 0) {
       return false;
     }
     if (stuck.equals(LeaseId.NONE)

@@ -17,6 +17,8 @@ import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.Clock;
+import dev.vez.ports.telemetry.LogThrottle;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,12 +31,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consumers of the group while this node leads it in one term. Only used on the group thread,
  * except for the methods that hand work to it or to the delivery thread.
  */
 final class ConsumerSessionRegistry {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerSessionRegistry.class);
 
   /**
    * A session that is over stays here until its subscription has ended, so that none is left open
@@ -46,7 +52,9 @@ final class ConsumerSessionRegistry {
   private final Set<ConsumerId> ghosts = new HashSet<>();
 
   private final AtomicLong lastNumber = new AtomicLong();
+  private final LogThrottle expiryWarnings = new LogThrottle();
   private final long term;
+  private final Clock clock;
   private final Consumer<InternalCommand> proposer;
   private final Consumer<LeaderTask> groupThread;
   private final Executor deliveryThread;
@@ -62,11 +70,13 @@ final class ConsumerSessionRegistry {
    */
   ConsumerSessionRegistry(
       long term,
+      Clock clock,
       Consumer<InternalCommand> proposer,
       Consumer<LeaderTask> groupThread,
       Executor deliveryThread,
       Consumer<ConsumerSubscription> resuming) {
     this.term = term;
+    this.clock = clock;
     this.proposer = proposer;
     this.groupThread = groupThread;
     this.deliveryThread = deliveryThread;
@@ -109,6 +119,20 @@ final class ConsumerSessionRegistry {
             task.accept(session);
           }
         });
+  }
+
+  /** Records that a lease expired before it was sent, so that it costs the message no attempt. */
+  void withdrawExpired(ConsumerSubscription subscription, LeaseId lease) {
+    post(subscription.id(), session -> session.progress().leaseWithdrawn(lease));
+    expiryWarnings.log(
+        clock.monotonicNanos(),
+        _ ->
+            LOG.warn(
+                "A lease in queue {} expired before it could be sent, because this node stalled or"
+                    + " the worker is not reading. The message will be delivered again. If this"
+                    + " recurs, check the disk's latency or raise visibility_timeout_ms (logged at"
+                    + " most once per minute)",
+                subscription.request().queue()));
   }
 
   /** Delivers postponed messages, because the transport of the consumer has room again. */

@@ -129,6 +129,13 @@ final class ConsumerSubscription implements Subscription {
     requestRaise();
   }
 
+  /** Also called by the delivery thread. */
+  @Override
+  public void dropped(LeaseId lease) {
+    consumers.withdrawExpired(this, lease);
+    dropDelivery();
+  }
+
   @Override
   public void ready() {
     consumers.resumeLater(this);

@@ -113,26 +113,26 @@ final class DeliveryEffectRunner {
     }
   }
 
-  /**
-   * Delivers the postponed messages of a consumer, as many as its transport has room for. Those
-   * whose leases have expired are dropped.
-   */
+  /** Delivers the postponed messages of a consumer, as many as its transport has room for. */
   void resume(ConsumerSubscription consumer) {
     Deque<Deliver> postponed = consumer.output().postponed();
-    while (!postponed.isEmpty() && consumer.output().isOpen()) {
-      Deliver next = postponed.element();
-      if (millisLeft(next.deadlineMicros()) == 0) {
-        consumer.dropDelivery();
-      } else if (!deliver(consumer, next, null)) {
-        break;
-      }
+    while (!postponed.isEmpty()
+        && consumer.output().isOpen()
+        && deliver(consumer, postponed.element(), null)) {
       postponed.remove();
     }
     consumer.output().flush();
   }
 
-  /** Returns false if the transport has no room for the message. */
+  /**
+   * Delivers a message, or drops it if its lease has expired. Returns false if the transport has no
+   * room for it.
+   */
   private boolean deliver(ConsumerSubscription consumer, Deliver deliver, @Nullable Bytes fresh) {
+    if (millisLeft(deliver.deadlineMicros()) == 0) {
+      consumer.dropped(deliver.lease());
+      return true;
+    }
     Optional<Bytes> payload =
         fresh == null ? messages.payload(deliver.queue(), deliver.message()) : Optional.of(fresh);
     boolean isDeadLetter = isDeadLetter(consumer, deliver);

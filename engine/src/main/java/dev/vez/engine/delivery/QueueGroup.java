@@ -369,6 +369,7 @@ public final class QueueGroup {
       consumers =
           new ConsumerSessionRegistry(
               term,
+              ports.clock(),
               replica::proposeAsLeader,
               replica::submitTask,
               QueueGroup.this::runDelivery,

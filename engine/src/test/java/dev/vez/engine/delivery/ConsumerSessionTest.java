@@ -21,6 +21,7 @@ import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.VirtualScheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ class ConsumerSessionTest {
   private final ConsumerSessionRegistry consumers =
       new ConsumerSessionRegistry(
           2,
+          new VirtualScheduler().process(),
           proposed::add,
           task -> groupThread.accept(task),
           task -> deliveryThread.execute(task),

@@ -36,7 +36,7 @@ class QueueMetricsTest {
   void shouldCountLeasesThatExpire() {
     TestNode node = TestNode.withQueue("orders");
     node.enqueued("orders", "a");
-    node.consume("orders", 10);
+    node.consume("orders", 10, new RecordingSink().handingOver());
     node.scheduler.runReady();
 
     node.scheduler.advanceMillis(60_000);

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions with explicit credit. */
 class SubscribeTest {
@@ -97,6 +98,41 @@ class SubscribeTest {
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(15);
     assertThat(sink.deliveries()).extracting(Delivery::lease).isSorted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"group-sync", "group-delivery"})
+  void shouldDeliverUnderANewLeaseWithoutAFailedAttemptAfterAStall(String thread) {
+    var _ = subscribe(1, 0, AtEnd.RELEASE);
+    node.process().pause(thread);
+    var _ = node.enqueue("orders", "a");
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS + 5_000);
+
+    node.process().resume(thread);
+    node.scheduler.advanceMillis(1_000);
+
+    assertThat(sink.deliveries()).hasSize(1);
+    assertThat(sink.deliveries().getFirst().leaseMillis()).isEqualTo(VISIBILITY_MILLIS);
+    assertThat(sink.deliveries().getFirst().message().attempts()).isZero();
+  }
+
+  @Test
+  void shouldNotCountADroppedDeliveryAsStartedIfALaterOneIs() {
+    enqueueMany(2);
+    RecordingSink slow = new RecordingSink();
+    Subscription subscription =
+        node.subscribe(new SubscribeRequest("orders", 1, 0, AtEnd.RELEASE), slow);
+    node.scheduler.advanceMillis(VISIBILITY_MILLIS);
+
+    subscription.dropped(slow.deliveries().getFirst().lease());
+    node.scheduler.runReady();
+    subscription.sent(slow.deliveries().get(1).lease(), 1);
+    subscription.started(slow.deliveries().get(1).lease());
+    subscription.grant(1);
+    node.scheduler.advanceMillis(5_000);
+
+    assertThat(slow.bodies()).containsExactly("m000000", "m000001", "m000000");
+    assertThat(slow.deliveries().getLast().message().attempts()).isZero();
   }
 
   /** Another consumer may have them by then. */

@@ -28,6 +28,13 @@ public interface Subscription {
    */
   void sent(LeaseId last, int count);
 
+  /**
+   * Reports that the transport has dropped a delivery, because its lease expired before it could be
+   * sent. The consumer gets its credit back, and the message returns to its queue without a failed
+   * attempt.
+   */
+  void dropped(LeaseId lease);
+
   /** Reports that the transport has room again, after {@link DeliverySink#hasRoom} was false. */
   void ready();
 

@@ -81,19 +81,15 @@ public final class ConsumeStream extends DeliveryStream<ConsumeRequest, ConsumeR
     int count = 0;
     try {
       while (!isEnding() && call.isReady()) {
-        Waiting next = nextDelivery(Integer.MAX_VALUE);
+        Waiting next = nextDelivery(current, Integer.MAX_VALUE, clock.monotonicNanos());
         if (next == null) {
           break;
         }
-        // If the lease expired while the message waited here, another consumer may have the
-        // message.
-        if (clock.monotonicNanos() - next.leaseEndNanos() < 0) {
-          leases.add(
-              CallOrigin.of(call).connection(),
-              next.delivery().message().id(),
-              next.delivery().lease());
-          call.sendMessage(WireTypes.delivered(next.delivery()));
-        }
+        leases.add(
+            CallOrigin.of(call).connection(),
+            next.delivery().message().id(),
+            next.delivery().lease());
+        call.sendMessage(WireTypes.delivered(next.delivery()));
         last = next.delivery().lease();
         count++;
       }

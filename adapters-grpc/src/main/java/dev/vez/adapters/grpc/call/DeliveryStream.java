@@ -57,12 +57,23 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
    */
   record Waiting(Delivery delivery, long leaseEndNanos) {
 
-    /** Returns the delivery for clients of {@code vez.v1}. */
-    dev.vez.protos.vez.v1.Delivery encoded(long nowNanos) {
+    long millisLeft(long nowNanos) {
+      return TimeUnit.NANOSECONDS.toMillis(leaseEndNanos - nowNanos);
+    }
+
+    /**
+     * Returns the delivery for clients of {@code vez.v1}.
+     *
+     * @param client null if the client has not reported its clock
+     */
+    dev.vez.protos.vez.v1.Delivery encoded(long nowNanos, @Nullable ClientClock client) {
       return BatchTypes.delivery(delivery)
           .setLeaseId(LeaseToken.of(delivery.message().id(), delivery.lease()))
           .setMessage(WireTypes.message(delivery))
-          .setLeaseMs(Math.max(0, TimeUnit.NANOSECONDS.toMillis(leaseEndNanos - nowNanos)))
+          .setLeaseMs(millisLeft(nowNanos))
+          .setVisibilityTimeoutMs(delivery.settings().number(Setting.VISIBILITY_TIMEOUT))
+          .setClientDeadlineMs(
+              client == null ? 0 : client.millisAt(nowNanos) + millisLeft(nowNanos))
           .setDeadlineMs(delivery.leasedAtMillis() + delivery.leaseMillis())
           .setFirstDeliveryMs(delivery.firstLeaseMillis())
           .setTimed(delivery.isTimed())
@@ -75,6 +86,21 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
     }
   }
 
+  /**
+   * A reading of the client's clock.
+   *
+   * @param millis the client's time when it sent a request
+   * @param receivedNanos when the request arrived, in monotonic nanoseconds
+   */
+  record ClientClock(long millis, long receivedNanos) {
+
+    /** Returns a lower bound of the client's time, allowing its clock to run 0.1 % slower. */
+    long millisAt(long nowNanos) {
+      long elapsedNanos = nowNanos - receivedNanos;
+      return millis + TimeUnit.NANOSECONDS.toMillis(elapsedNanos - elapsedNanos / 1_000);
+    }
+  }
+
   final Clock clock;
   private final Messaging messaging;
   private final Queue<Waiting> waiting;
@@ -82,6 +108,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
   private final ClientMemory memory;
   private final Runnable resume = this::run;
   private volatile @Nullable String queue;
+  private volatile @Nullable ClientClock clientClock;
 
   private volatile @Nullable Subscription subscription;
 
@@ -146,18 +173,36 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
     return subscription;
   }
 
+  /** Records the {@code client_time_ms} of a request that has just arrived, unless it is 0. */
+  final void noteClientTime(long millis) {
+    if (millis != 0) {
+      clientClock = new ClientClock(millis, clock.monotonicNanos());
+    }
+  }
+
+  /** Returns a delivery for clients of {@code vez.v1}. */
+  final dev.vez.protos.vez.v1.Delivery encode(Waiting delivery, long nowNanos) {
+    return delivery.encoded(nowNanos, clientClock);
+  }
+
   /**
    * Removes the next delivery that waits for the transport. Returns null if there is none, or if it
-   * is larger than {@code bytesMax}.
+   * is larger than {@code bytesMax}. Drops deliveries whose leases have expired, because other
+   * consumers may have their messages.
    */
-  final @Nullable Waiting nextDelivery(int bytesMax) {
-    Waiting next = waiting.peek();
-    if (next == null || next.delivery().bytes() > bytesMax) {
-      return null;
+  final @Nullable Waiting nextDelivery(Subscription current, int bytesMax, long nowNanos) {
+    while (true) {
+      Waiting next = waiting.peek();
+      if (next == null || next.delivery().bytes() > bytesMax) {
+        return null;
+      }
+      waiting.remove();
+      buffer.remove(next.delivery().bytes());
+      if (next.millisLeft(nowNanos) > 0) {
+        return next;
+      }
+      current.dropped(next.delivery().lease());
     }
-    waiting.remove();
-    buffer.remove(next.delivery().bytes());
-    return next;
   }
 
   // Called by the engine

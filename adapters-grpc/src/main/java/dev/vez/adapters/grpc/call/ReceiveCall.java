@@ -65,6 +65,7 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
   }
 
   private void receive(ReceiveRequest request) {
+    noteClientTime(request.getClientTimeMs());
     int messages = Math.max(1, request.getMaxMessages());
     if (Integer.compareUnsigned(request.getMaxMessages(), MESSAGES_MAX) > 0) {
       endHere(new InvalidArgument("max_messages", "expected at most " + MESSAGES_MAX));
@@ -119,10 +120,10 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
     ReceiveResponse.Builder response = ReceiveResponse.newBuilder();
     LeaseId last = null;
     long nowNanos = clock.monotonicNanos();
-    for (Waiting next = nextDelivery(Integer.MAX_VALUE);
+    for (Waiting next = nextDelivery(current, Integer.MAX_VALUE, nowNanos);
         next != null;
-        next = nextDelivery(Integer.MAX_VALUE)) {
-      response.addDeliveries(next.encoded(nowNanos));
+        next = nextDelivery(current, Integer.MAX_VALUE, nowNanos)) {
+      response.addDeliveries(encode(next, nowNanos));
       last = next.delivery().lease();
     }
     if (last != null || isFinished()) {

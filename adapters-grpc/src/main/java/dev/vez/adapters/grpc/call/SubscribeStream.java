@@ -89,6 +89,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
 
   private void take(Understood<SubscribeRequest> arrived) {
     SubscribeRequest request = arrived.request();
+    noteClientTime(request.getClientTimeMs());
     String opened = queue;
     if (request.hasOpen() != (opened == null)) {
       endHere(
@@ -180,7 +181,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
             settling.answerNext(
                 (sequence, result) -> response.addSettled(SettleCodec.response(sequence, result)));
       }
-      LeaseId last = isEnding() ? null : addDeliveries(response);
+      LeaseId last = isEnding() ? null : addDeliveries(current, response);
       if (response.getSettledCount() == 0 && last == null) {
         return;
       }
@@ -195,17 +196,18 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
    * Adds waiting deliveries to the response. Returns the lease of the last one, or null if none was
    * added.
    */
-  private @Nullable LeaseId addDeliveries(SubscribeResponse.Builder response) {
+  private @Nullable LeaseId addDeliveries(
+      Subscription current, SubscribeResponse.Builder response) {
     LeaseId last = null;
     // The largest messages leave no room for answers to settlements.
     int bytesLeft = response.getSettledCount() == 0 ? Integer.MAX_VALUE : RESPONSE_BYTES_MAX;
     long nowNanos = clock.monotonicNanos();
     while (response.getDeliveriesCount() < RESPONSE_DELIVERIES) {
-      Waiting next = nextDelivery(bytesLeft);
+      Waiting next = nextDelivery(current, bytesLeft, nowNanos);
       if (next == null) {
         break;
       }
-      response.addDeliveries(next.encoded(nowNanos));
+      response.addDeliveries(encode(next, nowNanos));
       bytesLeft = Math.min(bytesLeft, RESPONSE_BYTES_MAX) - next.delivery().bytes();
       last = next.delivery().lease();
     }

@@ -230,7 +230,8 @@ class ConsumeStreamTest {
     stream.onReady();
 
     assertThat(call.sent()).isEqualTo(ids(2, 2));
-    assertThat(subscription.sent()).containsExactly(Deliveries.lease(1), Deliveries.lease(2));
+    assertThat(subscription.sent()).containsExactly(Deliveries.lease(2));
+    assertThat(subscription.dropped).containsExactly(Deliveries.lease(1));
   }
 
   @Test
