@@ -115,28 +115,77 @@ final class MessageOperations {
             .setQueue(queue)
             .setMaxMessages(request.number("MaxNumberOfMessages", 1, 10, 1))
             .setWaitMs((int) TimeUnit.SECONDS.toMillis(waitSeconds))
+            .setClientTimeMs(System.currentTimeMillis())
             .build(),
         received -> {
           JsonArray messages = new JsonArray();
-          SettleRequest.Builder leases = SettleRequest.newBuilder().setQueue(queue);
-          for (Delivery delivery : received.getDeliveriesList()) {
+          for (Delivery delivery : hide(queue, received.getDeliveriesList(), visibilitySeconds)) {
             messages.add(ReceivedMessages.of(delivery, request));
-            setVisibility(leases, delivery.getLeaseId(), Math.max(0, visibilitySeconds));
           }
           JsonObject result = new JsonObject();
           if (!messages.isEmpty()) {
             result.add("Messages", messages);
-            if (visibilitySeconds >= 0 || staysVisible(received.getDeliveries(0), queue)) {
-              var _ = broker.settleMessages(leases.build());
-            }
           }
           response.send(result);
         });
   }
 
+  /**
+   * Starts the visibility timeout of received messages, and returns those that the client may have.
+   *
+   * @param seconds the visibility timeout of the request; -1 for that of the queue
+   */
+  List<Delivery> hide(String queue, List<Delivery> deliveries, int seconds) {
+    if (deliveries.isEmpty()) {
+      return deliveries;
+    }
+    if (seconds == 0 || (seconds < 0 && staysVisible(deliveries.getFirst(), queue))) {
+      SettleRequest.Builder nacks = SettleRequest.newBuilder().setQueue(queue);
+      deliveries.forEach(each -> setVisibility(nacks, each.getLeaseId(), 0));
+      var _ = broker.settleMessages(nacks.build());
+      return deliveries;
+    }
+    if (seconds > 0) {
+      return extend(queue, deliveries, TimeUnit.SECONDS.toMillis(seconds));
+    }
+    // The client cannot know that a delivery was delayed, and relies on the whole timeout.
+    long timeoutMillis = deliveries.getFirst().getVisibilityTimeoutMs();
+    long leftMillis = deliveries.getFirst().getClientDeadlineMs() - System.currentTimeMillis();
+    boolean isFresh = leftMillis >= timeoutMillis * 9 / 10 && leftMillis <= timeoutMillis;
+    return isFresh ? deliveries : extend(queue, deliveries, timeoutMillis);
+  }
+
+  /** Returns the deliveries whose leases are confirmed in time, and releases the others. */
+  private List<Delivery> extend(String queue, List<Delivery> deliveries, long millis) {
+    SettleRequest.Builder extensions = SettleRequest.newBuilder().setQueue(queue);
+    for (Delivery each : deliveries) {
+      extensions
+          .addExtendsBuilder()
+          .setLeaseId(each.getLeaseId())
+          .setDurationMs(millis)
+          .setExact(true);
+    }
+    long deadlineMillis = System.currentTimeMillis() + millis;
+    List<SettleStatus> results = broker.settleMessages(extensions.build()).getResultsList();
+    boolean isInTime = System.currentTimeMillis() < deadlineMillis;
+    List<Delivery> confirmed = new ArrayList<>();
+    SettleRequest.Builder releases = SettleRequest.newBuilder().setQueue(queue);
+    for (int i = 0; i < deliveries.size(); i++) {
+      if (isInTime && i < results.size() && results.get(i) == SettleStatus.SETTLE_STATUS_SETTLED) {
+        confirmed.add(deliveries.get(i));
+      } else {
+        releases.addReleases(deliveries.get(i).getLeaseId());
+      }
+    }
+    if (releases.getReleasesCount() > 0) {
+      var _ = broker.settleMessages(releases.build());
+    }
+    return confirmed;
+  }
+
   /** Whether the queue's visibility timeout is 0, which is stored as the minimum lease duration. */
   private boolean staysVisible(Delivery delivery, String queue) {
-    return delivery.getLeaseMs() <= QueueAttribute.LEASE_MILLIS_MIN
+    return delivery.getVisibilityTimeoutMs() <= QueueAttribute.LEASE_MILLIS_MIN
         && queues.apply(queue).number(QueueAttribute.VISIBILITY_TIMEOUT) == 0;
   }
 
