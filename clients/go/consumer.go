@@ -93,6 +93,7 @@ type settlement struct {
 	task        *task
 	lease       *proto.Delivery // The one that it names.
 	isExtension bool
+	sentMs      int64 // By the wall clock.
 }
 
 // consumer gives the broker credit for exactly as many messages as there are free handlers. So no message waits in the
@@ -122,6 +123,36 @@ type consumer struct {
 
 func (c *consumer) warn(format string, values ...interface{}) {
 	c.cell.warn("Queue %s: %s", c.queue, fmt.Sprintf(format, values...))
+}
+
+// start runs the handler if the lease is known to be valid. Otherwise, the job waits for an extension.
+func (c *consumer) start(task *task) {
+	if task.mayStart() {
+		go c.work(task, jobOf(task.lease, task))
+	} else {
+		task.isWaiting, task.extendAt = true, time.Time{}
+		task.confirmedAt = time.Now() // The broker gets one visibility timeout to answer.
+	}
+}
+
+// resume starts a waiting job once its lease is confirmed, or releases its message if it cannot start.
+func (c *consumer) resume(task *task) {
+	if !task.isWaiting {
+		return
+	}
+	if task.stopReason != "" || c.isStopping {
+		if task.stopReason == StopLeaseLost {
+			c.warn("skipped message %s, because its lease could not be confirmed before the job started", task.id)
+		}
+		task.signal.cancel()
+		task.isWaiting, task.isSettled, task.isLost = false, true, true
+		task.report = report{isFailed: true, isReleased: true}
+		c.settled = append(c.settled, task)
+	} else if task.mayStart() {
+		task.signal.cancel() // The wait does not count towards the job's time limit.
+		task.isWaiting, task.startedAt, task.signal = false, time.Now(), newStopSignal(task.timeout)
+		c.start(task)
+	}
 }
 
 // work runs a handler. Only a handler that returns nil is acked: recover cannot tell runtime.Goexit and panic(nil) from that.
@@ -195,7 +226,8 @@ func (c *consumer) finish(task *task, result report, stack string) {
 // watch stops a handler whose time is up, and settles the message of one that ignores its stop signal.
 func (c *consumer) watch(task *task) {
 	task.checkTime()
-	if task.stopReason == "" || task.isIgnoring || time.Since(task.stoppedAt) < graceTime {
+	c.resume(task)
+	if task.isSettled || task.stopReason == "" || task.isIgnoring || time.Since(task.stoppedAt) < graceTime {
 		return
 	}
 	task.isIgnoring = true
@@ -305,7 +337,7 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 	extend := func(task *task) {
 		extension := task.extension()
 		settle.Extends = append(settle.Extends, extension)
-		extended = append(extended, settlement{task, task.lease, true})
+		extended = append(extended, settlement{task, task.lease, true, now.UnixMilli()})
 		size += protobuf.Size(extension)
 	}
 	for _, task := range c.running {
@@ -324,21 +356,21 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		}
 		if task := c.settled[0]; task.isReleased {
 			settle.Releases = append(settle.Releases, task.lease.LeaseId)
-			released = append(released, settlement{task, task.lease, false})
+			released = append(released, settlement{task: task, lease: task.lease})
 			size += len(task.lease.LeaseId)
 		} else if task.isFailed {
 			nack := task.nack()
 			settle.Nacks = append(settle.Nacks, nack)
-			nacked = append(nacked, settlement{task, task.lease, false})
+			nacked = append(nacked, settlement{task: task, lease: task.lease})
 			size += protobuf.Size(nack)
 		} else {
 			ack := task.ack()
 			settle.Done = append(settle.Done, ack)
-			acked = append(acked, settlement{task, task.lease, false})
+			acked = append(acked, settlement{task: task, lease: task.lease})
 			size += protobuf.Size(ack)
 		}
 	}
-	request := &proto.SubscribeRequest{}
+	request := &proto.SubscribeRequest{ClientTimeMs: uint64(now.UnixMilli())}
 	// The broker answers in this order.
 	if answers := append(append(append(nacked, extended...), acked...), released...); len(answers) > 0 {
 		request.Settle = settle
@@ -384,6 +416,10 @@ func (c *consumer) deliver(delivery *proto.Delivery) {
 	} else if before != nil && !before.isSettled {
 		before.continueUnder(delivery)
 		c.started = before
+		if before.isWaiting { // The job describes the earlier attempt.
+			before.stop(StopLeaseLost)
+			c.resume(before)
+		}
 	} else if c.isStopping { // Other workers need not wait for the last jobs of this one.
 		unwanted := report{isFailed: true, isReleased: true}
 		c.settled = append(c.settled, &task{report: unwanted, id: id, lease: delivery, isSettled: true, isLost: true})
@@ -394,7 +430,7 @@ func (c *consumer) deliver(delivery *proto.Delivery) {
 		}
 		c.running[id] = task
 		c.started = task
-		go c.work(task, jobOf(delivery, task))
+		c.start(task)
 	}
 }
 
@@ -406,6 +442,7 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 	}
 	if status == proto.SettleStatus_SETTLE_STATUS_SETTLED {
 		task.confirmedAt = time.Now()
+		task.startByMs = sent.sentMs + task.leaseTime().Milliseconds() // The answer may have waited unread, too.
 	} else if status == proto.SettleStatus_SETTLE_STATUS_CANCELLED {
 		task.confirmedAt = time.Now()
 		task.stop(StopCancelled)
@@ -413,6 +450,7 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 		c.refused(sent)
 	}
 	if sent.isExtension {
+		c.resume(task)
 		return // Without a valid lease, a job may still finish: the broker accepts its ack if nobody else has it.
 	}
 	if status == proto.SettleStatus_SETTLE_STATUS_FAILED {
@@ -459,6 +497,9 @@ func (c *consumer) refused(sent settlement) {
 	}
 	task.isLost = true
 	task.stop(StopLeaseLost)
+	if task.isWaiting {
+		return
+	}
 	c.warn("lost the lease of message %s, so the job may run twice. If this worker was paused or cut off from the broker, "+
 		"raise the queue's visibility timeout", task.id)
 }

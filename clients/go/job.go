@@ -15,6 +15,10 @@ const (
 	// Maximum time between extensions, so that nearly all of a long lease is left for a pause.
 	extendTime = 5 * time.Second
 
+	// The range of a queue's visibility timeout.
+	visibilityMsMin = 1_000
+	visibilityMsMax = 43_200_000
+
 	// Minimum time between reports of a job's progress.
 	progressTime = time.Second
 
@@ -215,6 +219,8 @@ type task struct {
 	timeout      time.Duration // 0 for none
 	confirmedAt  time.Time     // When the broker last granted or extended the lease.
 	extendAt     time.Time
+	startByMs    int64 // By the wall clock, which, unlike the monotonic clock, advances while the machine is suspended.
+	isWaiting    bool  // Whether the job has not started, because an extension must first confirm its lease.
 	worked       time.Duration
 	effects      *effects
 	progress     string // What the broker has, or was last sent.
@@ -252,7 +258,7 @@ func (t *task) stop(reason StopReason) {
 
 // checkTime stops the handler if the job or its lease has run out of time.
 func (t *task) checkTime() {
-	if t.timeout > 0 && time.Since(t.startedAt) >= t.timeout {
+	if !t.isWaiting && t.timeout > 0 && time.Since(t.startedAt) >= t.timeout {
 		<-t.signal.ctx.Done() // Its deadline has passed too. Waiting lets the context report DeadlineExceeded.
 		t.stop(StopTimeout)
 	}
@@ -264,13 +270,32 @@ func (t *task) checkTime() {
 // continueUnder records the current lease, which changes if the message is redelivered.
 func (t *task) continueUnder(lease *proto.Delivery) {
 	t.lease = lease
-	t.confirmedAt = time.Now()
 	t.isLost = false
+	now, fullMs, leftMs := time.Now(), t.leaseTime().Milliseconds(), int64(0)
+	// The difference wraps around if the deadline has passed.
+	if untilDeadline := lease.ClientDeadlineMs - uint64(now.UnixMilli()); untilDeadline <= uint64(fullMs) {
+		leftMs = int64(min(untilDeadline, lease.LeaseMs))
+	}
+	t.startByMs = now.UnixMilli() + leftMs - fullMs/2
+	age := time.Duration(min(fullMs-leftMs, fullMs/2)) * time.Millisecond
+	t.confirmedAt = now.Add(-age)
 	t.extended()
+	t.extendAt = t.extendAt.Add(-age)
 }
 
+// leaseTime returns the queue's visibility timeout.
 func (t *task) leaseTime() time.Duration {
-	return time.Duration(t.lease.LeaseMs) * time.Millisecond
+	millis := t.lease.VisibilityTimeoutMs
+	if millis == 0 {
+		millis = t.lease.LeaseMs
+	}
+	return time.Duration(min(max(millis, visibilityMsMin), visibilityMsMax)) * time.Millisecond
+}
+
+// mayStart returns whether the lease is known to be valid. The upper bound detects a clock that was set back.
+func (t *task) mayStart() bool {
+	leftMs := t.startByMs - time.Now().UnixMilli()
+	return 0 < leftMs && leftMs <= t.leaseTime().Milliseconds()
 }
 
 func (t *task) extended() {
@@ -290,7 +315,7 @@ func (t *task) isExtensionDue(now time.Time) bool {
 func (t *task) extension() *proto.Extend {
 	t.extended()
 	t.owesProgress = false
-	extension := &proto.Extend{LeaseId: t.lease.LeaseId, DurationMs: t.lease.LeaseMs}
+	extension := &proto.Extend{LeaseId: t.lease.LeaseId, DurationMs: uint64(t.leaseTime().Milliseconds())}
 	if t.progress = t.effects.lastProgress(); t.effects.keepsResult && t.progress != "" {
 		extension.Progress, t.progressAt = []byte(t.progress), time.Now().Add(progressTime)
 	}

@@ -20,15 +20,34 @@ const settle = (request) =>
     (error) => console.error(error.message),
   );
 
-const handle = async ({ message, lease_id, lease_ms, timeout_ms }) => {
+const extendLease = ({ lease_id, visibility_timeout_ms }) =>
+  settle({ extends: [{ lease_id, duration_ms: visibility_timeout_ms }] });
+
+// If the delivery has waited, for example because this process was frozen, another worker may have the message.
+const holdsLease = async (delivery) => {
+  const now = Date.now();
+  const left = delivery.client_deadline_ms - now;
+  const full = delivery.visibility_timeout_ms;
+  if (left >= full / 2 && left <= full) {
+    return true;
+  }
+  return (await extendLease(delivery)) === 'SETTLE_STATUS_SETTLED' && Date.now() - now < full;
+};
+
+const handle = async (delivery) => {
+  const { message, lease_id, visibility_timeout_ms, timeout_ms } = delivery;
+  if (!(await holdsLease(delivery))) {
+    await settle({ releases: [lease_id] });
+    return;
+  }
   const stop = new AbortController();
   const extend = async () => {
-    const status = await settle({ extends: [{ lease_id, duration_ms: lease_ms }] });
+    const status = await extendLease(delivery);
     if (['SETTLE_STATUS_CANCELLED', 'SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(status)) {
       stop.abort();
     }
   };
-  const extensions = setInterval(extend, Math.min(lease_ms / 3, 5_000));
+  const extensions = setInterval(extend, Math.min(visibility_timeout_ms / 3, 5_000));
   const timeout = timeout_ms ? setTimeout(() => stop.abort(), timeout_ms) : undefined;
   const settlement = await work(message, stop.signal).then(
     () => ({ acks: [lease_id] }),
@@ -46,7 +65,8 @@ process.on('SIGINT', () => (stopping = true));
 
 while (!stopping) {
   try {
-    const { deliveries } = await call(service, 'Receive', { queue, max_messages: 1, wait_ms: 5_000 });
+    const request = { queue, max_messages: 1, wait_ms: 5_000, client_time_ms: Date.now() };
+    const { deliveries } = await call(service, 'Receive', request);
     for (const delivery of deliveries) {
       await handle(delivery);
     }

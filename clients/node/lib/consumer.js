@@ -21,6 +21,10 @@ const LOOK_MS = 200;
 // Maximum time between extensions, whose answers also say whether a job was cancelled.
 const EXTEND_MS = 5_000;
 
+// The range of a queue's visibility timeout.
+const VISIBILITY_MS_MIN = 1_000;
+const VISIBILITY_MS_MAX = 43_200_000;
+
 // Minimum time between reports of a job's progress.
 const PROGRESS_MS = 1_000;
 
@@ -88,6 +92,8 @@ const encodeVerdict = ({ verdict, durationMs = 0, limit } = {}) => {
 
 /** A message that a handler works on, and its lease. */
 class Work {
+  isPending = false; // whether the job is accepted, but its handler has not been called
+  isWaiting = false; // whether it waits for an extension to confirm its lease
   isSettled = false;
   isRepeated = false; // whether the broker may already have applied the settlement
   error = undefined; // of a failed attempt
@@ -118,16 +124,32 @@ class Work {
   }
 
   /** Works under this lease from now on. */
-  lease({ leaseId, leaseMs }) {
+  lease({ leaseId, leaseMs, visibilityTimeoutMs, clientDeadlineMs }) {
     this.leaseId = leaseId;
-    this.leaseMs = leaseMs;
+    this.visibilityMs = Math.min(Math.max(visibilityTimeoutMs || leaseMs, VISIBILITY_MS_MIN), VISIBILITY_MS_MAX);
     this.isLost = false;
-    this.extended();
-    this.confirmed();
+    const now = Date.now(); // Unlike the monotonic clock, it advances while the machine is suspended.
+    const isPlausible = clientDeadlineMs - now <= this.visibilityMs;
+    const leftMs = isPlausible ? Math.min(clientDeadlineMs - now, leaseMs) : 0;
+    this.startBy = now + leftMs - this.visibilityMs / 2;
+    const ageMs = Math.min(this.visibilityMs - leftMs, this.visibilityMs / 2);
+    this.extended(ageMs);
+    this.confirmed(ageMs);
   }
 
-  confirmed() {
-    this.confirmedUntil = performance.now() + this.leaseMs;
+  confirmed(ageMs = 0) {
+    this.confirmedUntil = performance.now() + this.visibilityMs - ageMs;
+  }
+
+  /** Whether the lease is known to be valid. The upper bound detects a clock that was set back. */
+  get mayStart() {
+    const leftMs = this.startBy - Date.now();
+    return !this.stopReason && leftMs > 0 && leftMs <= this.visibilityMs;
+  }
+
+  begin() {
+    this.isPending = this.isWaiting = false;
+    this.#startedAt = performance.now();
   }
 
   /** Tells the handler to stop. */
@@ -143,17 +165,17 @@ class Work {
 
   /** Stops the handler if the job or its lease has run out of time. */
   checkTime(now) {
-    if (now - this.#startedAt >= this.#timeoutMs) {
+    if (!this.isPending && now - this.#startedAt >= this.#timeoutMs) {
       this.stop('timeout');
     } else if (now > this.confirmedUntil) {
       this.stop('lease_lost');
     }
   }
 
-  extended() {
+  extended(ageMs = 0) {
     // The other half of the lease is for delays.
-    this.extendAt = performance.now() + Math.min(this.leaseMs / 2, EXTEND_MS);
-    this.expiresAt = performance.now() + this.leaseMs;
+    this.extendAt = performance.now() + Math.min(this.visibilityMs / 2, EXTEND_MS) - ageMs;
+    this.expiresAt = performance.now() + this.visibilityMs - ageMs;
   }
 
   get #hasNewProgress() {
@@ -169,7 +191,7 @@ class Work {
   extension() {
     this.extended();
     this.#owesProgress = false;
-    const extension = { leaseId: this.leaseId, durationMs: this.leaseMs };
+    const extension = { leaseId: this.leaseId, durationMs: this.visibilityMs };
     // Also if it is unchanged, because an extension can get lost.
     if (this.effects.keepsResult && this.effects.progress.length > 0) {
       extension.progress = this.#progress = this.effects.progress;
@@ -184,7 +206,7 @@ class Work {
     this.isSettled = true;
     this.isLate = this.expiresAt < performance.now();
     this.error = error;
-    this.isReleased = error !== undefined && ['shutdown', 'lease_lost'].includes(this.stopReason);
+    this.isReleased = this.isPending || (error !== undefined && ['shutdown', 'lease_lost'].includes(this.stopReason));
     this.bytes = 64 + Buffer.byteLength(JSON.stringify([error, this.stackTrace, this.used, this.verdict]));
     this.bytes += this.done ? Done.encode(this.done).len : 0; // at most, in a request
     this.#workedMs = Math.ceil(performance.now() - this.#startedAt);
@@ -219,7 +241,7 @@ class Consumer {
   #settled = []; // To ack or nack with the next request.
   #failed = []; // To ack or nack again soon.
   #unwanted = []; // Leases to release, because they arrived during the shutdown.
-  #unanswered = []; // For each request: `{ work, leaseId, isExtension }` in the order of the results.
+  #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
   #isSending = false;
   #stopAt = Infinity; // When running handlers are told to stop.
   #endAt = Infinity; // When settlements that are not answered are given up.
@@ -273,6 +295,35 @@ class Consumer {
 
   #warn(text) {
     this.#cell.warn(`Queue ${this.#queue}: ${text}`);
+  }
+
+  /**
+   * Calls the handler if the lease is known to be valid. Otherwise, waits for an extension to confirm the lease, and
+   * releases the message if none does.
+   */
+  #start(work) {
+    if (work.mayStart && !(work.isWaiting && this.#isStopping)) {
+      work.begin();
+      this.#work(work);
+    } else if (work.stopReason || this.#isStopping) {
+      if (work.stopReason === 'lease_lost') {
+        this.#warn(`skipped message ${work.id}, because its lease could not be confirmed before the job started`);
+      }
+      work.isWaiting = false;
+      this.#settle(work, 'not started');
+    } else if (!work.isWaiting) {
+      work.isWaiting = true;
+      work.extendAt = 0;
+      work.confirmed(); // The broker gets one visibility timeout to answer.
+      this.#send();
+    }
+  }
+
+  /** Reconsiders a job that waits for an extension. */
+  #resume(work) {
+    if (work.isWaiting) {
+      setImmediate(() => work.isWaiting && this.#start(work));
+    }
   }
 
   async #work(work) {
@@ -331,7 +382,8 @@ class Consumer {
     if (this.#stopAt <= now) {
       work.stop('shutdown');
     }
-    if (now < work.graceEndsAt) {
+    this.#resume(work);
+    if (work.isPending || now < work.graceEndsAt) {
       return;
     }
     work.graceEndsAt = Infinity;
@@ -379,7 +431,9 @@ class Consumer {
   }
 
   #lose(work) {
-    if (!work.isLost) {
+    if (work.isPending) {
+      work.stop('lease_lost');
+    } else if (!work.isLost) {
       work.isLost = true;
       work.stop('lease_lost');
       this.#warn(
@@ -408,7 +462,7 @@ class Consumer {
       return;
     }
     for (let request = this.#nextRequest(); Object.keys(request).length > 0; request = this.#nextRequest()) {
-      this.#stream.send(request);
+      this.#stream.send({ ...request, clientTimeMs: Date.now() });
     }
     if (this.#isStopping && this.#running.size === 0) {
       this.#stream.end(); // The broker answers all requests, and releases what is still on its way.
@@ -451,11 +505,13 @@ class Consumer {
         done: acked.map((work) => ({ ...work.done, ...work.report() })),
         releases,
       };
+      const sentAt = Date.now();
       this.#unanswered.push(
         [...nacked, ...due, ...acked, ...released].map((work) => ({
           work,
           leaseId: work.leaseId,
           isExtension: due.includes(work),
+          sentAt,
         })),
       );
     }
@@ -476,7 +532,7 @@ class Consumer {
 
   #receive({ settled, deliveries }) {
     for (const { results, failure, failures } of settled) {
-      for (const [index, { work, leaseId, isExtension }] of this.#unanswered.shift().entries()) {
+      for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
         const isRefused = ['SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(results[index]);
         if (!isExtension) {
           this.#answered(work, results[index], failure ?? failures.find((each) => each.index === index)?.failure);
@@ -484,10 +540,12 @@ class Consumer {
           this.#lose(work); // The job may still finish: the broker accepts its ack if nobody else has it.
         } else if (results[index] === 'SETTLE_STATUS_SETTLED') {
           work.confirmed();
+          work.startBy = sentAt + work.visibilityMs; // The answer may have waited unread, too.
         } else if (results[index] === 'SETTLE_STATUS_CANCELLED') {
           work.confirmed();
           work.stop('cancelled');
         }
+        this.#resume(work);
       }
     }
     for (const delivery of deliveries) {
@@ -511,7 +569,8 @@ class Consumer {
     } else {
       this.#running.set(work.id, work);
       this.#started = work;
-      setImmediate(() => this.#work(work)); // After the broker was told.
+      work.isPending = true;
+      setImmediate(() => this.#start(work)); // After the broker was told.
     }
   }
 

@@ -345,6 +345,27 @@ test('acks a job over a new connection if the old one broke while the event loop
   assert.deepEqual([worker.out, worker.log], ['started\n', '']);
 });
 
+test('skips a job whose lease has expired while another handler blocked the event loop', async (t) => {
+  const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
+  await clientOf(t).publishAll(queue, ['blocking', 'waiting']);
+  const worker = program(
+    t,
+    `import { execSync } from 'node:child_process';
+    const client = new Client();
+    const handler = (job) => {
+      console.log(job.payload.toString());
+      execSync('read line', { stdio: 'inherit' });
+    };
+    client.consume('${queue}', handler, { concurrency: 2 });
+    await client.run();`,
+  );
+  await until(() => worker.out.includes('blocking'));
+  await take(queue, 2);
+  worker.stdin.write('\n');
+  await until(() => worker.log.includes('skipped message') || worker.out.includes('waiting'));
+  assert.equal(worker.out, 'blocking\n');
+});
+
 for (const [request, afterwards] of [
   ['ack', ''],
   ['extension', 'await new Promise(() => {})'],

@@ -181,3 +181,31 @@ def test_signal_finishes_short_job_and_releases_long_one(python, broker, client,
     worker.process.send_signal(number)
     assert "stopped (shutdown)" in worker.finish()
     assert (broker.depth(queue), broker.stat(queue, "inFlight"), broker.take(queue)[0]) == (1, 0, b"600")
+
+
+def test_skips_a_task_whose_lease_has_expired_before_its_first_step(broker, client, python):
+    queue = broker.create_queue(lease_ms=1_000, max_attempts=5)
+    client.publish_all(queue, [b"freezing", b"waiting"])
+    worker = python(
+        f"""
+        import asyncio, os, signal, vez
+
+        async def handle(job):
+            print("started", job.payload)
+            if job.payload == b"freezing":
+                os.kill(os.getpid(), signal.SIGSTOP)
+
+        async def main():
+            async with vez.AsyncClient() as client:
+                client.consume({queue!r}, handle, concurrency=2)
+                await asyncio.Event().wait()
+
+        asyncio.run(main())
+        """,
+        prelude=False,
+    )
+    worker.await_output("freezing")
+    assert {broker.take(queue)[0] for _ in range(2)} == {b"freezing", b"waiting"}
+    worker.process.send_signal(signal.SIGCONT)
+    wait_until(lambda: "skipped message" in worker.output or "waiting" in worker.output)
+    assert "waiting" not in worker.output

@@ -42,6 +42,10 @@ _LOOK_SECONDS = 0.2
 # notice this long after the client has extended them over a new connection.
 _EXTEND_SECONDS = 5
 
+# The range of a queue's visibility timeout.
+_VISIBILITY_MS_MIN = 1_000
+_VISIBILITY_MS_MAX = 43_200_000
+
 # Minimum time between reports of a job's progress.
 _PROGRESS_SECONDS = 1
 
@@ -59,6 +63,11 @@ _SETTLE_BYTES = 24 * 1024
 
 # More messages than this are rarely late at the same time.
 _ACKED_MAX = 1_000
+
+
+def _wall_ms() -> int:
+    """Returns the wall clock, which, unlike the monotonic clock, advances while the machine is suspended."""
+    return int(time.time() * 1000)
 
 
 class _Attempt:
@@ -81,24 +90,43 @@ class _Attempt:
         self.times_sent = 0  # of the settlement
         self._is_timed = delivery.timed
         self._started = time.monotonic()
-        self.timeout_at = self._started + (delivery.timeout_ms / 1000 or math.inf)
+        self._timeout = delivery.timeout_ms / 1000 or math.inf
+        self.timeout_at = math.inf
+        self.is_pending = False  # Whether the job is accepted, but its handler has not been called.
+        self.waiting: Job | None = None  # The job, while it waits for an extension to confirm its lease.
         self._report: dict[str, Any] = {}
         self.lease(delivery)
 
     def lease(self, delivery: service_pb2.Delivery) -> None:
         """Continues under the lease of a later delivery."""
         self.lease_id = delivery.lease_id
-        self.lease_ms = delivery.lease_ms
+        stated_ms = delivery.visibility_timeout_ms or delivery.lease_ms
+        self.visibility_ms = min(max(stated_ms, _VISIBILITY_MS_MIN), _VISIBILITY_MS_MAX)
         self.is_lost = False
-        self.confirmed()
-        self.extended()
+        now_ms = _wall_ms()
+        left_ms = delivery.client_deadline_ms - now_ms
+        left_ms = min(left_ms, delivery.lease_ms) if left_ms <= self.visibility_ms else 0
+        self.start_by_ms = now_ms + left_ms - self.visibility_ms // 2
+        age_ms = min(self.visibility_ms - left_ms, self.visibility_ms // 2)
+        self.confirmed(age_ms)
+        self.extended(age_ms)
 
-    def confirmed(self) -> None:
-        self.expires_at = time.monotonic() + self.lease_ms / 1000
+    def confirmed(self, age_ms: int = 0) -> None:
+        self.expires_at = time.monotonic() + (self.visibility_ms - age_ms) / 1000
 
-    def extended(self) -> None:
+    def extended(self, age_ms: int = 0) -> None:
         # The other half of the lease is for delays.
-        self.extend_at = time.monotonic() + min(self.lease_ms / 2000, _EXTEND_SECONDS)
+        self.extend_at = time.monotonic() + min(self.visibility_ms / 2000, _EXTEND_SECONDS) - age_ms / 1000
+
+    @property
+    def may_start(self) -> bool:
+        """Whether the lease is known to be valid. The upper bound detects a clock that was set back."""
+        return self.stop_reason is None and 0 < self.start_by_ms - _wall_ms() <= self.visibility_ms
+
+    def begin(self) -> None:
+        self.is_pending = False
+        self._started = time.monotonic()
+        self.timeout_at = self._started + self._timeout
 
     @property
     def has_new_progress(self) -> bool:
@@ -112,7 +140,7 @@ class _Attempt:
     def extension(self) -> service_pb2.Extend:
         self.extended()
         self._owes_progress = False
-        extension = service_pb2.Extend(lease_id=self.lease_id, duration_ms=self.lease_ms)
+        extension = service_pb2.Extend(lease_id=self.lease_id, duration_ms=self.visibility_ms)
         if self._effects.keeps_result and self._effects.progress:  # Also if unchanged: an extension can get lost.
             extension.progress = self._progress = self._effects.progress
             self._progress_at = time.monotonic() + _PROGRESS_SECONDS
@@ -127,7 +155,7 @@ class _Attempt:
             self._report["worked_ms"] = int(1000 * (time.monotonic() - self._started)) + 1
         if outcome.verdict == "ack":
             self.settlement = "ack"
-        elif self.stop_reason in ("shutdown", "lease_lost"):  # The failure is not the job's fault.
+        elif self.is_pending or self.stop_reason in ("shutdown", "lease_lost"):  # The failure is not the job's fault.
             self.settlement = "release"
         else:
             self.settlement = "nack"
@@ -190,8 +218,9 @@ class Consumer:
         self._settled: list[_Attempt] = []  # To settle with the next request.
         self._failed: list[_Attempt] = []  # To settle again soon.
         self._unwanted: list[bytes] = []  # Leases to release, of messages that arrived after stop().
-        # For each request, its settlements in the order of their results: the attempt, and the lease if it is extended.
-        self._unanswered: deque[list[tuple[_Attempt, bytes | None]]] = deque()
+        # For each request, its settlements in the order of their results: the attempt, and for an extension its lease
+        # and when it was sent.
+        self._unanswered: deque[list[tuple[_Attempt, tuple[bytes, int] | None]]] = deque()
         self._stop_at = math.inf  # When running handlers are told to stop.
         self._end_at = math.inf  # When settlements that are not answered are given up.
         self._ignoring = 0  # Handlers that still run although their messages are settled. They keep their slots.
@@ -258,6 +287,36 @@ class Consumer:
 
     # Handlers
 
+    def _run(self, attempt: _Attempt, job: Job) -> None:
+        self._runner.start(job, partial(self._admit, attempt, job), attempt.done)
+
+    def _admit(self, attempt: _Attempt, job: Job) -> bool:
+        """Returns whether the runner may call the handler now. If not, the job waits for an extension."""
+        if attempt.may_start:  # Without the lock: a stop signal that races with this reaches the handler.
+            attempt.begin()
+            return True
+        with self._lock:
+            if attempt.is_given_up:
+                self._ignoring -= 1
+            else:
+                attempt.waiting = job
+                attempt.extend_at = 0
+                attempt.confirmed()  # The broker gets one visibility timeout to answer.
+                self._resume(attempt)
+            self._news.notify_all()
+        return False
+
+    def _resume(self, attempt: _Attempt) -> None:
+        """Starts a waiting job once its lease is confirmed, or releases its message if it cannot start."""
+        if (job := attempt.waiting) is None:
+            return
+        if attempt.stop_reason or self._is_stopping:
+            attempt.waiting = None
+            self._settle(attempt, Outcome("retry"))
+        elif attempt.may_start:
+            attempt.waiting = None
+            self._run(attempt, job)
+
     def _finish(self, attempt: _Attempt, outcome: Outcome) -> None:
         with self._lock:
             if attempt.is_given_up:
@@ -290,7 +349,8 @@ class Consumer:
             self._signal(attempt, "shutdown")
         elif attempt.expires_at <= now:
             self._signal(attempt, "lease_lost")
-        if attempt.grace_ends_at <= now:
+        self._resume(attempt)
+        if attempt.grace_ends_at <= now and not attempt.settlement:
             attempt.grace_ends_at = math.inf
             _LOG.warning(
                 "Queue %s: the handler of message %s ignores the stop signal (%s), and may overlap with the next "
@@ -307,6 +367,12 @@ class Consumer:
 
     def _settle(self, attempt: _Attempt, outcome: Outcome) -> None:
         attempt.settle(outcome)
+        if attempt.is_pending and attempt.stop_reason == "lease_lost":
+            _LOG.warning(
+                "Queue %s: skipped message %s, because its lease could not be confirmed before the job started.",
+                self._subject,
+                attempt.id,
+            )
         if outcome._done is not None and attempt.size > self._request_bytes_max:  # The broker would end the stream.
             limit = f"{self._request_bytes_max} bytes together (server.max_message_bytes)"
             return self._reject(attempt, f"expected at most {limit}, but got {attempt.size}")
@@ -347,6 +413,7 @@ class Consumer:
                     self._news.wait()
                 if self._stream_number != stream_number:
                     return
+            request.client_time_ms = _wall_ms()
             yield request
 
     def _next_request(self) -> service_pb2.SubscribeRequest:
@@ -374,8 +441,9 @@ class Consumer:
             request.settle.extends.extend(extensions)
             request.settle.done.extend(each.ack() for each in acked)
             request.settle.releases.extend([each.lease_id for each in released] + self._unwanted)
+            sent_ms = _wall_ms()
             self._unanswered.append(
-                [(each, None if each in sent else each.lease_id) for each in nacked + due + acked + released]
+                [(each, None if each in sent else (each.lease_id, sent_ms)) for each in nacked + due + acked + released]
             )
             self._unwanted = []
             for each in settled:
@@ -398,8 +466,8 @@ class Consumer:
                 if extended is None:
                     failure = next((each.failure for each in settled.failures if each.index == index), settled.failure)
                     self._answered(attempt, status, failure)
-                elif extended == attempt.lease_id and not attempt.settlement:
-                    self._extension_answered(attempt, status)
+                elif extended[0] == attempt.lease_id and not attempt.settlement:
+                    self._extension_answered(attempt, status, sent_ms=extended[1])
         for delivery in response.deliveries:
             self._credit -= 1
             self._deliver(delivery)
@@ -421,11 +489,12 @@ class Consumer:
             self._running[attempt.id] = attempt
             self._started = attempt
             attempt.done = partial(self._finish, attempt)
-            self._runner.start(job, attempt.done)
+            attempt.is_pending = True
+            self._run(attempt, job)
         else:
             self._unwanted.append(delivery.lease_id)
 
-    def _extension_answered(self, attempt: _Attempt, status: int) -> None:
+    def _extension_answered(self, attempt: _Attempt, status: int, sent_ms: int) -> None:
         if status in _REFUSED:
             self._lost(attempt)
             self._signal(attempt, "lease_lost")
@@ -433,6 +502,9 @@ class Consumer:
             attempt.confirmed()
             if status == service_pb2.SETTLE_STATUS_CANCELLED:
                 self._signal(attempt, "cancelled")
+            elif status == service_pb2.SETTLE_STATUS_SETTLED:
+                attempt.start_by_ms = sent_ms + attempt.visibility_ms  # The answer may have waited unread, too.
+        self._resume(attempt)
 
     def _answered(self, attempt: _Attempt, status: int, failure: service_pb2.Failure) -> None:
         """Handles the result of an ack, a nack or a release."""
@@ -469,7 +541,9 @@ class Consumer:
             del self._running[attempt.id]
 
     def _lost(self, attempt: _Attempt) -> None:
-        if not attempt.is_lost:
+        if attempt.is_pending:
+            self._signal(attempt, "lease_lost")
+        elif not attempt.is_lost:
             attempt.is_lost = True
             _LOG.warning(
                 "Queue %s: lost the lease of message %s, so the job may run twice. If this process was paused, cut off "

@@ -13,6 +13,7 @@ from . import _handler
 from ._handler import Handler, Outcome
 from ._job import Job
 
+Admit = Callable[[], bool]
 Done = Callable[[Outcome], None]
 
 # The runner whose handler is the caller.
@@ -25,8 +26,8 @@ class Runner:
     def open(self, name: str, concurrency: int) -> None:
         """Prepares for jobs. Raises RuntimeError if the system has no more threads."""
 
-    def start(self, job: Job, done: Done) -> None:
-        """Calls the handler, and then `done`."""
+    def start(self, job: Job, admit: Admit, done: Done) -> None:
+        """Calls `admit` immediately before the handler. If it returns True, calls the handler, and then `done`."""
         raise NotImplementedError
 
     def interrupt(self, done: Done) -> None:
@@ -45,7 +46,7 @@ class Threads(Runner):
     def __init__(self, handler: Handler) -> None:
         _handler.validate(handler, is_async=False)
         self._handler = handler
-        self._jobs: SimpleQueue[tuple[Job, Done] | None] = SimpleQueue()
+        self._jobs: SimpleQueue[tuple[Job, Admit, Done] | None] = SimpleQueue()
         self._count = 0
 
     def open(self, name: str, concurrency: int) -> None:
@@ -53,8 +54,8 @@ class Threads(Runner):
         for number in range(concurrency):
             threading.Thread(target=self._work, name=f"{name}-{number}", daemon=True).start()
 
-    def start(self, job: Job, done: Done) -> None:
-        self._jobs.put((job, done))
+    def start(self, job: Job, admit: Admit, done: Done) -> None:
+        self._jobs.put((job, admit, done))
 
     def close(self) -> None:
         for _ in range(self._count):
@@ -63,9 +64,10 @@ class Threads(Runner):
     def _work(self) -> None:
         current.set(self)
         while work := self._jobs.get():
-            job, done = work
-            done(_handler.run(self._handler, job))
-            del work, job  # An idle thread would keep the payload.
+            job, admit, done = work
+            if admit():
+                done(_handler.run(self._handler, job))
+            del work, job, admit  # An idle thread would keep the payload.
 
 
 class Tasks(Runner):
@@ -75,20 +77,25 @@ class Tasks(Runner):
         self._loop = asyncio.get_running_loop()
         self._context = contextvars.copy_context()  # Each task gets a copy.
         self._context.run(current.set, self)
-        self._tasks: dict[Done, asyncio.Task[Outcome]] = {}  # Only used on the loop.
+        self._tasks: dict[Done, asyncio.Task[Outcome | None]] = {}  # Only used on the loop.
 
-    def start(self, job: Job, done: Done) -> None:
+    def start(self, job: Job, admit: Admit, done: Done) -> None:
+        async def run() -> Outcome | None:
+            return await _handler.run_async(self._handler, job) if admit() else None
+
         def begin() -> None:
-            self._tasks[done] = self._loop.create_task(_handler.run_async(self._handler, job), name=f"vez-{job.id}")
+            self._tasks[done] = self._loop.create_task(run(), name=f"vez-{job.id}")
             self._tasks[done].add_done_callback(end)
 
-        def end(task: asyncio.Task[Outcome]) -> None:
-            del self._tasks[done]
+        def end(task: asyncio.Task[Outcome | None]) -> None:
+            if self._tasks.get(done) is task:  # A job that was not admitted may have been started again.
+                del self._tasks[done]
             try:
                 outcome = task.result()
             except BaseException as error:  # The task was cancelled before its first step, or by Ctrl-C.
                 outcome = Outcome("retry", error=error)
-            done(outcome)
+            if outcome is not None:
+                done(outcome)
 
         self._on_loop(begin)
 

@@ -1117,6 +1117,19 @@ final class BrokerCommandsTest {
             "Warning: the lease of id-a expired before the message was acked: " + fate + "\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({"SETTLE_STATUS_SETTLED, id-a", "SETTLE_STATUS_LEASE_LOST, id-b"})
+  void shouldPrintALateDeliveryOnlyIfItsLeaseIsConfirmed(SettleStatus extension, String printed) {
+    broker.deliveries.add(message("id-a", "a").build());
+    broker.deliveries.add(message("id-b", "b").build());
+    broker.late = List.of("id-a");
+    broker.settled = extension;
+
+    Invocation run = vez("consume", "orders", "--count", "1");
+
+    assertThat(run.out()).startsWith(printed);
+  }
+
   @Test
   void shouldFailWhereItCannotSettle() {
     broker.deliveries.add(message("id-a", "a").build());

@@ -93,6 +93,9 @@ final class CannedBroker implements AutoCloseable {
   /** Result of all settlements. */
   volatile SettleStatus settled = SettleStatus.SETTLE_STATUS_SETTLED;
 
+  /** IDs of the messages whose leases have expired by the time they arrive. */
+  volatile List<String> late = List.of();
+
   /** Reason why all settlements fail, if set. */
   volatile @Nullable Failure settleFailure;
 
@@ -352,6 +355,9 @@ final class CannedBroker implements AutoCloseable {
         response.addDeliveries(
             Delivery.newBuilder()
                 .setLeaseId(ByteString.copyFromUtf8(next.getId()))
+                .setVisibilityTimeoutMs(600_000)
+                .setClientDeadlineMs(
+                    request.getClientTimeMs() + (late.contains(next.getId()) ? 0 : 600_000))
                 .setMessage(next));
       }
       if (response.getDeliveriesCount() == 0 && failure == null) {
@@ -395,7 +401,9 @@ final class CannedBroker implements AutoCloseable {
       if (told != null) {
         return response.setFailure(told).build();
       }
-      for (int i = request.getAcksCount() + request.getNacksCount(); i > 0; i--) {
+      for (int i = request.getAcksCount() + request.getNacksCount() + request.getExtendsCount();
+          i > 0;
+          i--) {
         response.addResults(settled);
       }
       return response.build();

@@ -15,10 +15,13 @@ import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.SharedBroker;
 import dev.vez.app.harness.TestClient;
 import dev.vez.client.Job;
+import dev.vez.client.LaneLimits;
+import dev.vez.client.Message;
 import dev.vez.client.Settings;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.fila.v1.GetStatsResponse;
 import dev.vez.protos.vez.v1.PublishRequest;
+import dev.vez.protos.vez.v1.SettleStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -341,6 +345,109 @@ final class ClientFailuresIT extends SharedBroker {
       driver.awaitLog("lost the lease", id);
       driver.awaitStop("job", "lease_lost");
     }
+  }
+
+  // Late deliveries
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotStartAJobThatWasDeliveredWhileItWasFrozen(Language language) throws Exception {
+    String queue = "asleep-" + language;
+    client
+        .vez()
+        .declareQueue(
+            queue,
+            Settings.of()
+                .visibilityTimeout(Duration.ofSeconds(2))
+                .keepOrder(true)
+                .perLane(LaneLimits.of().concurrency(1)));
+    try (ClientDriver driver = start(language, Map.of())) {
+      driver.consume(queue, 1);
+      publishInLane(queue, "before");
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      driver.signal("STOP");
+
+      publishInLane(queue, "created", "paid", "shipped");
+      Conditions.await(() -> stats(queue).getInFlight() == 1);
+      List<Job> others = client.take(queue, 3);
+      assertThat(others).map(Job::text).containsExactly("created", "paid", "shipped");
+      driver.signal("CONT");
+
+      publishInLane(queue, "after");
+      driver.await("finished", "after");
+      assertThat(driver.events("started")).containsExactly("before", "after");
+      driver.awaitLog("skipped message", others.getFirst().id());
+      assertThat(driver.log()).noneMatch(line -> line.contains("may run twice"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldConfirmOnlyALeaseThatMayHaveExpired(Language language) throws Exception {
+    long full = LONG_LEASE.toMillis();
+    try (ScriptedBroker scripted = new ScriptedBroker();
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
+      driver.consume("q", 1);
+      scripted.answerExtensions(null);
+      scripted.deliver("fresh", full, full, scripted.awaitCredit() + full);
+      driver.await("finished", "fresh");
+
+      scripted.deliver("nearly over", 4, full, scripted.awaitCredit() + 4);
+      Conditions.await(() -> !scripted.extensions("nearly over").isEmpty());
+      assertThat(driver.events("started")).containsExactly("fresh");
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
+      driver.await("finished", "nearly over");
+      assertThat(scripted.extensions("nearly over")).containsOnly(full);
+
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_LEASE_LOST);
+      scripted.deliver("delayed", full, full, scripted.awaitCredit() - 1);
+      scripted.deliver("clock set back", full, full, scripted.awaitCredit() + 3 * full);
+      Conditions.await(
+          () -> scripted.isReleased("delayed") && scripted.isReleased("clock set back"));
+
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_CANCELLED);
+      scripted.deliver("cancelled", full, full, 0);
+      Conditions.await(() -> scripted.isReleased("cancelled"));
+
+      scripted.answerExtensions(null);
+      scripted.deliver("unanswered", 1_000, 1_000, 0);
+      Conditions.await(() -> scripted.isReleased("unanswered"));
+      assertThat(driver.events("started")).containsExactly("fresh", "nearly over");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldContinueWhateverTheDurationOfALease(Language language) throws Exception {
+    try (ScriptedBroker scripted = new ScriptedBroker();
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
+      driver.consume("q", 1);
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_NOT_FOUND);
+      scripted.deliver("expired", 0, 4_000, scripted.awaitCredit() + 4_000);
+      Conditions.await(() -> scripted.isReleased("expired"));
+
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
+      for (long millis : new long[] {0, 1, Long.MAX_VALUE, Long.MIN_VALUE, -1}) {
+        String id = "lease of " + Long.toUnsignedString(millis);
+        scripted.deliver(id, millis, millis, millis);
+
+        Conditions.await(() -> scripted.isAcked(id) || scripted.isReleased(id));
+        assertThat(scripted.extensions(id))
+            .hasSizeBetween(1, 10)
+            .allMatch(duration -> duration >= 1_000 && duration <= 43_200_000);
+      }
+      scripted.deliver("valid", 60_000, 60_000, scripted.awaitCredit() + 60_000);
+      driver.await("finished", "valid");
+      assertThat(driver.events("started")).doesNotContain("expired");
+    }
+  }
+
+  private void publishInLane(String queue, String... payloads) {
+    var _ =
+        client
+            .vez()
+            .publishAll(
+                queue, Stream.of(payloads).map(each -> Message.of(each).lane("order")).toList());
   }
 
   private ClientDriver start(Language language, Map<String, String> settings)

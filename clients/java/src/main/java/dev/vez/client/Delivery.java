@@ -37,6 +37,11 @@ final class Delivery {
    */
   private static final long EXTEND_MILLIS_MAX = 4_700;
 
+  /** The range of a queue's visibility timeout. */
+  private static final long VISIBILITY_MILLIS_MIN = 1_000;
+
+  private static final long VISIBILITY_MILLIS_MAX = 43_200_000;
+
   /** The broker keeps a lease for at least this long after a connection has broken. */
   private static final long KEPT_MILLIS_MIN = 10_000;
 
@@ -91,8 +96,14 @@ final class Delivery {
   private final long timeoutNanos;
 
   private ByteString lease;
-  private long leaseMillis;
+  private long visibilityMillis;
   private long receivedNanos;
+
+  /**
+   * Until when the job may start, by the wall clock. Unlike {@link System#nanoTime}, that clock
+   * advances while the machine is suspended.
+   */
+  private long startByMillis;
 
   /** When the lease is due for its next extension. */
   private long extendNanos;
@@ -110,6 +121,7 @@ final class Delivery {
 
   private volatile String stackTrace = "";
 
+  private boolean isStarted;
   private long startedNanos;
   private long stoppedNanos;
   private boolean isLost;
@@ -150,16 +162,48 @@ final class Delivery {
   /** Replaces the lease by the lease of a later delivery of the message. */
   void lease(dev.vez.protos.vez.v1.Delivery delivery, long now) {
     lease = delivery.getLeaseId();
-    leaseMillis = delivery.getLeaseMs();
+    long statedMillis = delivery.getVisibilityTimeoutMs();
+    visibilityMillis =
+        Math.min(
+            Math.max(
+                statedMillis == 0 ? delivery.getLeaseMs() : statedMillis, VISIBILITY_MILLIS_MIN),
+            VISIBILITY_MILLIS_MAX);
+    long wallMillis = System.currentTimeMillis();
+    long untilDeadline = delivery.getClientDeadlineMs() - wallMillis;
+    boolean isPlausible = untilDeadline >= 0 && untilDeadline <= visibilityMillis;
+    long leftMillis = isPlausible ? Math.min(Math.max(0, delivery.getLeaseMs()), untilDeadline) : 0;
+    startByMillis = wallMillis + leftMillis - visibilityMillis / 2;
+    long ageMillis = Math.min(visibilityMillis - leftMillis, visibilityMillis / 2);
     receivedNanos = now;
-    confirmedNanos = now;
+    confirmedNanos = now - TimeUnit.MILLISECONDS.toNanos(ageMillis);
     isLost = false;
-    scheduleExtension(now);
+    scheduleExtension(confirmedNanos);
+  }
+
+  /** Whether the lease is known to be valid. The upper bound detects a clock that was set back. */
+  boolean mayStart() {
+    long leftMillis = startByMillis - System.currentTimeMillis();
+    return leftMillis > 0 && leftMillis <= visibilityMillis && stopReason() == null;
+  }
+
+  /** Notes that the broker has applied an extension that was sent at this wall-clock time. */
+  void extendedAt(long sentMillis) {
+    startByMillis = sentMillis + visibilityMillis;
+  }
+
+  long visibilityNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(visibilityMillis);
+  }
+
+  /** Whether the message has waited in this client for a whole visibility timeout. */
+  boolean hasWaitedTooLong(long now) {
+    return now - receivedNanos >= visibilityNanos();
   }
 
   private void scheduleExtension(long now) {
     // The other half is for delays.
-    extendNanos = now + TimeUnit.MILLISECONDS.toNanos(Math.min(leaseMillis / 2, EXTEND_MILLIS_MAX));
+    extendNanos =
+        now + TimeUnit.MILLISECONDS.toNanos(Math.min(visibilityMillis / 2, EXTEND_MILLIS_MAX));
   }
 
   boolean isExtensionDue(long now) {
@@ -183,7 +227,9 @@ final class Delivery {
   /** Returns the next extension; null if the lease is lost or the message is settled. */
   @Nullable Settling extension(long now) {
     scheduleExtension(now);
-    return isLost || isSettled() ? null : new Settling(this, Settling.Kind.EXTEND, leaseMillis);
+    return isLost || isSettled()
+        ? null
+        : new Settling(this, Settling.Kind.EXTEND, visibilityMillis);
   }
 
   /** Notes that the broker has extended the lease. */
@@ -197,7 +243,7 @@ final class Delivery {
 
   /** Whether the lease has expired by this clock. The broker may still keep it. */
   boolean isExpired(long now) {
-    return TimeUnit.NANOSECONDS.toMillis(now - confirmedNanos) >= leaseMillis;
+    return TimeUnit.NANOSECONDS.toMillis(now - confirmedNanos) >= visibilityMillis;
   }
 
   /** Whether the message was delivered again after this time. */
@@ -216,7 +262,12 @@ final class Delivery {
 
   // The handler
 
+  boolean isStarted() {
+    return isStarted;
+  }
+
   void start(long now) {
+    isStarted = true;
     startedNanos = now;
   }
 
@@ -238,7 +289,7 @@ final class Delivery {
 
   /** Returns the reason to stop that time alone gives; null if there is none. */
   @Nullable StopReason overdue(long now) {
-    if (timeoutNanos > 0 && now - startedNanos >= timeoutNanos) {
+    if (isStarted && timeoutNanos > 0 && now - startedNanos >= timeoutNanos) {
       return StopReason.TIMEOUT;
     }
     return isExpired(now) && TimeUnit.NANOSECONDS.toMillis(now - confirmedNanos) >= KEPT_MILLIS_MIN
@@ -300,6 +351,12 @@ final class Delivery {
     }
     settled = settling.kind();
     return settling;
+  }
+
+  /** Releases a message whose job has not started. */
+  Settling skip() {
+    settled = Settling.Kind.RELEASE;
+    return new Settling(this, settled, 0);
   }
 
   /** Acks a redelivered message with the result and messages of the attempt that succeeded. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
 
   /** Settlements sent in one request. */
-  private record Sent(List<Settling> settlings, long atNanos) {}
+  private record Sent(List<Settling> settlings, long atNanos, long atMillis) {}
 
   private final Subscriber subscriber;
   private final ClientCall<SubscribeRequest, SubscribeResponse> call;
@@ -70,11 +70,13 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
    * @param started message that a handler has started; null to report none
    */
   void send(List<Settling> settlings, long moreCredit, @Nullable Delivery started) {
-    SubscribeRequest.Builder request = SubscribeRequest.newBuilder().setCredit(moreCredit);
+    long nowMillis = System.currentTimeMillis();
+    SubscribeRequest.Builder request =
+        SubscribeRequest.newBuilder().setCredit(moreCredit).setClientTimeMs(nowMillis);
     if (!settlings.isEmpty()) {
       List<Settling> ordered = new ArrayList<>(settlings);
       ordered.sort(Comparator.comparing(Settling::kind));
-      unanswered.add(new Sent(ordered, System.nanoTime()));
+      unanswered.add(new Sent(ordered, System.nanoTime(), nowMillis));
       SettleRequest.Builder settle = SettleRequest.newBuilder();
       ordered.forEach(each -> each.addTo(settle));
       request.setSettle(settle);
@@ -144,8 +146,8 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
       for (int i = 0; i < sent.settlings().size(); i++) {
         Settling settling = sent.settlings().get(i);
         switch (settled.hasFailure() ? SettleStatus.SETTLE_STATUS_FAILED : settled.getResults(i)) {
-          case SETTLE_STATUS_SETTLED -> subscriber.settled(settling);
-          case SETTLE_STATUS_CANCELLED -> subscriber.cancelled(settling);
+          case SETTLE_STATUS_SETTLED -> subscriber.settled(settling, sent.atMillis());
+          case SETTLE_STATUS_CANCELLED -> subscriber.cancelled(settling, sent.atMillis());
           case SETTLE_STATUS_LEASE_LOST -> subscriber.refused(settling, true, sent.atNanos());
           case SETTLE_STATUS_NOT_FOUND -> subscriber.refused(settling, false, sent.atNanos());
           case SETTLE_STATUS_UNSPECIFIED, SETTLE_STATUS_FAILED, UNRECOGNIZED ->

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * drops the messages that no handler has started, because the broker takes them back. The next
  * stream begins with extensions for those that handlers are working on. If the broker delivers such
  * a message again, because its lease has expired nevertheless, the handler goes on under the new
- * lease. Leases of messages that wait for a handler are not extended: others may be faster.
+ * lease. Leases of messages that wait for a handler are not extended: others may be faster. A job
+ * starts only if its lease is known to be valid, which may take an extension.
  *
  * <p>The stop signal interrupts a handler. If the handler ignores it, the subscriber settles the
  * message after a grace period, and ignores the handler's result. The handler keeps its thread.
@@ -233,6 +234,7 @@ final class Subscriber implements Consumer {
         () -> {
           closing = true;
           arrival.signalAll();
+          extended.signalAll();
         });
     if (isInHandler()) {
       VezClient.daemon(this::close, "vez-close").start(); // This handler must return first.
@@ -359,7 +361,7 @@ final class Subscriber implements Consumer {
           grantMore();
           flush();
           arrival.awaitUninterruptibly();
-        } else if (!next.isExpired(now)) {
+        } else if (!next.hasWaitedTooLong(now)) {
           run(next, now);
         }
       }
@@ -372,11 +374,14 @@ final class Subscriber implements Consumer {
   private void run(Delivery delivery, long now) {
     begun.put(delivery.id(), delivery);
     handling.put(delivery, Thread.currentThread());
-    delivery.start(now + CHECK_NANOS_MAX); // The waits below do not count towards its time limit.
-    if (delivery.isExtensionDue(now)) {
+    if (delivery.isExtensionDue(now) && delivery.mayStart()) {
       awaitExtension(delivery, now);
     }
     reportStart(delivery);
+    if (!delivery.mayStart() && !confirmLease(delivery)) {
+      skip(delivery);
+      return;
+    }
     long begunNanos = System.nanoTime();
     delivery.start(begunNanos);
     Delivery.Failure failure;
@@ -421,6 +426,46 @@ final class Subscriber implements Consumer {
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Waits for an extension to confirm a lease that may have expired, for one visibility timeout at
+   * most. Returns whether the job may start.
+   */
+  private boolean confirmLease(Delivery delivery) {
+    if (delivery.stopReason() != null) {
+      return false;
+    }
+    long now = System.nanoTime();
+    delivery.confirmed(now); // Otherwise, the timer could declare the lease lost meanwhile.
+    extend(delivery, now);
+    flush();
+    try {
+      for (long nanos = delivery.visibilityNanos(); nanos > 0 && !closing; ) {
+        nanos = extended.awaitNanos(nanos);
+        if (delivery.mayStart()) {
+          return !closing;
+        }
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  /** Releases a message without running its job. */
+  private void skip(Delivery delivery) {
+    handling.remove(delivery);
+    boolean unused = Thread.interrupted(); // The flag would make the next job fail.
+    idle.signalAll();
+    if (!closing && delivery.stopReason() != StopReason.CANCELLED) {
+      warn(
+          "skipped message %s, because its lease could not be confirmed before the job started"
+              .formatted(delivery.id()));
+    }
+    if (!delivery.isSettled()) {
+      settle(delivery.skip());
     }
   }
 
@@ -671,7 +716,7 @@ final class Subscriber implements Consumer {
   private void over(Delivery delivery) {
     if (begun.remove(delivery.id(), delivery)) {
       acked.remove(delivery);
-      done++;
+      done += delivery.isStarted() ? 1 : 0;
       grantMore();
       if (options.maxJobs() > 0 && done >= options.maxJobs() && !closing) {
         closing = true;
@@ -700,6 +745,9 @@ final class Subscriber implements Consumer {
     Delivery before = begun.get(id);
     if (before != null && !before.isReturned()) {
       before.lease(delivery, now); // The ack will name it.
+      if (!before.isStarted()) {
+        stop(before, StopReason.LEASE_LOST); // The job describes the earlier attempt.
+      }
       toReport = before;
       grantMore();
       flush();
@@ -723,18 +771,24 @@ final class Subscriber implements Consumer {
     prefetch.answered(nanos);
   }
 
-  void settled(Settling settling) {
+  /**
+   * Notes that the broker has applied a settlement.
+   *
+   * @param sentMillis when it was sent, by the wall clock
+   */
+  void settled(Settling settling, long sentMillis) {
     settling.delivery().confirmed(System.nanoTime());
     if (settling.kind() != Settling.Kind.EXTEND) {
       over(settling.delivery());
     } else {
+      settling.delivery().extendedAt(sentMillis); // The answer may have waited unread.
       extended.signalAll();
     }
   }
 
   /** Notes that the lease was extended, but the job should stop. */
-  void cancelled(Settling settling) {
-    settled(settling);
+  void cancelled(Settling settling, long sentMillis) {
+    settled(settling, sentMillis);
     stop(settling.delivery(), StopReason.CANCELLED);
   }
 
@@ -767,6 +821,9 @@ final class Subscriber implements Consumer {
   }
 
   private void warnOfLostLease(Delivery delivery) {
+    if (!delivery.isStarted()) {
+      return;
+    }
     warn(
         "lost the lease of message "
             + delivery.id()

@@ -39,7 +39,7 @@ final class StopSignalTest {
 
   @Test
   void shouldNackAJobThatIsCancelled() {
-    broker.leaseMillis = 600;
+    broker.leaseMillis = 1_000;
     start(this::sleep);
 
     broker.status = SettleStatus.SETTLE_STATUS_CANCELLED;
@@ -59,8 +59,23 @@ final class StopSignalTest {
 
     mayEnd.complete(null);
 
-    until(() -> broker.nacks().size() + broker.acked().size() >= 2);
+    until(() -> broker.released().contains("cancelled"));
     assertThat(started).map(Job::text).startsWith("first").doesNotContain("cancelled");
+  }
+
+  @Test
+  void shouldNotCountASkippedMessageAsAJob() {
+    broker.leaseMillis = 0;
+    broker.status = SettleStatus.SETTLE_STATUS_NOT_FOUND;
+    try (Consumer _ = client.consume("orders", HASTY.withMaxJobs(1), started::add)) {
+      broker.deliver("expired");
+      until(() -> broker.released().contains("expired"));
+
+      broker.leaseMillis = 30_000;
+      broker.deliver("valid");
+      until(() -> !started.isEmpty());
+    }
+    assertThat(started).map(Job::text).containsExactly("valid");
   }
 
   @Test
@@ -77,7 +92,7 @@ final class StopSignalTest {
 
   @Test
   void shouldReleaseAJobThatGivesUpAfterItsLeaseIsLost() {
-    broker.leaseMillis = 600;
+    broker.leaseMillis = 1_000;
     Consumer consumer = start(this::sleep);
 
     broker.status = SettleStatus.SETTLE_STATUS_LEASE_LOST;
@@ -92,7 +107,7 @@ final class StopSignalTest {
   /** The broker accepts the ack if nobody else has the message. */
   @Test
   void shouldAckAJobThatFinishesAlthoughItsLeaseIsLost() {
-    broker.leaseMillis = 600;
+    broker.leaseMillis = 1_000;
     broker.status = SettleStatus.SETTLE_STATUS_NOT_FOUND;
     start(_ -> mayEnd.join());
     until(() -> started.getFirst().stopReason().isPresent());
@@ -190,6 +205,7 @@ final class StopSignalTest {
   void shouldExtendALongLeaseWithinFiveSeconds() {
     var sent = dev.vez.protos.vez.v1.Delivery.newBuilder().setLeaseMs(3_600_000).build();
     Delivery delivery = new Delivery(sent, JsonCodec.DEFAULT, 0);
+    assertThat(delivery.extension(0)).isNotNull();
 
     assertThat(delivery.isExtensionDue(seconds(4))).isFalse();
     assertThat(delivery.isExtensionDue(seconds(5))).isTrue();

@@ -261,6 +261,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     return Delivery.newBuilder()
         .setLeaseId(ByteString.copyFromUtf8("lease-of-" + body))
         .setLeaseMs(leaseMillis)
+        .setVisibilityTimeoutMs(leaseMillis)
         .setTimeoutMs(timeoutMillis)
         .setMessage(
             Message.newBuilder().setId("id-of-" + body).setPayload(ByteString.copyFromUtf8(body)));
@@ -295,7 +296,9 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     while (credit > 0 && !deliveries.isEmpty()) {
       credit--;
       sent++;
-      response.addDeliveries(deliveries.remove());
+      response.addDeliveries(
+          deliveries.remove().toBuilder()
+              .setClientDeadlineMs(System.currentTimeMillis() + leaseMillis));
     }
     if (response.getDeliveriesCount() > 0) {
       current.onNext(response.build());

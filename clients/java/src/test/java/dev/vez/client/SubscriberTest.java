@@ -248,7 +248,7 @@ final class SubscriberTest {
   /** What waits behind a long job must not wait for its end: the broker gives it to others. */
   @Test
   void shouldExtendLeasesWhileHandlersRunAndDropMessagesThatWaitTooLong() throws Exception {
-    broker.leaseMillis = 600;
+    broker.leaseMillis = 1_000;
     CountDownLatch released = new CountDownLatch(1);
     try (Consumer _ =
         client.consume("orders", ConsumeOptions.DEFAULT.withPrefetch(2), noteUntil(released))) {
@@ -264,7 +264,7 @@ final class SubscriberTest {
     }
     assertThat(handled).containsExactly("running", "waiting");
     assertThat(broker.acked()).containsExactly("running", "again-waiting");
-    assertThat(broker.settled.getFirst().getExtends(0).getDurationMs()).isEqualTo(600);
+    assertThat(broker.settled.getFirst().getExtends(0).getDurationMs()).isEqualTo(1_000);
   }
 
   /** Otherwise, a proxy that resets connections would cause jobs to run again and again. */

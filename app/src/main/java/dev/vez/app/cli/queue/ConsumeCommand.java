@@ -13,6 +13,7 @@ import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.ReceiveRequest;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
+import dev.vez.protos.vez.v1.SettleStatus;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -166,6 +167,7 @@ public final class ConsumeCommand extends BrokerCommand {
               .setQueue(queue)
               .setMaxMessages((int) Math.min(left, RECEIVE_MAX))
               .setWaitMs(Math.clamp(millisUntilTimeout(), 0, waitMillis))
+              .setClientTimeMs(System.currentTimeMillis())
               .build();
       List<Delivery> deliveries =
           sessions.size() == 1
@@ -173,11 +175,7 @@ public final class ConsumeCommand extends BrokerCommand {
                   .getDeliveriesList()
               : receiveIfUp(session, request);
       if (!deliveries.isEmpty()) {
-        left -= deliveries.size();
-        List<Delivery> printed =
-            printAll(deliveries, unsettled.computeIfAbsent(session, _ -> new ArrayList<>()));
-        idleSinceNanos = System.nanoTime();
-        settle(session, printed);
+        left -= printAndSettle(session, deliveries);
       } else if (timeout != null && turn == sessions.size() - 1 && millisUntilTimeout() <= 0) {
         // A cell that is down may have messages, so the queue must not appear to be empty.
         String idle = "no message arrived within " + DurationConverter.text(timeout);
@@ -213,10 +211,20 @@ public final class ConsumeCommand extends BrokerCommand {
         : timeout.minusNanos(System.nanoTime() - idleSinceNanos).toMillis();
   }
 
-  /** Prints messages, and returns the ones to ack or nack. */
-  private List<Delivery> printAll(List<Delivery> deliveries, List<ByteString> toRelease) {
+  /** Returns the number of messages that were printed. */
+  private int printAndSettle(BrokerSession session, List<Delivery> deliveries) {
+    List<ByteString> toRelease = unsettled.computeIfAbsent(session, _ -> new ArrayList<>());
     List<Delivery> printed = new ArrayList<>();
+    int skipped = 0;
     for (Delivery delivery : deliveries) {
+      if (!holdsLease(session, delivery)) {
+        note(
+            "Warning: skipped message %s, because its lease could not be confirmed"
+                .formatted(delivery.getMessage().getId()));
+        release(session, List.of(delivery.getLeaseId()));
+        skipped++;
+        continue;
+      }
       new MessagePrinter(format(), out()).print(delivery.getMessage());
       if (out().checkError()) {
         // The reader of the output has ended, as in "vez consume q | head".
@@ -228,7 +236,28 @@ public final class ConsumeCommand extends BrokerCommand {
         printed.add(delivery);
       }
     }
-    return printed;
+    idleSinceNanos = System.nanoTime();
+    settle(session, printed);
+    return deliveries.size() - skipped;
+  }
+
+  /**
+   * Whether a lease is valid. If the delivery has waited, for example for a slow reader of the
+   * output, an extension must confirm that.
+   */
+  private boolean holdsLease(BrokerSession session, Delivery delivery) {
+    long timeoutMillis = Math.clamp(delivery.getVisibilityTimeoutMs(), 1_000, 43_200_000);
+    long nowMillis = System.currentTimeMillis();
+    long leftMillis = delivery.getClientDeadlineMs() - nowMillis;
+    if (leftMillis >= timeoutMillis / 2 && leftMillis <= timeoutMillis) {
+      return true;
+    }
+    SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(queue);
+    request.addExtendsBuilder().setLeaseId(delivery.getLeaseId()).setDurationMs(timeoutMillis);
+    return callPatiently(session, VezServiceGrpc.getSettleMessagesMethod(), request.build())
+            .getResultsList()
+            .contains(SettleStatus.SETTLE_STATUS_SETTLED)
+        && System.currentTimeMillis() - nowMillis < timeoutMillis;
   }
 
   private void settle(BrokerSession session, List<Delivery> deliveries) {
