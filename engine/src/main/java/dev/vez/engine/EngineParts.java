@@ -109,6 +109,7 @@ final class EngineParts {
   private GroupPorts groupPorts(List<GroupMember> initialMembers) {
     return new GroupPorts(
         ports.clock(),
+        ports.clockOffset(),
         ports.timers(),
         ports.executors(),
         ports.stores(),

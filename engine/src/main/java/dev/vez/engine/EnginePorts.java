@@ -5,6 +5,7 @@ import dev.vez.engine.group.GroupStatusListener;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.runtime.Clock;
+import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.CronParser;
 import dev.vez.ports.runtime.RandomSource;
 import dev.vez.ports.runtime.SerialExecutorFactory;
@@ -18,6 +19,7 @@ import dev.vez.ports.telemetry.Telemetry;
  * creates. Everything else belongs to the caller.
  *
  * @param clock this node's clock
+ * @param clockOffset keeps the offset between that clock and log time across restarts
  * @param timers this node's timers
  * @param executors creates the engine's threads
  * @param random for message ids
@@ -33,6 +35,7 @@ import dev.vez.ports.telemetry.Telemetry;
  */
 public record EnginePorts(
     Clock clock,
+    ClockOffsetStore clockOffset,
     Timers timers,
     SerialExecutorFactory executors,
     RandomSource random,

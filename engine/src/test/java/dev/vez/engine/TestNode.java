@@ -39,6 +39,7 @@ import dev.vez.ports.hooks.FakeHookCompiler;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.FakeCronParser;
+import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.SeededRandomSource;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
@@ -84,6 +85,7 @@ public final class TestNode {
 
   public final VirtualScheduler scheduler;
   public final InMemoryStateStores disk = new InMemoryStateStores();
+  public final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
   public final FakeFreeSpace freeSpace = new FakeFreeSpace();
 
   /** Disk space of deleted messages that was not reclaimed yet. */
@@ -403,6 +405,7 @@ public final class TestNode {
     return new Engine(
         new EnginePorts(
             process,
+            clockOffset,
             process,
             process,
             random,

@@ -52,6 +52,8 @@ final class DataFolder implements AutoCloseable {
           LOCK_FILE,
           VERSION_FILE,
           VERSION_FILE + ".new",
+          ClockOffsetFile.NAME,
+          ClockOffsetFile.NAME + ".new",
           INCOMPLETE,
           NATIVE_LIBRARIES,
           DiskSpace.START_RESERVE);

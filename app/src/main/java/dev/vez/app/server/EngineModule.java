@@ -98,6 +98,7 @@ final class EngineModule {
     EnginePorts ports =
         new EnginePorts(
             clock,
+            new ClockOffsetFile(folder.path()),
             timers,
             new ThreadExecutors(EngineModule::logUncaught),
             random,

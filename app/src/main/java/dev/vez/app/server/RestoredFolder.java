@@ -33,7 +33,7 @@ public final class RestoredFolder implements AutoCloseable {
    *
    * @param queues number of queues, including dead-letter queues
    * @param messages number of messages in any state
-   * @param time log time of the old broker's last entry in it
+   * @param time the old broker's wall clock at its last entry
    */
   public record Contents(long queues, long messages, Instant time) {}
 
@@ -100,7 +100,8 @@ public final class RestoredFolder implements AutoCloseable {
       RestoredState.apply(
           RestoredState.firstEntry(store, machine, machine.queries().settings().get()),
           machine,
-          store);
+          store,
+          new ClockOffsetFile(folder.path()));
     }
     Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
     folder.markComplete();
@@ -113,7 +114,9 @@ public final class RestoredFolder implements AutoCloseable {
         machine.queries().counts().stream()
             .mapToLong(queue -> queue.pending() + queue.delayed() + queue.inFlight())
             .sum(),
-        Instant.EPOCH.plus(machine.logTimeMicros(), ChronoUnit.MICROS));
+        Instant.EPOCH
+            .plus(machine.logTimeMicros(), ChronoUnit.MICROS)
+            .plusMillis(machine.clockOffsetMillis()));
   }
 
   private RocksDbStateStores openStores() {

@@ -73,8 +73,8 @@ final class ApiKeys {
         : Permissions.of(caller.isSuperadmin(), caller.grants());
   }
 
-  CreateApiKey.Outcome create(CreateApiKey command, DigestSum sum) {
-    ApiKeyRecord key = command.key();
+  CreateApiKey.Outcome create(CreateApiKey command, long logTimeMicros, DigestSum sum) {
+    ApiKeyRecord key = command.key().createdAt(logTimeMicros);
     if (byId.containsKey(key.id())) {
       return new CreateApiKey.Created();
     }

@@ -137,14 +137,14 @@ public final class Catalogue {
   }
 
   /** Executes a command. */
-  public CommandOutcome run(CatalogueCommand command) {
+  public CommandOutcome run(CatalogueCommand command, long logTimeMicros) {
     return switch (command) {
       case ChangeSettings c -> change(c.change(), c.limits());
       case DeleteQueue c -> delete(c);
       case SetConfig c -> set(c);
       case AddMember c -> members.add(c, sum.get());
       case RemoveMember c -> members.remove(c, sum.get());
-      case CreateApiKey c -> apiKeys.create(c, sum.get());
+      case CreateApiKey c -> apiKeys.create(c, logTimeMicros, sum.get());
       case RevokeApiKey c -> apiKeys.revoke(c, sum.get());
       case SetApiKeyGrants c -> apiKeys.set(c, sum.get());
       case RequireAuthentication c -> apiKeys.require(c, sum.get());

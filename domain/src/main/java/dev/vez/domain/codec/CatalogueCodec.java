@@ -173,6 +173,7 @@ final class CatalogueCodec {
     out.number(6, r.createdAtMillis()).number(7, r.expiresAtMillis()).flag(8, r.isSuperadmin());
     write(9, r.grants(), out);
     out.text(10, r.createdBy()).text(11, r.sharesLimitsOf()).text(12, r.tenant());
+    out.number(13, r.createdAtLogMillis());
   }
 
   static ApiKeyRecord readApiKey(String id, FieldReader in) {
@@ -189,7 +190,8 @@ final class CatalogueCodec {
         readGrants(9, in),
         in.text(10),
         in.text(11),
-        in.text(12));
+        in.text(12),
+        in.number(13));
   }
 
   static void write(int field, List<Grant> grants, FieldWriter out) {

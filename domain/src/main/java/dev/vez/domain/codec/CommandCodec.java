@@ -34,6 +34,7 @@ import dev.vez.domain.command.RequireAuthentication;
 import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.SetApiKeyGrants;
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
@@ -129,6 +130,7 @@ public final class CommandCodec {
         out.number(3, machineVersion);
       }
       case RaiseMachineVersion(var version) -> out.number(1, 2).number(2, version);
+      case SetClockOffset(var millis) -> out.number(1, 43).number(2, millis);
       case MessageCommand c -> write(c, out);
       case CatalogueCommand c -> write(c, out);
     }
@@ -303,6 +305,7 @@ public final class CommandCodec {
     return switch (in.integer(1)) {
       case 1 -> new BecomeLeader(in.message(2, RecordCodec::readSettings), in.integer(3));
       case 2 -> new RaiseMachineVersion(in.integer(2));
+      case 43 -> new SetClockOffset(in.number(2));
       case 3 -> new Tick();
       case 4 ->
           new EnqueueMessages(

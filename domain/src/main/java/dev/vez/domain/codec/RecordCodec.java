@@ -306,6 +306,7 @@ public final class RecordCodec {
         int settings = out.begin(7);
         write(r.settings(), out);
         out.end(settings);
+        out.number(8, r.clockOffsetMillis());
       }
       case QueueRecord r -> CatalogueCodec.write(r, out);
       case CatalogueRecord r -> CatalogueCodec.write(r, out);
@@ -441,7 +442,7 @@ public final class RecordCodec {
         long logTimeMicros = in.number(2);
         QueueId turn = in.position(5, QueueId::new);
         yield new GroupRecord(
-            version, logTimeMicros, in.message(7, RecordCodec::readSettings), turn);
+            version, logTimeMicros, in.message(7, RecordCodec::readSettings), turn, in.number(8));
       }
       case RecordKey.OfQueue(var queue) -> CatalogueCodec.readQueue(queue, in);
       case RecordKey.OfCatalogue(var name) -> CatalogueCodec.readEntry(name, in);

@@ -25,6 +25,7 @@ import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RunSchedules;
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
@@ -143,6 +144,11 @@ public class QueueStateMachine implements StateMachine {
   }
 
   @Override
+  public long clockOffsetMillis() {
+    return group.clockOffsetMillis();
+  }
+
+  @Override
   public int machineVersion() {
     return group.machineVersion();
   }
@@ -186,10 +192,14 @@ public class QueueStateMachine implements StateMachine {
     return switch (command) {
       case BecomeLeader _ -> becomeLeader();
       case RaiseMachineVersion(var version) -> raiseMachineVersion(version);
+      case SetClockOffset(var millis) -> {
+        group.setClockOffsetMillis(millis);
+        yield new CommandOutcome.Applied();
+      }
       case MessageCommand messageCommand -> run(messageCommand);
       case CatalogueCommand catalogueCommand -> {
         parts.catalogueIndex = group.entry.index();
-        yield parts.catalogue.run(catalogueCommand);
+        yield parts.catalogue.run(catalogueCommand, group.logTimeMicros());
       }
     };
   }

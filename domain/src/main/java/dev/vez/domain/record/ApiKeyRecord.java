@@ -18,6 +18,7 @@ import java.util.List;
  *     or empty if no key was required
  * @param sharesLimitsOf ID of the key whose limits this one shares; empty for limits of its own
  * @param tenant the only tenant for which the key may publish; empty if the key is not bound
+ * @param createdAtLogMillis log time of its creation in milliseconds, if the key expires; else 0
  */
 public record ApiKeyRecord(
     String id,
@@ -29,7 +30,8 @@ public record ApiKeyRecord(
     List<Grant> grants,
     String createdBy,
     String sharesLimitsOf,
-    String tenant)
+    String tenant,
+    long createdAtLogMillis)
     implements StateRecord {
 
   /** Stands for the bootstrap keys, which are not in the catalogue. */
@@ -66,7 +68,8 @@ public record ApiKeyRecord(
         grants,
         createdBy,
         /* sharesLimitsOf= */ "",
-        /* tenant= */ "");
+        /* tenant= */ "",
+        /* createdAtLogMillis= */ 0);
   }
 
   /** Returns the ID of the client that this key belongs to: of this key or of another one. */
@@ -77,6 +80,32 @@ public record ApiKeyRecord(
   @Override
   public RecordKey key() {
     return new RecordKey.OfApiKey(id);
+  }
+
+  /**
+   * Whether the key has expired: the wall clock has reached its expiry, or its lifetime has elapsed
+   * in log time. So setting the wall clock back does not extend the lifetime of a key.
+   */
+  public boolean isExpired(long wallMillis, long logTimeMicros) {
+    return expiresAtMillis != 0
+        && (wallMillis >= expiresAtMillis
+            || logTimeMicros / 1_000 - createdAtLogMillis >= expiresAtMillis - createdAtMillis);
+  }
+
+  /** Returns this key as a log entry with the given log time creates it. */
+  public ApiKeyRecord createdAt(long logTimeMicros) {
+    return new ApiKeyRecord(
+        id,
+        name,
+        tokenHash,
+        createdAtMillis,
+        expiresAtMillis,
+        isSuperadmin,
+        grants,
+        createdBy,
+        sharesLimitsOf,
+        tenant,
+        expiresAtMillis == 0 ? 0 : logTimeMicros / 1_000);
   }
 
   /** Returns this key with other grants. */
@@ -91,7 +120,8 @@ public record ApiKeyRecord(
         newGrants,
         createdBy,
         sharesLimitsOf,
-        tenant);
+        tenant,
+        createdAtLogMillis);
   }
 
   /** Returns this key with the limits of another client. */
@@ -106,6 +136,7 @@ public record ApiKeyRecord(
         grants,
         createdBy,
         otherClientId,
-        tenant);
+        tenant,
+        createdAtLogMillis);
   }
 }

@@ -61,6 +61,11 @@ public sealed interface NameState {
      */
     public record Runs(MessagePosition last, long lastMillis, long skipped) {
       public static final Runs NONE = new Runs(MessagePosition.NONE, 0, 0);
+
+      /** Counts a skipped run. The last run stays, because it has not ended. */
+      public Runs afterSkip() {
+        return new Runs(last, lastMillis, skipped + 1);
+      }
     }
 
     public Schedule dueAt(long newDueMicros, long newPlannedMillis) {

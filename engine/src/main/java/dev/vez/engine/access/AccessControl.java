@@ -194,12 +194,11 @@ public final class AccessControl implements Authentication {
     return new Rejection.Unauthenticated("the API key is unknown, revoked or expired");
   }
 
-  /** Uses the later of two clocks, so that setting one back does not revive an expired key. */
   private boolean isExpired(ApiKeyView.Key key) {
-    long expiresAtMillis = key.record().expiresAtMillis();
-    return expiresAtMillis != 0
-        && Math.max(clock.wallMillis(), TimeUnit.MICROSECONDS.toMillis(keys.logTimeMicros()))
-            >= expiresAtMillis;
+    ApiKeyRecord record = key.record();
+    // Most keys never expire, and need not read the clock.
+    return record.expiresAtMillis() != 0
+        && record.isExpired(clock.wallMillis(), keys.logTimeMicros());
   }
 
   /**

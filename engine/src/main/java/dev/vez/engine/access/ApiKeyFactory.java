@@ -67,7 +67,8 @@ public final class ApiKeyFactory {
             List.of(),
             createdBy,
             /* sharesLimitsOf= */ "",
-            tenant),
+            tenant,
+            /* createdAtLogMillis= */ 0),
         token);
   }
 }

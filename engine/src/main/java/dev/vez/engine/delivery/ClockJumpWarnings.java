@@ -49,8 +49,12 @@ final class ClockJumpWarnings {
     lastMicros = logMicros;
   }
 
-  /** Checks the log time of the first entry of this node's term, before {@link #count}. */
-  void tookOver(long logMicros, List<QueueCounts> queues) {
+  /**
+   * Checks the log time of the first entry of this node's term, before {@link #count}.
+   *
+   * @param clockOffsetMillis the previous leader's wall clock minus log time
+   */
+  void tookOver(long logMicros, long clockOffsetMillis, List<QueueCounts> queues) {
     if (lastMicros > 0 && logMicros - lastMicros >= JUMP_MICROS_MIN) {
       jumpMicros = logMicros - lastMicros;
       jumpedToMicros = logMicros;
@@ -58,11 +62,12 @@ final class ClockJumpWarnings {
       hadMessages =
           queues.stream().anyMatch(each -> each.pending() + each.delayed() + each.inFlight() > 0);
     }
-    long behindMicros = logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis());
+    long behindMicros =
+        logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis() - clockOffsetMillis);
     if (behindMicros >= JUMP_MICROS_MIN) {
       LOG.warn(
           "This machine's clock is {} behind the last log entry. Delays and leases keep their"
-              + " durations, but API keys can expire early. Check the clock, unless it was ahead"
+              + " durations, but cron schedules follow this clock. Check the clock, unless it was ahead"
               + " before and has been corrected",
           text(behindMicros));
     }

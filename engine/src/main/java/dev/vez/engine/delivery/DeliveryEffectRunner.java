@@ -43,6 +43,7 @@ final class DeliveryEffectRunner {
   private final LeaseCheck leaseCheck;
   private final Clock clock;
   private final LogClock logClock;
+  private volatile long clockOffsetMillis;
   private final CatalogueView queues;
 
   DeliveryEffectRunner(
@@ -162,6 +163,11 @@ final class DeliveryEffectRunner {
     return true;
   }
 
+  /** Sets the recorded offset between the wall clock and log time. Called on the group thread. */
+  void setClockOffsetMillis(long millis) {
+    clockOffsetMillis = millis;
+  }
+
   private static boolean isDeadLetter(ConsumerSubscription consumer, Deliver deliver) {
     return !deliver.message().lifetime().source().isEmpty()
         || Catalogue.isDeadLetterName(consumer.request().queue());
@@ -185,7 +191,9 @@ final class DeliveryEffectRunner {
         deliver.isLastAttempt(),
         deliver.settings(),
         consumer.output().needsFirstLease()
-            ? failures.leasedAt(deliver.startMicros() / 1_000).firstLeaseMillis()
+            ? failures
+                .leasedAt(deliver.startMicros() / 1_000 + clockOffsetMillis)
+                .firstLeaseMillis()
             : 0,
         name.isEmpty() ? "" : ScopedName.nameOf(name),
         name.isEmpty() ? Bytes.EMPTY : deliver.progress(),

@@ -504,7 +504,8 @@ public final class QueueGroup {
         return null;
       }
       if (current == null) {
-        clockJumps.tookOver(asked.logTimeMicros(), asked.queries().counts());
+        clockJumps.tookOver(
+            asked.logTimeMicros(), asked.clockOffsetMillis(), asked.queries().counts());
         dueAtTakeOver =
             applied.effects().stream()
                 .filter(ScheduleDue.class::isInstance)
@@ -515,6 +516,7 @@ public final class QueueGroup {
       if (current == null) {
         return null;
       }
+      current.deliveries.setClockOffsetMillis(asked.clockOffsetMillis());
       warnings.check(applied.effects(), asked.queries()::isFull);
       current.inFlightMessages.apply(applied, asked.logTimeMicros());
       current.returnedMessages.note(entry, applied);

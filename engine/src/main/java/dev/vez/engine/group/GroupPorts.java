@@ -2,6 +2,7 @@ package dev.vez.engine.group;
 
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.runtime.Clock;
+import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.SerialExecutorFactory;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.StateStoreFactory;
@@ -11,6 +12,7 @@ import dev.vez.ports.telemetry.Telemetry;
  * The ports that the replica needs.
  *
  * @param clock this node's clock
+ * @param clockOffset keeps the offset between that clock and log time across restarts
  * @param timers this node's timers
  * @param executors creates the group's threads
  * @param stores opens its store
@@ -19,6 +21,7 @@ import dev.vez.ports.telemetry.Telemetry;
  */
 public record GroupPorts(
     Clock clock,
+    ClockOffsetStore clockOffset,
     Timers timers,
     SerialExecutorFactory executors,
     StateStoreFactory stores,

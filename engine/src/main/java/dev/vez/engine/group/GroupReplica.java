@@ -49,6 +49,9 @@ public final class GroupReplica<M extends StateMachine> {
   /** Larger entries are synced on another thread, while this one applies the next. */
   private static final int MESSAGES_ALONE_MAX = 16;
 
+  /** If the node crashes sooner than this after a clock step, the step can count as downtime. */
+  private static final long CLOCK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private static final Rejection NOT_LEADING = new Rejection.LeaderUnknown();
 
   private final GroupDefinition<M> definition;
@@ -77,7 +80,8 @@ public final class GroupReplica<M extends StateMachine> {
   private volatile long appliedIndex;
 
   // The fields below are only accessed on the group thread.
-  private final LogTimeEstimate logTimeEstimate;
+  private final NodeClock nodeClock;
+  private final ClockSync clockSync;
   private @Nullable M machine;
   private @Nullable Leader leader;
   private boolean draining;
@@ -100,7 +104,8 @@ public final class GroupReplica<M extends StateMachine> {
     this.options = options;
     this.listener = listener;
     this.statusListener = statusListener;
-    this.logTimeEstimate = new LogTimeEstimate(ports.clock());
+    this.nodeClock = new NodeClock(ports.clock(), ports.clockOffset());
+    this.clockSync = new ClockSync(nodeClock);
     this.groupThread = ports.executors().serial("group-loop");
     this.syncExecutor = ports.executors().serial("group-sync");
     this.inbox = new Inbox(this::wake);
@@ -140,6 +145,7 @@ public final class GroupReplica<M extends StateMachine> {
    */
   public void start() {
     statusListener.changed(new GroupStatus.Starting());
+    nodeClock.start(); // Before recovery, which can take long.
     execute(this::open);
   }
 
@@ -317,6 +323,7 @@ public final class GroupReplica<M extends StateMachine> {
     store = restored;
     M recovered = definition.recovery().apply(restored);
     machine = recovered;
+    nodeClock.recovered(recovered.logTimeMicros());
     appliedIndex = restored.applied().index();
     listener.onRecovered(recovered, restored);
     LOG.info("Installed a snapshot from the leader, up to entry {}", appliedIndex);
@@ -350,6 +357,7 @@ public final class GroupReplica<M extends StateMachine> {
     store = opened;
     M recovered = definition.recovery().apply(opened);
     machine = recovered;
+    nodeClock.recovered(recovered.logTimeMicros());
     listener.onRecovered(recovered, opened);
     AppliedPosition applied = opened.applied();
     appliedIndex = applied.index();
@@ -359,6 +367,22 @@ public final class GroupReplica<M extends StateMachine> {
         new SyncBatcher(() -> sync(opened()), syncExecutor, joined.isDurableOnCommit(), this::fail);
     joined.start(appliedIndex, new Listener());
     CompletionStage<Void> _ = joined.whenOpen().thenRun(() -> execute(this::onOpen));
+    checkClockRegularly();
+  }
+
+  /** Ends with the replica, because {@link #execute} then ignores tasks. */
+  private void checkClockRegularly() {
+    checkClock();
+    ports.timers().schedule(CLOCK_CHECK_NANOS, () -> execute(this::checkClockRegularly));
+  }
+
+  private void checkClock() {
+    nodeClock.saveIfChanged();
+    M current = machine;
+    ConsensusGroup joined = consensus;
+    if (current != null && joined != null && leader != null && leader.isServing() && !draining) {
+      clockSync.check(leader, current, joined.isDurableOnCommit());
+    }
   }
 
   private void sync(StateStore opened) {
@@ -415,9 +439,12 @@ public final class GroupReplica<M extends StateMachine> {
       reportCommit(entry);
     }
     ApplyResult applied = current.apply(entry);
+    if (leader == null || leader.term() != term) {
+      nodeClock.followed(current.logTimeMicros());
+    }
+    nodeClock.saveIfStepped();
     currentStore.write(new StoreBatch(new AppliedPosition(index, term), applied.mutations()));
     appliedIndex = index;
-    logTimeEstimate.applied(current.logTimeMicros());
     afterApply(currentBatcher, entry, applied, startNanos);
   }
 
@@ -487,8 +514,7 @@ public final class GroupReplica<M extends StateMachine> {
     Leader next =
         new Leader(
             term,
-            new LogClock(
-                ports.clock(), Math.max(current.logTimeMicros(), logTimeEstimate.nowMicros())),
+            nodeClock.lead(current.logTimeMicros()),
             inbox,
             proposesTo,
             options,
@@ -509,6 +535,7 @@ public final class GroupReplica<M extends StateMachine> {
     }
     listener.onServing(current.term(), current.logClock());
     statusListener.changed(new GroupStatus.Leading(current.term()));
+    checkClock();
     current.pump();
   }
 
@@ -584,6 +611,7 @@ public final class GroupReplica<M extends StateMachine> {
     applyBackpressure.open();
     try {
       stepDown(ofWaiting);
+      nodeClock.saveIfChanged();
     } finally {
       ConsensusGroup current = consensus;
       if (current != null) {

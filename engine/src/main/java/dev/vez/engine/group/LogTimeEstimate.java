@@ -2,16 +2,16 @@ package dev.vez.engine.group;
 
 import dev.vez.ports.runtime.Clock;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the log time between entries, so that a new leader can continue where the last one
- * stopped. On its own wall clock, all leases would end early if this clock is ahead.
+ * stopped. The estimate advances with the monotonic clock, and never reads the wall clock.
  *
- * <p>An entry is applied at its log time or later, for example because its leader failed before the
- * others knew that it was committed. After a node has been down or disconnected, it applies entries
- * that are older still, and does not know how old. So it uses its wall clock until log time has
- * kept pace with its monotonic clock for {@link #PERIOD_NANOS}. This assumes that machines are not
- * suspended: their monotonic clocks stop then.
+ * <p>An entry is applied at its log time or later, so any entry can raise the estimate. But after a
+ * node has been down or disconnected, it applies old entries, and does not know how old. So entries
+ * lower the estimate only once log time has kept pace with the monotonic clock for {@link
+ * #PERIOD_NANOS}.
  *
  * <p>Not thread-safe.
  */
@@ -26,12 +26,12 @@ final class LogTimeEstimate {
   private static final long DRIFT = 1 << 13;
 
   private final Clock clock;
+  private @Nullable LogClock estimate;
 
   /** An entry that was applied in time, as far as this node knows. */
   private long baseMicros = Long.MIN_VALUE / 2;
 
   private long baseNanos;
-  private boolean keepsPace;
 
   /** Whether the last entry was late. */
   private boolean isLate;
@@ -48,6 +48,7 @@ final class LogTimeEstimate {
    * @param logMicros log time after the entry
    */
   void applied(long logMicros) {
+    raiseTo(logMicros);
     long now = clock.monotonicNanos();
     long elapsedNanos = now - baseNanos;
     long driftMicros = TimeUnit.NANOSECONDS.toMicros(elapsedNanos) / DRIFT;
@@ -61,15 +62,17 @@ final class LogTimeEstimate {
     if (aheadMicros > TOLERANCE_MICROS + driftMicros
         || (isLate && now - lateSinceNanos >= PERIOD_NANOS)) {
       // The last entries were old, or the leader's clock has stopped for a while.
-      keepsPace = false;
       isLate = false;
       baseMicros = logMicros;
       baseNanos = now;
     } else if (!isLate && elapsedNanos >= PERIOD_NANOS) {
-      keepsPace = true;
       // This entry may have waited longer than the last one.
       baseMicros = Math.max(logMicros, expected - driftMicros);
       baseNanos = now;
+      // An estimate that is only slightly ahead is more exact, because each entry takes some time.
+      if (nowMicros() - baseMicros > TOLERANCE_MICROS) {
+        estimate = new LogClock(clock, baseMicros);
+      }
     }
   }
 
@@ -77,13 +80,20 @@ final class LogTimeEstimate {
     return baseMicros + TimeUnit.NANOSECONDS.toMicros(now - baseNanos);
   }
 
-  /**
-   * Returns the present log time in microseconds since the epoch. If the wall clock is less than a
-   * second ahead of the estimate, it is more exact, because each entry takes some time.
-   */
+  /** Whether there is an estimate yet. */
+  boolean isKnown() {
+    return estimate != null;
+  }
+
+  /** Returns the present log time in microseconds since the epoch; 0 if it is unknown. */
   long nowMicros() {
-    long expected = expectedMicros(clock.monotonicNanos());
-    long wall = TimeUnit.MILLISECONDS.toMicros(clock.wallMillis());
-    return keepsPace && wall - expected > TOLERANCE_MICROS ? expected : Math.max(expected, wall);
+    return estimate == null ? 0 : estimate.nowMicros();
+  }
+
+  /** Notes that the present log time is at least this. */
+  void raiseTo(long logMicros) {
+    if (logMicros > nowMicros()) {
+      estimate = new LogClock(clock, logMicros);
+    }
   }
 }

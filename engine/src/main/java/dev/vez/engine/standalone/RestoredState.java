@@ -15,6 +15,7 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.domain.statemachine.Proposal;
+import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreBatch;
@@ -69,8 +70,15 @@ public final class RestoredState {
         new Proposal(term, 1, machine.logTimeMicros(), commands));
   }
 
-  /** Applies the first log entry, and makes the result durable. */
-  public static void apply(LogEntry first, QueueStateMachine machine, StateStore store) {
+  /**
+   * Applies the first log entry, and makes the result durable.
+   *
+   * @param clockOffset of the new broker. It inherits the old leader's offset, so that only the age
+   *     of the checkpoint counts as downtime
+   */
+  public static void apply(
+      LogEntry first, QueueStateMachine machine, StateStore store, ClockOffsetStore clockOffset) {
+    clockOffset.save(machine.clockOffsetMillis());
     store.write(
         new StoreBatch(
             new AppliedPosition(first.index(), first.term()), machine.apply(first).mutations()));

@@ -41,6 +41,7 @@ import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.FakeCronParser;
+import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.SeededRandomSource;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
@@ -135,6 +136,7 @@ final class TestCluster {
         new Engine(
             new EnginePorts(
                 process,
+                new InMemoryClockOffsetStore(),
                 process,
                 process,
                 new SeededRandomSource(node),

@@ -33,6 +33,7 @@ import dev.vez.domain.command.RequireAuthentication;
 import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.SetApiKeyGrants;
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.StopJob;
@@ -179,6 +180,7 @@ public final class SampleCommands {
     return List.of(
         new BecomeLeader(new GroupSettings(33, 34, 35, 36, 37, 38, 39, 1_040), 42),
         new RaiseMachineVersion(43),
+        new SetClockOffset(-36_000_000),
         new Tick(),
         new AttachConsumer(QUEUE, CONSUMER, 44),
         new DetachConsumer(QUEUE, CONSUMER, LEASE),
@@ -232,7 +234,8 @@ public final class SampleCommands {
             List.of(new Grant(Grant.Kind.PRODUCE, "*")),
             "key-2",
             "key-3",
-            "");
+            "",
+            64);
     ConfigLimits limits = new ConfigLimits(69, 70);
     Settings settings =
         Settings.of(Setting.RATE, 63)

@@ -15,6 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClockJumpWarningsTest {
 
@@ -78,6 +80,15 @@ class ClockJumpWarningsTest {
   @Test
   void shouldLogNothingAfterAnOrdinaryRestart() {
     assertThat(restartWithClockAhead(Duration.ofSeconds(30))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-10, 10})
+  void shouldNotReportAStepWhileRunningAsDowntime(int hours) {
+    node.process().jumpWallClock(Duration.ofHours(hours).toMillis());
+    node.scheduler.advanceMillis(2_000);
+
+    assertThat(restartWithClockAhead(Duration.ofHours(hours))).isEmpty();
   }
 
   private List<String> restartWithClockAhead(Duration ahead) {

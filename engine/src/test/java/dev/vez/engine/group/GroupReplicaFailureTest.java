@@ -8,6 +8,7 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.ports.storage.AppliedPosition;
@@ -263,6 +264,7 @@ class GroupReplicaFailureTest {
                 }),
             new GroupPorts(
                 process,
+                new InMemoryClockOffsetStore(),
                 process,
                 process,
                 new InMemoryStateStores(),

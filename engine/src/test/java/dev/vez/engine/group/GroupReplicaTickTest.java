@@ -2,12 +2,15 @@ package dev.vez.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.statemachine.Proposal;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log time advances, whatever is lost. */
 class GroupReplicaTickTest {
@@ -168,6 +171,52 @@ class GroupReplicaTickTest {
 
     // Log time does not wait until the wall clock has caught up either.
     assertThat(group.consensus.lastProposed().logTimeMicros()).isEqualTo(ahead + 10_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-36_000_000, 36_000_000})
+  void shouldNotApplyAStepOfItsOwnClockWhenItTakesOverAnIdleGroup(long stepMillis) {
+    group.consensus.loseLeadership();
+    group.process.jumpWallClock(stepMillis);
+    group.scheduler.advanceMillis(5_000);
+
+    group.consensus.lead(7);
+    group.scheduler.runReady();
+
+    assertThat(group.consensus.lastProposed().logTimeMicros()).isEqualTo(startMicros + 5_000_000);
+    assertThat(group.clockOffset.load()).hasValue(stepMillis);
+  }
+
+  @Test
+  void shouldKeepItsOwnClockOffsetIfTheClockOfAnotherLeaderSteps() {
+    group.consensus.loseLeadership();
+    group.consensus.commitEntryOfTerm(
+        6, new Proposal(6, 1, startMicros, List.of(new SetClockOffset(-36_000_000))));
+    group.scheduler.advanceMillis(5_000);
+
+    group.consensus.lead(7);
+    group.scheduler.runReady();
+    assertThat(group.consensus.lastProposed().logTimeMicros()).isEqualTo(startMicros + 5_000_000);
+    group.commitAll();
+
+    assertThat(group.clockOffset.load()).hasValue(0);
+    assertThat(group.machine.clockOffsetMillis()).isZero();
+  }
+
+  /**
+   * Otherwise, a follower whose clock stepped while it was down would apply the step days later.
+   */
+  @Test
+  void shouldWriteOneHeartbeatAtATimeInAnIdleCluster() {
+    TestGroup cluster = new TestGroup(GroupOptions.DEFAULT, /* durableOnCommit= */ true);
+    cluster.startServing();
+
+    cluster.scheduler.advanceMillis(60_000);
+    group.scheduler.advanceMillis(60_000);
+
+    assertThat(cluster.consensus.proposed()).hasSize(2);
+    assertThat(cluster.consensus.lastProposed().commands()).containsExactly(new SetClockOffset(0));
+    assertThat(group.consensus.proposed()).as("entries of a standalone node").hasSize(1);
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,11 @@ class LogTimeEstimateTest {
   private final VirtualScheduler scheduler = new VirtualScheduler();
   private final VirtualProcess process = scheduler.process();
   private final LogTimeEstimate estimate = new LogTimeEstimate(process);
+
+  @BeforeEach
+  void startWithTheWallClock() {
+    estimate.raiseTo(process.wallMillis() * 1_000);
+  }
 
   @ParameterizedTest
   @ValueSource(longs = {-HOUR_MILLIS, -2_000, 2_000, HOUR_MILLIS})

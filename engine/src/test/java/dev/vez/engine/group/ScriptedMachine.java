@@ -3,6 +3,7 @@ package dev.vez.engine.group;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.statemachine.ApplyResult;
@@ -26,6 +27,7 @@ final class ScriptedMachine implements StateMachine {
   private int outcomesMissing;
   private int commands;
   private long logTimeMicros;
+  private long clockOffsetMillis;
   private long nanosPerEntry;
   private long busyNanos;
 
@@ -84,6 +86,11 @@ final class ScriptedMachine implements StateMachine {
       return ApplyResult.STALE;
     }
     logTimeMicros = Math.max(logTimeMicros, entry.proposal().logTimeMicros());
+    for (Command command : entry.proposal().commands()) {
+      if (command instanceof SetClockOffset(var millis)) {
+        clockOffsetMillis = millis;
+      }
+    }
     List<CommandOutcome> outcomes = new ArrayList<>();
     for (int i = outcomesMissing; i < entry.proposal().commands().size(); i++) {
       outcomes.add(new NackMessage.Retried(++commands, false));
@@ -101,6 +108,11 @@ final class ScriptedMachine implements StateMachine {
   @Override
   public long logTimeMicros() {
     return logTimeMicros;
+  }
+
+  @Override
+  public long clockOffsetMillis() {
+    return clockOffsetMillis;
   }
 
   @Override

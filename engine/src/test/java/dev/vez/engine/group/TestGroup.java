@@ -10,6 +10,7 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.RecordingTelemetry;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.Clock;
+import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.ports.storage.AppliedPosition;
@@ -36,6 +37,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
 
   final VirtualScheduler scheduler = new VirtualScheduler();
   final VirtualProcess process = scheduler.process();
+  final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
   final ScriptedMachine machine = new ScriptedMachine();
   final RecordingTelemetry telemetry = new RecordingTelemetry();
   final ManualConsensusGroup consensus;
@@ -58,6 +60,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
                 NUMBER, new BecomeLeader(GroupSettings.DEFAULT, 1), reader -> machine),
             new GroupPorts(
                 new BusyClock(),
+                clockOffset,
                 process,
                 process,
                 new OpenedStores(),
@@ -187,7 +190,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
 
     @Override
     public long wallMillis() {
-      return process.wallMillis();
+      return process.wallMillis() + machine.busyNanos() / 1_000_000;
     }
 
     @Override

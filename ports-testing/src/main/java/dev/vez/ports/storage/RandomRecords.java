@@ -128,7 +128,8 @@ public final class RandomRecords {
                   positive(),
                   random.nextInt(3),
                   1_000 + random.nextInt(5_000)),
-              queue());
+              queue(),
+              number());
       case 1 -> queueRecord();
       case 2 ->
           new FlowRecord(
@@ -254,7 +255,8 @@ public final class RandomRecords {
               List.of(new Grant(oneOf(List.of(Grant.Kind.values())), "orders.*")),
               oneOf(FAIRNESS_KEYS),
               oneOf(FAIRNESS_KEYS),
-              oneOf(FAIRNESS_KEYS));
+              oneOf(FAIRNESS_KEYS),
+              natural());
       case 18 -> new AuthenticationRecord();
       default ->
           new MemberRecord(

@@ -255,7 +255,8 @@ public final class SampleRecords {
                 Integer.MAX_VALUE,
                 Integer.MAX_VALUE,
                 86_400_000),
-            QueueId.NONE),
+            QueueId.NONE,
+            -36_000_000),
         new QueueRecord(QueueId.NONE, 1_000),
         new QueueRecord(last, Settings.of(Setting.TTL, Long.MAX_VALUE), last),
         new FlowRecord(
@@ -396,7 +397,8 @@ public final class SampleRecords {
         1,
         1_700_000_000_123_456L,
         new GroupSettings(2, 3, 4, 5, 6, 7, 12, 1_013),
-        new QueueId(10, 11));
+        new QueueId(10, 11),
+        /* clockOffsetMillis= */ 0);
   }
 
   public static FlowRecord flow(QueueId queue, String fairnessKey) {

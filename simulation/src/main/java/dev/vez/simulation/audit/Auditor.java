@@ -47,6 +47,7 @@ public final class Auditor {
   private final LeaseAudit leases;
   private final OrderAudit order;
   private final StoreAudit stores;
+  private final ClockAudit clocks;
   private final ThrottleAudit throttles;
   private final FairnessAudit fairness;
   private final KeyLimitAudit keyLimits;
@@ -92,7 +93,8 @@ public final class Auditor {
     queues = new QueueStories(isReplicated);
     leases = new LeaseAudit(facts, queues, findings);
     order = new OrderAudit(facts.isRouted(), findings);
-    stores = new StoreAudit(isReplicated, facts.driftPpmMax(), findings);
+    stores = new StoreAudit(isReplicated, findings);
+    clocks = new ClockAudit(isReplicated, facts.driftPpmMax(), findings);
     throttles = new ThrottleAudit(findings);
     fairness = new FairnessAudit(facts.quantum(), findings);
     keyLimits = new KeyLimitAudit(findings);
@@ -132,6 +134,7 @@ public final class Auditor {
     findings.now(nanos);
     long micros = TimeUnit.NANOSECONDS.toMicros(nanos);
     nowMicros = micros;
+    clocks.see(micros, event);
     switch (event) {
       case Called called -> onCalled(called);
       case Answered(var call, var answer) -> onAnswered(call, answer);
@@ -142,14 +145,11 @@ public final class Auditor {
       case Event.HandedOver(var consumer, var lease) -> consumer(consumer).taken(lease);
       case Event.Closed(var consumer) -> onEnded(consumer);
       case Event.Ended(var consumer, _) -> onEnded(consumer);
-      case Event.NodeStarted(var node, _, var wallAheadMillis) ->
-          stores.clock(node, wallAheadMillis);
-      case Event.NodeReady _ -> {}
+      case Event.NodeStarted _, Event.NodeReady _, Event.ClockJumped _ -> {}
       case Event.NodeStopped(_, var incarnation) -> onStopped(incarnation);
       case Event.NodeLost(_, var incarnation) -> onLost(incarnation);
-      case Event.ClockJumped(var node, var wallAheadMillis) -> stores.clock(node, wallAheadMillis);
       case Event.StoreOpened opened -> {
-        stores.opened(opened, micros);
+        stores.log().open(opened.node(), opened.index(), opened.digest());
         if (!isReplicated) {
           throttles.reopened(opened.index());
           fairness.reopened(opened.index());
@@ -165,7 +165,7 @@ public final class Auditor {
       case Event.StaleAppended(var index, var term) -> stores.log().stale(index, term);
       case Event.EntryWritten written -> {
         totals.entries++;
-        stores.log().write(written, micros);
+        stores.log().write(written);
       }
       case Event.Scheduled scheduled -> {
         throttles.scheduled(scheduled);

@@ -209,8 +209,14 @@ public sealed interface Event {
   /** The node has ended a subscription. */
   record Ended(long consumer, AuditedAnswer reason) implements Event {}
 
-  /** A node starts. Its wall clock is ahead of virtual time by {@code wallAheadMillis}. */
-  record NodeStarted(int node, int incarnation, long wallAheadMillis) implements Event {}
+  /**
+   * A node starts.
+   *
+   * @param epochMillis what a correct wall clock has shown at virtual time 0
+   * @param wallAheadMillis how far the node's wall clock is ahead of a correct one, without drift
+   */
+  record NodeStarted(int node, int incarnation, long epochMillis, long wallAheadMillis)
+      implements Event {}
 
   /** A node accepts calls. */
   record NodeReady(int node, int incarnation) implements Event {}
@@ -223,7 +229,7 @@ public sealed interface Event {
    */
   record NodeLost(int node, int incarnation) implements Event {}
 
-  /** The wall clock of a node was changed. */
+  /** The wall clock of a running node has stepped, and is now this far ahead of a correct one. */
   record ClockJumped(int node, long wallAheadMillis) implements Event {}
 
   /** A node opened its store, which contains the state up to {@code index}. */

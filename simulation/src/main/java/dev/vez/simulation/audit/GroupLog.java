@@ -19,7 +19,6 @@ final class GroupLog {
   private static final Entry BEGINNING = new Entry(0, 0, null);
 
   private final boolean isReplicated;
-  private final int driftPpmMax;
   private final Findings findings;
 
   /** Entries by log index. There are gaps, and a very large one after a restore. */
@@ -34,20 +33,7 @@ final class GroupLog {
   /** Entries that were appended in another term than they were proposed for. */
   private final Set<Stamp> stale = new HashSet<>();
 
-  /** Upper bound of log time, extrapolated back to virtual time 0. */
-  private long paceMicros;
-
-  /**
-   * Whether an entry was written since the store of a standalone node was opened. Its wall clock
-   * only matters before that.
-   */
-  private boolean wrote;
-
-  /**
-   * @param driftPpmMax maximum speed deviation of the leaders' clocks, in millionths
-   */
-  GroupLog(boolean isReplicated, int driftPpmMax, Findings findings) {
-    this.driftPpmMax = driftPpmMax;
+  GroupLog(boolean isReplicated, Findings findings) {
     this.isReplicated = isReplicated;
     this.findings = findings;
   }
@@ -81,12 +67,10 @@ final class GroupLog {
   }
 
   /** A node opened its store, which contains the state up to {@code index}. */
-  void open(int node, long index, Digest digest, long nowMicros) {
+  void open(int node, long index, Digest digest) {
     if (!isReplicated) {
       // Later entries were never acknowledged, and their indices are reused.
       entries.tailMap(index, false).clear();
-      paceMicros = lastMicros() - passed(nowMicros);
-      wrote = false;
       firstOfTerm.values().removeIf(first -> first > index);
     }
     lastOfNode.put(node, index);
@@ -99,22 +83,12 @@ final class GroupLog {
     checkDigest(node, index, digest, Invariant.SNAPSHOT_EQUALS_REPLAY);
   }
 
-  /**
-   * The wall clock of a node has changed; {@code wallAtZeroMicros} is its value extrapolated back
-   * to virtual time 0.
-   */
-  void clock(long wallAtZeroMicros) {
-    if (isReplicated || !wrote) {
-      paceMicros = Math.max(paceMicros, wallAtZeroMicros);
-    }
-  }
-
   /** An entry was appended in another term than it was proposed for. */
   void stale(long index, long term) {
     stale.add(new Stamp(index, term));
   }
 
-  void write(Event.EntryWritten event, long nowMicros) {
+  void write(Event.EntryWritten event) {
     long index = event.index();
     Long before = lastOfNode.put(event.node(), index);
     if (before != null && before >= index) {
@@ -139,28 +113,11 @@ final class GroupLog {
               + event.logTimeMicros()
               + " us");
     }
-    // Tolerance for the rounding in the drift calculation.
-    long lostMicros = driftPpmMax / 500;
-    if (event.logTimeMicros() > paceMicros + passed(nowMicros) + lostMicros) {
-      findings.breach(
-          Invariant.LOG_TIME_KEEPS_PACE,
-          "Entry "
-              + index
-              + " has a log time of "
-              + event.logTimeMicros()
-              + " us, which is ahead of all clocks");
-    }
     checkStale(event);
     append(event);
   }
 
-  /** Returns the longest time that a clock with maximum drift can measure. */
-  private long passed(long micros) {
-    return micros + (micros / 1_000 + 1) * driftPpmMax / 1_000;
-  }
-
   private void append(Event.EntryWritten event) {
-    wrote = true;
     entries.put(event.index(), new Entry(event.term(), event.logTimeMicros(), event.digest()));
     firstOfTerm.putIfAbsent(event.term(), event.index());
   }

@@ -106,7 +106,8 @@ public enum Invariant {
       "A declaration replaces the previous one and leaves all overrides. An override takes precedence over a declaration, for a tenant and for each tenant."),
   LOG_TIME_MONOTONIC("Log index and log time never decrease."),
   LOG_TIME_KEEPS_PACE(
-      "Log time follows the clocks of the leaders and is never ahead of all of them."),
+      "Log time counts real time, including downtime, but no step of a running node's clock, even"
+          + " after a restart or a leader change. So no message is delivered or expires early."),
   UNKNOWN_NEVER_REPORTED_AS_FAILURE(
       "A call that was reported as not executed never has an effect."),
   FAILED_GROUP_ANSWERS_NOTHING(

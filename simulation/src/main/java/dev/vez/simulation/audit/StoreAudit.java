@@ -6,8 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Checks the stores: log times, digests and counts, and that a node with a failed store accepts
@@ -17,7 +15,6 @@ final class StoreAudit {
 
   private final Findings findings;
   private final GroupLog log;
-  private final Map<Integer, Long> wallAheadMicros = new TreeMap<>();
   private final Set<Integer> failed = new HashSet<>();
 
   // The indexes of the written entries that have ended leases and removed messages.
@@ -27,24 +24,13 @@ final class StoreAudit {
   /** Event number at which a change of settings was last written, by name of the queue. */
   private final Map<String, Long> configuredAt = new HashMap<>();
 
-  StoreAudit(boolean isReplicated, int driftPpmMax, Findings findings) {
-    this.log = new GroupLog(isReplicated, driftPpmMax, findings);
+  StoreAudit(boolean isReplicated, Findings findings) {
+    this.log = new GroupLog(isReplicated, findings);
     this.findings = findings;
   }
 
   GroupLog log() {
     return log;
-  }
-
-  void clock(int node, long aheadMillis) {
-    long aheadMicros = TimeUnit.MILLISECONDS.toMicros(aheadMillis);
-    wallAheadMicros.put(node, aheadMicros);
-    log.clock(aheadMicros);
-  }
-
-  void opened(Event.StoreOpened event, long nowMicros) {
-    log.open(event.node(), event.index(), event.digest(), nowMicros);
-    wallAheadMicros.values().forEach(log::clock);
   }
 
   void scheduled(Event.Scheduled entry, long at) {

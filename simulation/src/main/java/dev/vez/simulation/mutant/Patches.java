@@ -134,6 +134,7 @@ final class Patches {
         (ports, _) ->
             new EnginePorts(
                 ports.clock(),
+                ports.clockOffset(),
                 ports.timers(),
                 ports.executors(),
                 ports.random(),
@@ -172,6 +173,7 @@ final class Patches {
       ConsensusGroupFactory consensus) {
     return new EnginePorts(
         clock,
+        ports.clockOffset(),
         timers,
         ports.executors(),
         ports.random(),

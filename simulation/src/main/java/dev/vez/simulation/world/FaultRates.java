@@ -18,7 +18,8 @@ package dev.vez.simulation.world;
  * @param slowSyncOneInEvents slow syncs
  * @param slowSyncMicrosMax longest duration of a slow sync
  * @param clockJumpOneInEvents changes of the wall clock while a node runs
- * @param clockJumpMillisMax largest change in either direction, also while the node is down
+ * @param clockJumpMillisMax largest change in either direction, on some nodes also while they are
+ *     down
  * @param clockDriftPpmMax maximum speed deviation of a node's clocks, in millionths
  * @param networkMicrosMax longest delay of a request or an answer
  * @param requestLostPercent requests that are lost
@@ -72,7 +73,7 @@ public record FaultRates(
         sometimes(chance, 50, 20, 1_000),
         chance.skewed(100L, 300_000L),
         sometimes(chance, 40, 500, 10_000),
-        chance.skewed(1L, 120_000L),
+        chance.skewed(1L, 36_000_000L),
         sometimes(chance, 40, 1, 50_000),
         chance.skewed(0L, 30_000L),
         sometimes(chance, 40, 1, 15),

@@ -24,6 +24,7 @@ import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.runtime.FakeCronParser;
+import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.RecordImage;
@@ -73,12 +74,16 @@ public final class SimulatedNode {
 
   private final NodeSetup setup;
   private final World world;
+  private final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
   private State state = State.DOWN;
   private GroupStatus status = new GroupStatus.Starting();
   private @Nullable Life life;
 
   /** Speed deviation of its clocks, in millionths. */
   private final int driftPpm;
+
+  /** Such jumps count as downtime, and can hide a broker that also counts the other ones. */
+  private final boolean clockJumpsWhileDown;
 
   private int lastIncarnation;
   private long wallOffsetMillis;
@@ -100,6 +105,7 @@ public final class SimulatedNode {
     this.setup = setup;
     int max = world.faults().rates().clockDriftPpmMax();
     driftPpm = max == 0 ? 0 : world.chance().between(-max, max);
+    clockJumpsWhileDown = world.chance().percent(30);
   }
 
   /** Returns the node ID, 1 or greater. */
@@ -189,6 +195,7 @@ public final class SimulatedNode {
     resumedAtNanos = 0;
     status = new GroupStatus.Starting();
     VirtualProcess process = world.process();
+    long epochMillis = process.wallMillis() - TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
     process.jumpWallClock(wallOffsetMillis);
     drift(process);
     FaultyStores stores =
@@ -197,6 +204,7 @@ public final class SimulatedNode {
     EnginePorts ports =
         new EnginePorts(
             process,
+            clockOffset,
             process,
             name -> {
               threads.add(name);
@@ -212,7 +220,7 @@ public final class SimulatedNode {
             current -> onStatus(incarnation, current),
             Telemetry.NONE);
     state = State.STARTING;
-    world.happened(new Event.NodeStarted(id(), incarnation, wallAheadMillis(process)));
+    world.happened(new Event.NodeStarted(id(), incarnation, epochMillis, wallOffsetMillis));
     EnginePorts fitted = setup.fittings().fit(ports, world.chance());
     PeerTransport peers = setup.replication().peers(this);
     ClusterSetup position = setup.cluster();
@@ -334,7 +342,7 @@ public final class SimulatedNode {
       world
           .logWatch()
           .committed(first.index(), first.term(), LogEntryCodec.encode(first.proposal()));
-      RestoredState.apply(first, machine, store);
+      RestoredState.apply(first, machine, store, clockOffset);
       return store.checkpoint(restored);
     }
   }
@@ -381,7 +389,9 @@ public final class SimulatedNode {
     dying = false;
     eventsLeft = 0;
     state = State.DOWN;
-    jumpClock();
+    if (clockJumpsWhileDown) {
+      jumpClock();
+    }
     long downMicros =
         world
             .chance()
@@ -480,7 +490,7 @@ public final class SimulatedNode {
       long before = wallOffsetMillis;
       jumpClock();
       current.process().jumpWallClock(wallOffsetMillis - before);
-      world.happened(new Event.ClockJumped(id(), wallAheadMillis(current.process())));
+      world.happened(new Event.ClockJumped(id(), wallOffsetMillis));
     }
   }
 
@@ -514,10 +524,6 @@ public final class SimulatedNode {
       world.faults().count(FaultKind.CLOCK_DRIFT);
       process.drift(driftPpm);
     }
-  }
-
-  private long wallAheadMillis(VirtualProcess process) {
-    return process.wallMillis() - TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
   }
 
   private Life current() {

@@ -15,7 +15,7 @@ class OrderAuditTest {
 
   private final Findings findings = new Findings(Set.of(Invariant.FIFO_WITHIN_KEY));
   private final OrderAudit audit = new OrderAudit(false, findings);
-  private final GroupLog log = new GroupLog(true, 0, findings);
+  private final GroupLog log = new GroupLog(true, findings);
 
   @Test
   void shouldDetectAcceptedMessagesInAnotherOrderThanTheirCalls() {

@@ -55,6 +55,7 @@ public final class GroupState {
   DigestSum rest = new DigestSum(QueueId.NONE, Digest.ZERO, digest);
 
   long logTimeMicros;
+  private long clockOffsetMillis;
   private int machineVersion;
   private @Nullable GroupSettings settings;
   private QueueId turn = QueueId.NONE;
@@ -109,6 +110,25 @@ public final class GroupState {
 
   public long logTimeMicros() {
     return logTimeMicros;
+  }
+
+  /** Returns the leader's wall clock minus log time, as last recorded. */
+  public long clockOffsetMillis() {
+    return clockOffsetMillis;
+  }
+
+  public void setClockOffsetMillis(long millis) {
+    clockOffsetMillis = millis;
+  }
+
+  /** Converts a log time to the leader's wall clock in epoch milliseconds. Not for deadlines. */
+  public long wallMillisAt(long micros) {
+    return micros / 1_000 + clockOffsetMillis;
+  }
+
+  /** Returns the leader's wall clock at the current entry, in epoch milliseconds. */
+  public long wallMillis() {
+    return wallMillisAt(logTimeMicros);
   }
 
   /** Advances log time. It never goes back. */
@@ -205,6 +225,7 @@ public final class GroupState {
   void restore(GroupRecord record) {
     machineVersion = record.machineVersion();
     logTimeMicros = record.logTimeMicros();
+    clockOffsetMillis = record.clockOffsetMillis();
     settings = record.settings();
     turn = record.turn();
     written = record;
@@ -252,7 +273,8 @@ public final class GroupState {
     dirtyFlows.clear();
     dirtyConsumers.forEach(AttachedConsumer::flush);
     dirtyConsumers.clear();
-    GroupRecord record = new GroupRecord(machineVersion, logTimeMicros, settings(), turn);
+    GroupRecord record =
+        new GroupRecord(machineVersion, logTimeMicros, settings(), turn, clockOffsetMillis);
     if (!record.equals(written)) {
       Digest earlier = written == null ? Digest.ZERO : changes.hashOf(written);
       changes.replace(rest, earlier, record);

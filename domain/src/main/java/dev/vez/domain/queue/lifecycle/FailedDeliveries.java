@@ -99,10 +99,7 @@ public final class FailedDeliveries {
   void stopped(Lease lease, FailedAttempt.Kind kind) {
     FailedAttempt attempt =
         new FailedAttempt(
-            lease.message.nextAttempt(),
-            kind,
-            group.logTimeMicros() / 1_000,
-            "the job was stopped");
+            lease.message.nextAttempt(), kind, group.wallMillis(), "the job was stopped");
     NackMessage.Outcome outcome = fail(lease, attempt, new NackVerdict.Backoff(), WorkReport.NONE);
     group.entry.effect(
         new StoppedAttemptFailed(
@@ -145,7 +142,7 @@ public final class FailedDeliveries {
 
   private FailedAttempt attempt(Lease lease, FailedAttempt.Kind kind) {
     return new FailedAttempt(
-        lease.message.nextAttempt(), kind, group.logTimeMicros() / 1_000, /* error= */ "");
+        lease.message.nextAttempt(), kind, group.wallMillis(), /* error= */ "");
   }
 
   private NackMessage.Outcome fail(
@@ -171,7 +168,7 @@ public final class FailedDeliveries {
     FailureHistory history =
         deadLetters
             .historyOf(queue, lease.message)
-            .leasedAt(lease.startMicros() / 1_000)
+            .leasedAt(group.wallMillisAt(lease.startMicros()))
             .with(attempt);
     MessageMetadata message = lease.message.withOneMoreAttempt(group.changes.hashOf(history));
     boolean isDead = isDead(queue, message, verdict);

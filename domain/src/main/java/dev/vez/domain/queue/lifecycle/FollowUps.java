@@ -112,7 +112,6 @@ public final class FollowUps {
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
   private MessageMetadata withCounts(WaitingMessage row, NameState.Batch batch) {
     MessageMetadata message = row.message();
-    return message.with(
-        message.lifetime().withCounts(batch.counts()), group.logTimeMicros() / 1_000);
+    return message.with(message.lifetime().withCounts(batch.counts()), group.wallMillis());
   }
 }

@@ -50,7 +50,7 @@ public final class MessageChanges {
     }
     MessageMetadata message = found.message();
     // The wait of a scheduled message counts from its due time, which is now.
-    long dueMillis = Math.min(message.enqueuedAtMillis(), group.logTimeMicros() / 1_000);
+    long dueMillis = Math.min(message.enqueuedAtMillis(), group.wallMillis());
     waiting.remove(found);
     waiting.makePending(found, message.with(message.lifetime(), dueMillis));
     return new ChangeMessage.Changed();

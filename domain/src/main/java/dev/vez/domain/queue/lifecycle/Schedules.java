@@ -127,7 +127,7 @@ public final class Schedules {
       Flow flow = run == null ? row.flow() : queue.flowFor(run.fairnessKey());
       Schedule.Runs runs = schedule.runs();
       if (run != null && isRunning(queue, runs)) {
-        runs = new Schedule.Runs(runs.last(), runs.lastMillis(), runs.skipped() + 1);
+        runs = runs.afterSkip();
         skipped++;
       } else if (run != null) {
         MessagePosition position = start(flow, row.message(), run);
@@ -178,7 +178,8 @@ public final class Schedules {
     }
     long every = schedule.rule().everyMillis();
     long millis = ((now - schedule.dueMicros()) / (every * 1_000) + 1) * every;
-    return schedule.dueAt(schedule.dueMicros() + millis * 1_000, schedule.plannedMillis() + millis);
+    long dueMicros = schedule.dueMicros() + millis * 1_000;
+    return schedule.dueAt(dueMicros, group.wallMillisAt(dueMicros));
   }
 
   private void put(

@@ -1,0 +1,29 @@
+package dev.vez.app.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClockOffsetFileIT {
+
+  @Test
+  void shouldKeepTheLastOffsetForTheNextProcess(@TempDir Path folder) {
+    assertThat(new ClockOffsetFile(folder).load()).isEmpty();
+
+    new ClockOffsetFile(folder).save(36_000_000);
+    new ClockOffsetFile(folder).save(-7);
+
+    assertThat(new ClockOffsetFile(folder).load()).hasValue(-7);
+  }
+
+  @Test
+  void shouldIgnoreADamagedFile(@TempDir Path folder) throws IOException {
+    Files.write(folder.resolve(ClockOffsetFile.NAME), new byte[] {'3', -1, 0});
+
+    assertThat(new ClockOffsetFile(folder).load()).isEmpty();
+  }
+}

@@ -1,0 +1,153 @@
+package dev.vez.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.NameState;
+import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.engine.standalone.RestoredState;
+import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.Lookup;
+import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.storage.StateStore;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Only real downtime counts, and no step of the wall clock while the broker was running. */
+@ParameterizedClass
+@ValueSource(ints = {-10, 10})
+class ClockStepTest {
+
+  private static final String QUEUE = "mail";
+  private static final long HOUR = 3_600_000;
+
+  private final TestNode node = TestNode.withQueue(QUEUE);
+  private final long stepMillis;
+
+  ClockStepTest(int stepHours) {
+    stepMillis = stepHours * HOUR;
+  }
+
+  @Test
+  void shouldNotApplyAStepToMessagesThatWerePublishedAfterIt() {
+    node.process().jumpWallClock(stepMillis);
+    publishTimedMessages();
+
+    node.crash(_ -> 0);
+    restartAfterAnHour(stepMillis);
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
+  void shouldNotApplyAStepOfAnIdleBrokerAfterACrash() {
+    publishTimedMessages();
+    node.process().jumpWallClock(stepMillis);
+    node.scheduler.advanceMillis(1_000);
+
+    node.crash(_ -> 0);
+    restartAfterAnHour(stepMillis);
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
+  void shouldNotApplyAStepJustBeforeAShutdown() {
+    publishTimedMessages();
+    node.process().jumpWallClock(stepMillis);
+
+    node.stop();
+    restartAfterAnHour(stepMillis);
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
+  void shouldNotApplyAStepAfterARestore() {
+    publishTimedMessages();
+    node.process().jumpWallClock(stepMillis);
+    node.scheduler.advanceMillis(1_000);
+    node.stop();
+
+    // The offset of the new machine says nothing about the old broker.
+    node.clockOffset.save(0);
+    try (StateStore store = node.disk.open(QueueGroup.NUMBER)) {
+      QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
+      RestoredState.apply(
+          RestoredState.firstEntry(store, machine, TestNode.OPTIONS.initialSettings()),
+          machine,
+          store,
+          node.clockOffset);
+    }
+    restartAfterAnHour(stepMillis);
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
+  void shouldCountAStepWhileTheBrokerIsDownAsDowntime() {
+    node.process().jumpWallClock(stepMillis);
+    publishTimedMessages();
+
+    node.stop();
+    node.replaceProcess();
+    node.process().jumpWallClock(stepMillis + HOUR);
+    node.start();
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
+  void shouldShowTheNextRunOfAnIntervalByTheWallClock() {
+    long unset = RequestedTiming.UNSET;
+    publish(new RequestedTiming(unset, unset, "hourly", 0).with(0, Recurrence.every(HOUR)));
+    node.process().jumpWallClock(stepMillis);
+    long startMillis = node.process().wallMillis();
+
+    node.scheduler.advanceMillis(HOUR + 1_000);
+
+    assertThat(
+            node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "", "hourly", 0)))
+                .details())
+        .isInstanceOfSatisfying(
+            NameState.Schedule.class,
+            schedule -> assertThat(schedule.plannedMillis()).isEqualTo(startMillis + 2 * HOUR));
+  }
+
+  private void publishTimedMessages() {
+    publish(new RequestedTiming(2 * HOUR, 0, "", 0));
+    node.createQueue("codes");
+    node.accepted(node.enqueue("codes", message(new RequestedTiming(0, 2 * HOUR, "", 0)), 1));
+  }
+
+  private void publish(RequestedTiming timing) {
+    node.accepted(node.enqueue(QUEUE, message(timing), 1));
+  }
+
+  private static EnqueueBatch.Message message(RequestedTiming timing) {
+    return new EnqueueBatch.Message(
+        TestNode.message(Map.of(), TestNode.bytes("a")).content(), "", timing);
+  }
+
+  private void restartAfterAnHour(long clockAheadMillis) {
+    node.scheduler.advanceMillis(HOUR);
+    node.replaceProcess();
+    node.process().jumpWallClock(clockAheadMillis);
+    node.start();
+  }
+
+  private void assertBothAreDueInAnHour() {
+    RecordingSink delayed = node.consume(QUEUE, 1);
+
+    node.scheduler.advanceMillis(HOUR - 5_000);
+    assertThat(delayed.deliveries()).as("before the end of the delay").isEmpty();
+    assertThat(node.summary("codes").depth()).as("before the expiry").isOne();
+
+    node.scheduler.advanceMillis(10_000);
+    assertThat(delayed.deliveries()).as("after the delay").hasSize(1);
+    assertThat(node.summary("codes").depth()).as("after the expiry").isZero();
+  }
+}
