@@ -25,6 +25,7 @@ public final class Mutants {
             FairnessMutants.all(),
             IdempotencyMutants.all(),
             TimingMutants.all(),
+            ClockMutants.all(),
             BatchMutants.all(),
             ScheduleMutants.all(),
             TenantMutants.all(),

@@ -41,6 +41,11 @@ final class ScheduleMutants {
             "A schedule starts a run while the previous one has not ended.",
             returning(SCHEDULES, "isRunning", false)),
         ofSchedules(
+            "skipped-run-forgets-run",
+            "A skipped run forgets which run is still going, so the next one overlaps it.",
+            ClassPatch.call(
+                SCHEDULES, "run", "afterSkip", code -> code.pop().getstatic(RUNS, "NONE", RUNS))),
+        ofSchedules(
             "cancelled-schedule-runs",
             "A schedule starts a run while its tenant is being cancelled.",
             returning(SCHEDULES, "isCancelled", false)),
