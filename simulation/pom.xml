@@ -59,6 +59,8 @@
         <configuration>
           <!-- They use all cores by themselves, and one JVM compiles the simulation only once. -->
           <forkCount>1</forkCount>
+          <!-- They print which seeds and mutants they run. -->
+          <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>
       </plugin>
     </plugins>

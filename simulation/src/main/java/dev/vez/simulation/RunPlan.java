@@ -2,7 +2,9 @@ package dev.vez.simulation;
 
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
+import dev.vez.simulation.workload.Scenario;
 import dev.vez.simulation.world.NodeFactory;
+import dev.vez.simulation.world.SeededRandom;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -22,6 +24,9 @@ public record RunPlan(
     Set<Invariant> heeded,
     long faultyEventsMax) {
 
+  /** Seeds that differ by a multiple of this have the same scenario, but other random events. */
+  public static final long SCENARIOS = 1_000_000_000_000L;
+
   public RunPlan {
     features = Set.copyOf(features);
     heeded = Set.copyOf(heeded);
@@ -35,6 +40,11 @@ public record RunPlan(
   public static RunPlan of(long seed) {
     return new RunPlan(
         seed, Feature.of(seed), NodeFactory.SOUND, EnumSet.allOf(Invariant.class), Long.MAX_VALUE);
+  }
+
+  /** Returns the nodes, workload and fault rates of the run. */
+  public Scenario scenario() {
+    return Scenario.draw(new SeededRandom(seed % SCENARIOS), features);
   }
 
   /** Returns a copy with nodes that are assembled differently. */

@@ -53,9 +53,9 @@ public final class Simulation {
 
   private Simulation(RunPlan plan, @Nullable Consumer<String> tracePrinter) {
     this.plan = plan;
-    chance = new SeededRandom(plan.seed());
+    chance = new SeededRandom(Long.reverse(plan.seed()));
     scheduler = new VirtualScheduler(chance);
-    scenario = Scenario.draw(chance, plan.features());
+    scenario = plan.scenario();
     faults = new Faults(scenario.faults(), chance);
     auditor = new Auditor(scenario.facts(), plan.heeded());
     auditorOfCopy = new Auditor(scenario.facts(), plan.heeded());

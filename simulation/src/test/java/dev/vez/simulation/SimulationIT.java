@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.simulation.workload.Feature;
 import dev.vez.simulation.world.FaultKind;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,10 +28,13 @@ final class SimulationIT {
    */
   private static final long GATE_SEEDS = 238;
 
-  private static final long UNUSUAL_SEEDS = 20;
+  private static final int GATE_PARTS = 7;
 
   /** Can be set with {@code -Dvez.simulation.seeds} for longer runs. */
-  private static final long LONG_SEEDS = Long.getLong("vez.simulation.seeds", 20_000);
+  private static final long NIGHTLY_SEEDS = Long.getLong("vez.simulation.seeds", 20_000);
+
+  /** Each day has its own range of this many seeds. */
+  private static final long SEEDS_PER_DAY = 1_000_000;
 
   private static final int THREADS = Runtime.getRuntime().availableProcessors();
   private static final SummaryText TEXT = new SummaryText("this", Optional.empty());
@@ -43,7 +48,32 @@ final class SimulationIT {
   }
 
   @Test
+  void shouldUseEveryFeatureInTheDefaultSeeds() {
+    assertThat(
+            LongStream.rangeClosed(1, QUICK_SEEDS)
+                .mapToObj(seed -> RunPlan.of(seed).scenario())
+                .flatMap(scenario -> scenario.features().stream()))
+        .containsOnly(Feature.values());
+  }
+
+  @Test
   @Tag("long")
+  void shouldKeepEveryPromiseInTheSeedsOfThisRotation() {
+    long seeds = GATE_SEEDS / GATE_PARTS;
+    List<Long> firstSeeds =
+        LongStream.range(0, GATE_PARTS).mapToObj(part -> QUICK_SEEDS + 1 + part * seeds).toList();
+
+    Summary summary =
+        explore(
+            Rotation.part("ranges of " + seeds + " seeds", firstSeeds, GATE_PARTS).getFirst(),
+            seeds);
+
+    assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
+    assertThat(summary.accepted()).isGreaterThan(4_000);
+  }
+
+  @Test
+  @Tag("soak")
   void shouldKeepEveryPromiseWithEveryKindOfFault() {
     Summary summary = explore(QUICK_SEEDS + 1, GATE_SEEDS);
 
@@ -53,51 +83,36 @@ final class SimulationIT {
     assertThat(summary.faults()).containsOnlyKeys(FaultKind.values());
   }
 
-  /** A node that shuts down answers an administrative call; a store fails after a late ack. */
+  /**
+   * The order of events changes with the engine, but the workload and fault rates of a seed stay.
+   */
   @Test
-  void shouldPassTheSeedsThatOnceFailed() {
-    assertThat(List.of(1_007_431L, 1_005_429L))
-        .allSatisfy(
-            seed ->
-                assertThat(Simulation.run(RunPlan.of(seed).using(Set.of())).violation()).isEmpty());
+  void shouldPassTheScenariosThatOnceFailed() {
+    List<RunPlan> plans =
+        List.of(
+            // A node that shuts down answers an administrative call.
+            RunPlan.of(1_007_431).using(Set.of()),
+            // A store fails after a late ack.
+            RunPlan.of(1_005_429).using(Set.of()),
+            // A lane is purged in a queue that no longer gets dead letters.
+            RunPlan.of(2_000_703)
+                .using(Set.of(Feature.SHARED_DEAD_LETTERS, Feature.BATCHES, Feature.LANES)),
+            // One entry lifts the limit on attempts, applies a nack, and sets the limit again.
+            RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS)));
+
+    assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }
 
-  /** A lane is purged in a queue that no longer gets dead letters. */
-  @Test
-  void shouldPurgeALaneOfAFormerDeadLetterQueue() {
-    RunPlan plan =
-        RunPlan.of(2_000_703)
-            .using(Set.of(Feature.SHARED_DEAD_LETTERS, Feature.BATCHES, Feature.LANES));
-
-    assertThat(Simulation.run(plan).violation()).isEmpty();
-  }
-
-  /** One entry lifts the limit on attempts, applies a nack, and sets the limit again. */
-  @Test
-  void shouldRetryBetweenTwoChangesOfTheLimitOnAttempts() {
-    RunPlan plan = RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS));
-
-    assertThat(Simulation.run(plan).violation()).isEmpty();
-  }
-
-  /** The seeds of the other tests are too low to draw this feature. */
-  @Test
-  @Tag("long")
-  void shouldKeepEveryPromiseWithUnusualRequests() {
-    assertThat(
-            LongStream.rangeClosed(1, UNUSUAL_SEEDS)
-                .parallel()
-                .mapToObj(
-                    seed ->
-                        Simulation.run(RunPlan.of(seed).using(Set.of(Feature.UNUSUAL_REQUESTS))))
-                .toList())
-        .allSatisfy(report -> assertThat(report.violation()).isEmpty());
-  }
-
+  /** {@code -Dvez.simulation.firstSeed} repeats the seeds of another day. */
   @Test
   @Tag("soak")
-  void shouldKeepEveryPromiseForLong() {
-    Summary summary = explore(QUICK_SEEDS + GATE_SEEDS + 1, LONG_SEEDS);
+  @SuppressWarnings("SystemOut") // Tells which seeds were explored.
+  void shouldKeepEveryPromiseWithNewSeedsEachDay() {
+    long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
+    long firstSeed = Long.getLong("vez.simulation.firstSeed", today * SEEDS_PER_DAY);
+    System.out.printf("./vez simulate --first-seed %d --seeds %d%n", firstSeed, NIGHTLY_SEEDS);
+
+    Summary summary = explore(firstSeed, NIGHTLY_SEEDS);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
   }

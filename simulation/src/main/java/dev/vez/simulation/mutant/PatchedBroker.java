@@ -51,6 +51,15 @@ final class PatchedBroker implements Broker {
     return PlainReport.report(patchedRun().run(PlainReport.plan(plan), tracePrinter));
   }
 
+  /**
+   * Applies the patches without a run.
+   *
+   * @throws IllegalStateException if a patch does not fit its class
+   */
+  void checkPatches() {
+    new PatchingLoader(patches).applyPatches();
+  }
+
   private synchronized PatchedRun patchedRun() {
     PatchedRun current = run;
     if (current == null) {

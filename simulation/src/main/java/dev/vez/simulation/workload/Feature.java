@@ -4,11 +4,7 @@ import dev.vez.simulation.world.SeededRandom;
 import java.util.EnumSet;
 import java.util.Set;
 
-/**
- * A part of the workload that a run may use or leave out. A run draws no random numbers for a
- * feature that it leaves out. So a new feature does not change which seed detects an existing
- * mutant.
- */
+/** A part of the workload that a run may use or leave out. Every seed can draw every feature. */
 public enum Feature {
 
   /** Queues name a dead-letter queue, which several of them may share. */
@@ -30,32 +26,19 @@ public enum Feature {
    * Shared limits are paused for too long, scripts choose no delay, and a bound API key names other
    * tenants and limits. One queue may belong to an admin of only some queues.
    */
-  UNUSUAL_REQUESTS(4_000_000),
+  UNUSUAL_REQUESTS,
 
   /** Producers send messages again with the retry key of their request. */
-  RETRY_KEYS(5_000_000);
+  RETRY_KEYS;
 
   private static final int PERCENT = 35;
-
-  private final long firstSeed;
-
-  Feature() {
-    this(Long.MIN_VALUE);
-  }
-
-  /**
-   * @param firstSeed lower seeds were explored before the feature existed, and keep their runs
-   */
-  Feature(long firstSeed) {
-    this.firstSeed = firstSeed;
-  }
 
   /** Returns the features of a seed. Each is drawn independently of the others and of the run. */
   public static Set<Feature> of(long seed) {
     SeededRandom chance = new SeededRandom(~seed);
     Set<Feature> drawn = EnumSet.noneOf(Feature.class);
     for (Feature feature : values()) {
-      if (chance.percent(PERCENT) && seed >= feature.firstSeed) {
+      if (chance.percent(PERCENT)) {
         drawn.add(feature);
       }
     }

@@ -398,17 +398,10 @@ public record Scenario(
             chance.skewed(1, 200),
             chance.skewed(1, 200),
             chance.percent(70) ? 0 : chance.skewed(1, 6),
-            drawIdempotencyWindow(chance)),
+            chance.percent(50) ? 600_000 : chance.skewed(1_000L, 60_000L)),
         chance.skewed(1L, 100_000L),
         0,
         chance.skewed(10L, 5_000L),
         MachineVersion.NEWEST);
-  }
-
-  private static long drawIdempotencyWindow(SeededRandom chance) {
-    long millis = chance.percent(50) ? 600_000 : chance.skewed(1_000L, 60_000L);
-    // The recorded seeds of the mutants depend on these draws.
-    var _ = chance.percent(60) ? 0 : chance.skewed(0L, 300L);
-    return millis;
   }
 }

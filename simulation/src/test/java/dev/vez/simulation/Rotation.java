@@ -1,0 +1,36 @@
+package dev.vez.simulation;
+
+import dev.vez.engine.BuildVersion;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Selects the part of a slow test's cases that runs with the tag {@code long}; all of them run with
+ * the tag {@code soak}. The commit decides, so a repeated build runs the same cases. {@code
+ * -Dvez.rotation=N} selects another part.
+ */
+public final class Rotation {
+
+  private static final int NUMBER =
+      Integer.getInteger("vez.rotation", Math.floorMod(BuildVersion.text().hashCode(), 3_600));
+
+  private Rotation() {}
+
+  /**
+   * Returns and prints one of several parts of the cases.
+   *
+   * @param what names the cases in the output
+   * @param parts from 1 to the number of cases
+   */
+  @SuppressWarnings("SystemOut") // Tells how to repeat a failed build.
+  public static <T> List<T> part(String what, List<T> cases, int parts) {
+    List<T> part =
+        IntStream.range(0, cases.size())
+            .filter(i -> i % parts == Math.floorMod(NUMBER, parts))
+            .mapToObj(cases::get)
+            .toList();
+    System.out.printf(
+        "-Dvez.rotation=%d runs %d of %d %s: %s%n", NUMBER, part.size(), cases.size(), what, part);
+    return part;
+  }
+}
