@@ -73,7 +73,7 @@ class EngineTest {
   @Test
   void shouldDeliverAgainWithinTheGranularityOfTheDeadline() {
     TestNode node = TestNode.withQueue("orders");
-    RecordingSink sink = node.consume("orders", 10);
+    RecordingSink sink = node.consume("orders", 10, new RecordingSink().handingOver());
     node.enqueued("orders", "hello");
     node.scheduler.advanceMillis(30_499);
     assertThat(sink.bodies()).hasSize(1);
