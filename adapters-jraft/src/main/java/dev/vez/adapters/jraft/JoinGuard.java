@@ -1,28 +1,39 @@
 package dev.vez.adapters.jraft;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a joining node from voting and from standing for election until it has caught up. JRaft
- * would let it vote with an empty log. The node has caught up when it has all entries that were
- * committed when the leader first contacted it. A marker file preserves this state across restarts.
- * Thread-safe.
+ * Prevents a joining node from standing for election until it has caught up, and from voting for a
+ * candidate that has not. JRaft would let it vote with an empty log. A log has caught up when it
+ * has an entry of the leader's term, and all entries that were committed when this leader first
+ * contacted the node. A marker file preserves this state across restarts. Thread-safe.
+ *
+ * <p>The node must not refuse all votes. The leader may make it a voter slightly earlier, and would
+ * then need its vote to be elected again.
  */
 final class JoinGuard {
 
-  private static final long UNHEARD = -1;
-
   private final Path marker;
   private volatile boolean waiting;
-  private long committedAtFirst = UNHEARD;
 
-  private JoinGuard(Path marker, boolean waiting) {
+  /** The latest leader's term, and its commit index at the first contact; null before that. */
+  private volatile @Nullable LogId target;
+
+  private JoinGuard(Path marker) throws IOException {
     this.marker = marker;
-    this.waiting = waiting;
+    this.waiting = Files.exists(marker);
+    String content = waiting ? Files.readString(marker) : "";
+    if (content.matches("\\d{1,18} \\d{1,18}\n")) {
+      String[] numbers = content.strip().split(" ", -1);
+      target = new LogId(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+    }
   }
 
   /**
@@ -39,7 +50,7 @@ final class JoinGuard {
         Files.createFile(marker);
         SnapshotFolder.sync(folder);
       }
-      return new JoinGuard(marker, Files.exists(marker));
+      return new JoinGuard(marker);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -54,6 +65,38 @@ final class JoinGuard {
     return waiting;
   }
 
+  /** Whether a candidate whose log ends with this entry has caught up. */
+  boolean allowsVoteFor(long lastTerm, long lastIndex) {
+    LogId known = target;
+    return known != null && new LogId(lastIndex, lastTerm).compareTo(known) >= 0;
+  }
+
+  /**
+   * Notes a request of the current leader before this node answers it.
+   *
+   * @return what a log must reach to have caught up
+   */
+  synchronized LogId noteLeader(AppendEntriesRequest request) {
+    LogId known = target;
+    if (known != null && known.getTerm() >= request.getTerm()) {
+      return known;
+    }
+    LogId next = new LogId(request.getCommittedIndex(), request.getTerm());
+    try {
+      if (Files.exists(marker)) {
+        Files.writeString(
+            marker,
+            next.getIndex() + " " + next.getTerm() + "\n",
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.SYNC);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    target = next;
+    return next;
+  }
+
   /**
    * Updates the state after this node has accepted a request of the leader, with or without
    * entries.
@@ -65,9 +108,7 @@ final class JoinGuard {
     if (!waiting) {
       return false;
     }
-    if (committedAtFirst == UNHEARD) {
-      committedAtFirst = request.getCommittedIndex();
-    }
+    long committedAtFirst = noteLeader(request).getIndex();
     int entries = request.getEntriesCount();
     long lastIndex = request.getPrevLogIndex() + entries;
     long lastTerm =

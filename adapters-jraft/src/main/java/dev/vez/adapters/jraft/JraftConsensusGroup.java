@@ -40,7 +40,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
   /** Interval between attempts to take a snapshot while another one is in progress. */
   private static final int BUSY_MILLIS = 10;
 
-  /** Interval between checks for proposals without a result. */
+  /** Interval between checks for proposals without a result, and for a promotion. */
   private static final int CHECK_SECONDS = 1;
 
   private final JraftSettings settings;
@@ -119,7 +119,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
           return;
         }
         accept();
-        checkProposals();
+        check();
         return;
       }
       // JRaft only logs the cause. It can be damage, but also a lack of file handles or memory.
@@ -349,14 +349,15 @@ final class JraftConsensusGroup implements ConsensusGroup {
 
   /**
    * Reports proposals whose outcome is still unknown after the timeout. A timer for each would wake
-   * a thread twice for every entry.
+   * a thread twice for every entry. Also notices when a learner has become a voter.
    */
-  private void checkProposals() {
+  private void check() {
     if (!stopping.get()) {
       long now = System.nanoTime();
       proposals.forEach(proposal -> proposal.check(now));
+      node.checkPromotion();
       CompletableFuture.delayedExecutor(CHECK_SECONDS, TimeUnit.SECONDS, JraftProcess.executor())
-          .execute(this::checkProposals);
+          .execute(this::check);
     }
   }
 
@@ -373,6 +374,11 @@ final class JraftConsensusGroup implements ConsensusGroup {
       if (!stopping.get()) {
         accept();
       }
+    }
+
+    @Override
+    public void leadershipLost() {
+      JraftProcess.executor().execute(node::onLeadershipLost);
     }
 
     @Override

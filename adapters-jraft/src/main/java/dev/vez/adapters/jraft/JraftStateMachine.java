@@ -37,6 +37,9 @@ final class JraftStateMachine extends StateMachineAdapter {
     /** JRaft accepts proposals from now on. */
     void started();
 
+    /** This node is not the leader any more. */
+    void leadershipLost();
+
     /** Whether JRaft has completed its start. */
     boolean isOpen();
 
@@ -169,6 +172,7 @@ final class JraftStateMachine extends StateMachineAdapter {
 
   @Override
   public void onLeaderStop(Status status) {
+    host.leadershipLost();
     report(
         () -> {
           long term = leadsInTerm;

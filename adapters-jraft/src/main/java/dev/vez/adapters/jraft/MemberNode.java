@@ -1,6 +1,8 @@
 package dev.vez.adapters.jraft;
 
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.ElectionPriority;
+import com.alipay.sofa.jraft.core.ElectionTimers;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
@@ -31,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's JRaft node. It takes no part in elections until its {@link JoinGuard} allows it, and
+ * A group's JRaft node. It takes part in elections only as far as its {@link JoinGuard} allows, and
  * rejects requests with a term that no election can have reached.
  */
 final class MemberNode extends NodeImpl {
@@ -64,8 +66,10 @@ final class MemberNode extends NodeImpl {
   private final AtomicBoolean isDownloading = new AtomicBoolean();
   private final LogThrottle throttle = new LogThrottle();
 
-  /** What a candidate must have while this node is held back; 0 if it must not vote at all. */
+  /** What a candidate must have while this node is held back; 0 if the guard decides. */
   private volatile long requiredIndex;
+
+  private volatile boolean wasLearner;
 
   MemberNode(
       String groupId,
@@ -108,6 +112,34 @@ final class MemberNode extends NodeImpl {
 
   boolean isHeldBack() {
     return guard.isWaiting();
+  }
+
+  /**
+   * Lets a former leader stand for election again. If a single voter steps down while it adds a
+   * second one, JRaft then finds a quorum of the old configuration, and records a leader lease that
+   * never expires (1.4.1, {@code NodeImpl.handleStepDownTimeout}).
+   */
+  void onLeadershipLost() {
+    if (getLeaderId() == null) {
+      ElectionTimers.restart(this, currentTerm.getAsLong());
+    }
+  }
+
+  /**
+   * Starts the election timer of a learner that has become a voter. JRaft does not start it when a
+   * learner starts, nor when the learner is promoted. Must be called regularly after the start.
+   */
+  void checkPromotion() {
+    Configuration members = getCurrentConf();
+    if (members == null) {
+      return;
+    }
+    if (members.getLearners().contains(getServerId())) {
+      wasLearner = true;
+    } else if (wasLearner && members.contains(getServerId())) {
+      wasLearner = false;
+      ElectionTimers.restart(this, currentTerm.getAsLong());
+    }
   }
 
   @Override
@@ -167,6 +199,9 @@ final class MemberNode extends NodeImpl {
           .setTerm(currentTerm.getAsLong())
           .setSuccess(false)
           .build();
+    }
+    if (guard.isWaiting() && request.getTerm() >= currentTerm.getAsLong()) {
+      guard.noteLeader(request);
     }
     Message response = appendWhenPossible(() -> super.handleAppendEntriesRequest(request, done));
     if (guard.isWaiting() && isTaken(response) && guard.took(request)) {
@@ -234,7 +269,10 @@ final class MemberNode extends NodeImpl {
   }
 
   private boolean mayVoteFor(RequestVoteRequest request) {
-    return !guard.isWaiting() || (requiredIndex > 0 && request.getLastLogIndex() >= requiredIndex);
+    return !guard.isWaiting()
+        || (requiredIndex > 0
+            ? request.getLastLogIndex() >= requiredIndex
+            : guard.allowsVoteFor(request.getLastLogTerm(), request.getLastLogIndex()));
   }
 
   private boolean hasPlausibleTerms(RequestVoteRequest request) {

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,24 @@ class JoinGuardTest {
     assertThat(restarted.isWaiting()).isTrue();
     assertThat(restarted.took(request(2, 10, 2, 10))).isTrue();
     assertThat(JoinGuard.of(folder, false, false).isWaiting()).isFalse();
+  }
+
+  @Test
+  void shouldVoteOnlyForCandidatesThatHaveCaughtUpWithTheLatestLeader() {
+    JoinGuard guard = JoinGuard.of(folder, true, false);
+    assertThat(guard.allowsVoteFor(9, 900)).isFalse();
+
+    guard.noteLeader(request(4, 0, 0, 50));
+    guard.noteLeader(request(5, 0, 0, 100));
+    guard.noteLeader(request(5, 0, 0, 120));
+
+    for (JoinGuard each : List.of(guard, JoinGuard.of(folder, false, false))) {
+      assertThat(each.isWaiting()).isTrue();
+      assertThat(each.allowsVoteFor(4, 200)).isFalse();
+      assertThat(each.allowsVoteFor(5, 99)).isFalse();
+      assertThat(each.allowsVoteFor(5, 100)).isTrue();
+      assertThat(each.allowsVoteFor(6, 100)).isTrue();
+    }
   }
 
   private static AppendEntriesRequest request(
