@@ -200,10 +200,18 @@ final class Delivery {
     return now - receivedNanos >= visibilityNanos();
   }
 
+  /** Whether the message has waited in this client for so long that it needs an extension. */
+  boolean isStale(long now) {
+    return now - receivedNanos >= extensionIntervalNanos();
+  }
+
   private void scheduleExtension(long now) {
+    extendNanos = now + extensionIntervalNanos();
+  }
+
+  private long extensionIntervalNanos() {
     // The other half is for delays.
-    extendNanos =
-        now + TimeUnit.MILLISECONDS.toNanos(Math.min(visibilityMillis / 2, EXTEND_MILLIS_MAX));
+    return TimeUnit.MILLISECONDS.toNanos(Math.min(visibilityMillis / 2, EXTEND_MILLIS_MAX));
   }
 
   boolean isExtensionDue(long now) {

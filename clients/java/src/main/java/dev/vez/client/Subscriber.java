@@ -378,7 +378,13 @@ final class Subscriber implements Consumer {
       awaitExtension(delivery, now);
     }
     reportStart(delivery);
-    if (!delivery.mayStart() && !confirmLease(delivery)) {
+    boolean mayStart = delivery.mayStart() || confirmLease(delivery);
+    if (delivery.isStale(now) && System.nanoTime() - now > prefetch.handlingNanos()) {
+      // The messages behind this one would each need a round trip too, and meanwhile new ones would
+      // grow as old. The consumer would never regain its speed.
+      releaseWaiting();
+    }
+    if (!mayStart) {
       skip(delivery);
       return;
     }
@@ -686,10 +692,7 @@ final class Subscriber implements Consumer {
     if (!isFinishing()) {
       takeRetries();
       if (closing) { // Other workers need not wait for the last jobs of this one.
-        waiting
-            .values()
-            .forEach(each -> settlings.add(new Settling(each, Settling.Kind.RELEASE, 0)));
-        waiting.clear();
+        releaseWaiting();
       }
     }
     if (stream != null) {
@@ -698,6 +701,11 @@ final class Subscriber implements Consumer {
           .forEach(each -> extend(each, now));
       flush();
     }
+  }
+
+  private void releaseWaiting() {
+    waiting.values().forEach(each -> settlings.add(new Settling(each, Settling.Kind.RELEASE, 0)));
+    waiting.clear();
   }
 
   private void takeRetries() {

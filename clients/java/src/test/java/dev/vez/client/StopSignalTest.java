@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,30 @@ final class StopSignalTest {
 
     until(() -> broker.released().contains("cancelled"));
     assertThat(started).map(Job::text).startsWith("first").doesNotContain("cancelled");
+  }
+
+  /** One extension for each of them would limit the consumer to one job per round trip. */
+  @Test
+  void shouldReleaseStaleMessagesIfTheBrokerIsSlowerThanTheHandler() {
+    broker.isAnsweringSettlements = false;
+    broker.deliver("fast", "slow");
+    broker.deliver(IntStream.range(0, 50).mapToObj(i -> "stale-" + i).toArray(String[]::new));
+    start(
+        HASTY.withPrefetch(100),
+        job -> {
+          if (job.text().equals("slow")) {
+            mayEnd.join();
+          }
+        });
+    until(() -> broker.settled.stream().anyMatch(request -> request.getExtendsCount() > 0));
+
+    mayEnd.complete(null);
+
+    until(() -> broker.released().contains("stale-49"));
+    assertThat(started).map(Job::text).doesNotContain("stale-49");
+    broker.deliver("fresh");
+    until(() -> broker.acked().contains("fresh"));
+    broker.answerSettlements();
   }
 
   @Test
