@@ -69,6 +69,21 @@ public final class Settings {
     return result;
   }
 
+  /**
+   * Like {@link #withAll}, but a rate in {@code other} also discards the burst of the rate that it
+   * replaces. A burst that was chosen for a high rate would otherwise defeat a lower one.
+   */
+  public Settings overriddenBy(Settings other) {
+    Settings kept = this;
+    for (Setting setting : other.present()) {
+      Setting burst = setting.burst();
+      if (burst != null && kept.has(burst)) {
+        kept = kept.only(each -> each != burst);
+      }
+    }
+    return kept.withAll(other);
+  }
+
   /** Returns a copy with only the settings that match. */
   public Settings only(Predicate<Setting> filter) {
     Settings result = NONE;

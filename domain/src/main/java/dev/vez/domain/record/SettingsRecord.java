@@ -81,7 +81,7 @@ public record SettingsRecord(
     List<ConfigRecord> nextTexts = texts;
     if (change.isOverride()) {
       Settings kept = overridden.values.only(each -> !change.clear().contains(each));
-      nextOverridden = overridden.with(kept.withAll(change.settings()), change.isRestricted());
+      nextOverridden = overridden.with(kept.overriddenBy(change.settings()), change.isRestricted());
       nextTexts = textsAfter(change);
     } else if (change.mode() == SettingsChange.Mode.MERGE) {
       nextDeclared = declared.with(withoutEmptyScripts(merged(change)), change.isRestricted());
@@ -148,22 +148,22 @@ public record SettingsRecord(
 
   /** Returns the values of both layers, without defaults and inherited values. Overrides win. */
   public Settings own() {
-    return declared.values.withAll(overridden.values);
+    return declared.values.overriddenBy(overridden.values);
   }
 
   /**
    * Returns the values that apply, without defaults. The order of precedence is: its override, the
    * override of its parent, its declaration, the declaration of its parent. A rate always has a
-   * burst.
+   * burst, which never comes from a layer with lower precedence than the rate.
    *
    * @param parent the record of {@link Target#parent}
    */
   public Settings effective(SettingsRecord parent) {
     Settings values =
         inherited(parent.declared)
-            .withAll(declared.values)
-            .withAll(inherited(parent.overridden))
-            .withAll(overridden.values);
+            .overriddenBy(declared.values)
+            .overriddenBy(inherited(parent.overridden))
+            .overriddenBy(overridden.values);
     return withBurst(
         withBurst(values, Setting.RATE, Setting.BURST),
         Setting.PER_TENANT_RATE,

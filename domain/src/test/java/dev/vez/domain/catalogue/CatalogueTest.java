@@ -224,7 +224,9 @@ class CatalogueTest {
 
     override(ORDERS, Settings.of(Setting.PER_TENANT_RATE, TOKEN / 2));
     assertThat(enforced("*").rate()).isEqualTo(new RateLimit(TOKEN / 2, TOKEN));
-    assertThat(enforced("acme").rate()).isEqualTo(new RateLimit(TOKEN / 2, 20 * TOKEN));
+    assertThat(enforced("acme").rate())
+        .as("the override also replaces the declared burst")
+        .isEqualTo(new RateLimit(TOKEN / 2, TOKEN));
     override(ORDERS, Settings.of(Setting.PER_TENANT_RATE, 0));
     assertThat(enforced("*").rate()).isEqualTo(new RateLimit(0, 0));
   }

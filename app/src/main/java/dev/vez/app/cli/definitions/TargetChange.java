@@ -40,7 +40,8 @@ final class TargetChange {
 
   Stream<Difference> differences() {
     return Stream.concat(
-        ofDeclared().stream(), changedOverrides().present().stream().map(this::ofOverride));
+        ofDeclared().stream(),
+        changedOverrides().present().stream().map(this::ofOverride).filter(Difference::isChange));
   }
 
   private List<Difference> ofDeclared() {
@@ -72,15 +73,21 @@ final class TargetChange {
     return Definitions.tableOf(target) + ".override." + setting.path();
   }
 
-  /** Only these are sent, because a new script gets the rights of the caller. */
+  /**
+   * Only these are sent, because a new script gets the rights of the caller. A new rate resets the
+   * burst, so an unchanged burst is sent with it.
+   */
   private Settings changedOverrides() {
     Settings all = wanted.overridden();
-    return all.only(each -> !all.value(each).equals(present.overridden().get(each)));
+    Settings before = present.overridden();
+    Settings kept =
+        before.overriddenBy(all.only(each -> !all.value(each).equals(before.get(each))));
+    return all.only(each -> !kept.has(each) || !all.value(each).equals(before.get(each)));
   }
 
   /** Returns the overrides that only the broker has, as the file would name them. */
   Stream<String> remainingOverrides() {
-    return present.overridden().present().stream()
+    return present.overridden().overriddenBy(changedOverrides()).present().stream()
         .filter(setting -> !wanted.overridden().has(setting))
         .map(this::nameOfOverride);
   }
