@@ -299,7 +299,9 @@ public final class RecordCodec {
         out.flag(10, r.settings().isFairByTime());
         out.number(12, r.rounds().current()).number(14, r.rounds().sinceIndex());
       }
-      case IdempotencyKeyDeadlineRecord r -> out.number(1, r.nextCheckMicros());
+      case IdempotencyKeyDeadlineRecord r ->
+          out.number(1, r.nextCheckMicros())
+              .position(2, r.validFrom().index(), r.validFrom().ordinal());
       case GroupRecord r -> {
         out.number(1, r.machineVersion()).number(2, r.logTimeMicros());
         out.position(5, r.turn().index(), r.turn().ordinal());
@@ -434,7 +436,8 @@ public final class RecordCodec {
                   readPage(in)),
               in.flag(12));
       case RecordKey.OfKeyDeadline(var queue) ->
-          new IdempotencyKeyDeadlineRecord(queue, in.number(1));
+          new IdempotencyKeyDeadlineRecord(
+              queue, in.number(1), in.position(2, MessagePosition::new));
       case RecordKey.OfKeySettings(var queue, var fairnessKey) ->
           readKeySettings(queue, fairnessKey, in);
       case RecordKey.OfGroup() -> {

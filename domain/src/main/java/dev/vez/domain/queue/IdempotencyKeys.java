@@ -6,6 +6,7 @@ import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -46,6 +47,7 @@ final class IdempotencyKeys {
     /** Hash of the last written record; zero if there is none. */
     Digest written = Digest.ZERO;
 
+    private MessagePosition validFrom = MessagePosition.NONE;
     private boolean isDirty;
   }
 
@@ -76,23 +78,40 @@ final class IdempotencyKeys {
       MessageQueue queue, NewMessage message, EnqueueMessages.@Nullable MessageOutcome refusal) {
     IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
     if (earlier != null
+        && earlier.enqueued().compareTo(of(queue).validFrom) >= 0
         && (earlier.isInWindow(group.logTimeMicros()) || outlastsWindow(queue, earlier))) {
       return new EnqueueMessages.MessageOutcome.Repeated(earlier.message());
     }
     return refusal == null ? EnqueueMessages.MessageOutcome.Accepted.INSTANCE : refusal;
   }
 
+  /**
+   * Invalidates the keys of all messages that were published before a sweep. Their records expire
+   * as usual. Retry keys stay valid, so that a retried request does not bring purged messages back.
+   */
+  void invalidateAll(QueueId id, SweepId sweep) {
+    MessageQueue queue = group.existingQueue(id);
+    of(queue).validFrom = new MessagePosition(sweep.index(), sweep.ordinal());
+    touch(queue);
+  }
+
   /** Stores the idempotency key of a message that was accepted. */
   void add(MessageQueue queue, NewMessage message, MessagePosition enqueued) {
+    IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
+    long end = group.logTimeMicros() + windowMicros(queue);
+    if (earlier != null && earlier.isInWindow(group.logTimeMicros())) {
+      // A reset has invalidated it. Its check record remains, and that key contains its time.
+      end = Math.max(end, earlier.checkMicros() + 1);
+    }
     put(
         queue,
-        find(queue, message.idempotencyKey()),
+        earlier,
         new IdempotencyKeyRecord(
             queue.id,
             message.idempotencyKey(),
             message.id(),
             enqueued,
-            group.logTimeMicros() + windowMicros(queue),
+            end,
             /* checks= */ 0,
             /* page= */ List.of()));
   }
@@ -246,6 +265,7 @@ final class IdempotencyKeys {
   private void restore(IdempotencyKeyDeadlineRecord record) {
     MessageQueue queue = group.existingQueue(record.queue());
     of(queue).written = group.changes.hashOf(record);
+    of(queue).validFrom = record.validFrom();
     deadlines.replace(queue, record.nextCheckMicros());
   }
 
@@ -265,12 +285,13 @@ final class IdempotencyKeys {
         group.changes.removeReplaced(
             queue.sum, stored.written, new RecordKey.OfKeyDeadline(queue.id));
         stored.written = Digest.ZERO;
+        stored.validFrom = MessagePosition.NONE;
       } else {
         stored.written =
             group.changes.replace(
                 queue.sum,
                 stored.written,
-                new IdempotencyKeyDeadlineRecord(queue.id, deadlines.of(queue)));
+                new IdempotencyKeyDeadlineRecord(queue.id, deadlines.of(queue), stored.validFrom));
       }
     }
     dirty.clear();

@@ -235,7 +235,7 @@ public class QueueStateMachine implements StateMachine {
       case AttachConsumer c -> parts.consumers.attach(c);
       case DetachConsumer c -> parts.consumers.detach(c);
       case GrantCredit c -> parts.consumers.grant(c);
-      case StartSweep c -> parts.sweeps.start(c);
+      case StartSweep c -> startSweep(c);
       case PauseLane c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
       case RekeyMessages c -> parts.rekeys.apply(c);
@@ -244,5 +244,13 @@ public class QueueStateMachine implements StateMachine {
       case RunSchedules c -> parts.schedules.run(c);
       case StopJob c -> parts.settlements.stop(c);
     };
+  }
+
+  private StartSweep.Outcome startSweep(StartSweep command) {
+    StartSweep.Outcome outcome = parts.sweeps.start(command);
+    if (command.task().isReset() && outcome instanceof StartSweep.Started(var id)) {
+      parts.idempotencyKeys.invalidateAll(command.queue(), id);
+    }
+    return outcome;
   }
 }

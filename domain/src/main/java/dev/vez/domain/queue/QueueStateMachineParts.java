@@ -118,7 +118,7 @@ final class QueueStateMachineParts {
     roundRobin =
         new DeficitRoundRobin(group, backlog, lanes, waiting, leases, throttler, workerTime);
     messageBrowser = new MessageBrowser(group);
-    sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases);
+    sweeps = new Sweeps(group, messageBrowser, waiting, deadLetters, leases, settlements);
     rekeys = new Rekeys(group, waiting);
     messageChanges = new MessageChanges(group, waiting, deadLetters);
     catalogue =

@@ -1,5 +1,6 @@
 package dev.vez.domain.record;
 
+import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 
 /**
@@ -7,9 +8,16 @@ import dev.vez.domain.id.QueueId;
  *
  * @param queue the queue
  * @param nextCheckMicros log time of its first {@link IdempotencyKeyCheckRecord}, in microseconds
+ * @param validFrom keys of messages that were published before this position are invalid, because
+ *     the queue was reset there; {@link MessagePosition#NONE} if it was not
  */
-public record IdempotencyKeyDeadlineRecord(QueueId queue, long nextCheckMicros)
-    implements StateRecord {
+public record IdempotencyKeyDeadlineRecord(
+    QueueId queue, long nextCheckMicros, MessagePosition validFrom) implements StateRecord {
+
+  /** Creates the record of a queue that has not been reset. */
+  public IdempotencyKeyDeadlineRecord(QueueId queue, long nextCheckMicros) {
+    this(queue, nextCheckMicros, MessagePosition.NONE);
+  }
 
   @Override
   public RecordKey key() {

@@ -52,7 +52,7 @@ public record Sweep(
     return isRunning()
         && task instanceof SweepTask.Purge purge
         && purge.isCancellation()
-        && key.equals(purge.fairnessKey());
+        && (purge.isReset() || key.equals(purge.fairnessKey()));
   }
 
   /** Whether a message had this position before the sweep started. */

@@ -11,6 +11,15 @@ public sealed interface SweepTask {
     return null;
   }
 
+  /**
+   * Whether a running task empties the queue like {@code PurgeQueue} of SQS: it cancels the
+   * messages of all tenants, ends their leases without a grace period, and invalidates the queue's
+   * idempotency keys. Schedules remain.
+   */
+  default boolean isReset() {
+    return false;
+  }
+
   /** Returns a copy without texts, which are not needed after the end. */
   default SweepTask withoutTexts() {
     return this;
@@ -37,6 +46,16 @@ public sealed interface SweepTask {
     /** Creates a purge that leaves leased messages alone. */
     public Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis) {
       this(fairnessKey, enqueuedBeforeMillis, false);
+    }
+
+    /** Returns the task for which {@link #isReset} is true. */
+    public static Purge resetting() {
+      return new Purge(null, Long.MAX_VALUE, true);
+    }
+
+    @Override
+    public boolean isReset() {
+      return isCancellation && fairnessKey == null;
     }
 
     /** Returns the task that cancels all messages of a tenant. */

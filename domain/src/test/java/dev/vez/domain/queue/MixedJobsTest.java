@@ -165,6 +165,7 @@ class MixedJobsTest {
               new SweepTask.Purge(null, Long.MAX_VALUE),
               new SweepTask.Purge("a", Long.MAX_VALUE, false, "lane"),
               SweepTask.Purge.cancelling(any(TENANTS)),
+              SweepTask.Purge.resetting(),
               new SweepTask.Rekey()));
     }
 

@@ -32,6 +32,13 @@ final class PurgeService {
     if (problem == null) {
       problem = RequestValidator.laneOf(purge.fairnessKey(), purge.lane());
     }
+    if (problem == null
+        && purge.isReset()
+        && (purge.fairnessKey() != null || purge.olderThanMillis() != 0)) {
+      problem =
+          new Rejection.InvalidArgument(
+              "reset", "reset cannot be combined with tenant, lane or older_than_ms");
+    }
     return problem == null && purge.olderThanMillis() < 0
         ? new Rejection.InvalidArgument(
             "older_than_ms", "Expected 0 or more milliseconds, but got " + purge.olderThanMillis())
@@ -50,8 +57,13 @@ final class PurgeService {
             : Math.max(0, clock.wallMillis() - purge.olderThanMillis());
     start(
         purge.queue(),
-        new SweepTask.Purge(
-            purge.fairnessKey(), enqueuedBeforeMillis, /* isCancellation= */ false, purge.lane()),
+        purge.isReset()
+            ? SweepTask.Purge.resetting()
+            : new SweepTask.Purge(
+                purge.fairnessKey(),
+                enqueuedBeforeMillis,
+                /* isCancellation= */ false,
+                purge.lane()),
         answer);
   }
 

@@ -51,6 +51,21 @@ class PurgeTest {
   }
 
   @Test
+  void shouldRemoveRunningJobsInAReset() {
+    enqueue(30);
+    RecordingSink sink = node.consume(QUEUE, 2);
+    node.scheduler.runReady();
+    QueueMaintenance maintenance = node.engine().maintenance();
+
+    assertThat(node.rejected(maintenance.purge(new Purge(QUEUE, "acme", 0, "", true))))
+        .isInstanceOf(Rejection.InvalidArgument.class);
+    assertThat(node.accepted(maintenance.purge(new Purge(QUEUE, null, 0, "", true)))).isEqualTo(30);
+
+    assertThat(node.summary(QUEUE).depth()).isZero();
+    assertThat(sink.deliveries()).hasSize(2);
+  }
+
+  @Test
   void shouldIncludeMessagesThatWaitForTheLog() {
     node.process().pause(GROUP_THREAD);
     var batch = node.enqueueBatch(QUEUE, 1, Collections.nCopies(300, "m").toArray(String[]::new));

@@ -238,6 +238,19 @@ class SchedulesTest {
   }
 
   @Test
+  void shouldSurviveAReset() {
+    publish("report", EVERY_MINUTE);
+    advance(61_000);
+
+    assertThat(
+            node.accepted(node.engine().maintenance().purge(new Purge(QUEUE, null, 0, "", true))))
+        .isOne();
+
+    advance(60_000);
+    assertThat(node.summary(QUEUE).depth()).isOne();
+  }
+
+  @Test
   void shouldSurvivePurgeButNotCancel() {
     publish("report", EVERY_MINUTE);
     advance(61_000);

@@ -229,7 +229,7 @@ public final class RandomRecords {
               queue(), oneOf(FAIRNESS_KEYS), info(anyPlace()).inLane(oneOf(LANES), oneOf(PLACES)));
       case 24 ->
           new LaneTimerRecord(queue(), oneOf(FAIRNESS_KEYS), random.nextInt(4), oneOf(LANES));
-      case 16 -> new IdempotencyKeyDeadlineRecord(queue(), number());
+      case 16 -> new IdempotencyKeyDeadlineRecord(queue(), number(), oneOf(PLACES));
       case 12 -> new FailureHistoryRecord(queue(), oneOf(PLACES), history());
       case 13 ->
           new KeySettingsRecord(

@@ -197,6 +197,7 @@ public final class SampleRecords {
     records.add(new MemberRecord(1, "", "", "", MemberRecord.Role.VOTER, /* isAway= */ true));
     records.add(new CatalogueRecord("a", queue, "key-1"));
     records.add(new QueueRecord(queue, Settings.NONE, QueueId.NONE, "key-1", List.of()));
+    records.add(new IdempotencyKeyDeadlineRecord(queue, 98, new MessagePosition(99, 100)));
     records.addAll(ofCancellation(queue));
     records.addAll(
         List.of(

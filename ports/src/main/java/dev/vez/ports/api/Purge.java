@@ -9,8 +9,21 @@ import org.jspecify.annotations.Nullable;
  * @param fairnessKey only removes messages with this key; null for all
  * @param olderThanMillis only removes messages that were enqueued at least this long ago; 0 for all
  * @param lane only removes messages of this lane of {@code fairnessKey}; empty for all
+ * @param isReset whether running jobs are removed too, and all idempotency keys become invalid. It
+ *     cannot be combined with a filter
  */
-public record Purge(String queue, @Nullable String fairnessKey, long olderThanMillis, String lane) {
+public record Purge(
+    String queue,
+    @Nullable String fairnessKey,
+    long olderThanMillis,
+    String lane,
+    boolean isReset) {
+
+  /** Creates a request that leaves running jobs and idempotency keys alone. */
+  public Purge(String queue, @Nullable String fairnessKey, long olderThanMillis, String lane) {
+    this(queue, fairnessKey, olderThanMillis, lane, /* isReset= */ false);
+  }
+
   /** Creates a request for all lanes, and for the messages without a lane. */
   public Purge(String queue, @Nullable String fairnessKey, long olderThanMillis) {
     this(queue, fairnessKey, olderThanMillis, "");

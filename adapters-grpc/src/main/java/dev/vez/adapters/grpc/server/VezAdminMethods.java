@@ -150,7 +150,8 @@ final class VezAdminMethods {
                             request.getQueue(),
                             request.hasTenant() ? request.getTenant() : null,
                             WireTypes.count(request.getOlderThanMs()),
-                            request.getLane())),
+                            request.getLane(),
+                            request.getReset())),
             purged -> PurgeMessagesResponse.newBuilder().setPurged(purged).build())
         .unary(
             VezAdminGrpc.getListLanesMethod(),

@@ -19,6 +19,7 @@ import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.NameState.Schedule;
 import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.Sweep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class Schedules {
     if (schedule == null) {
       // The salvage of a damaged store has lost the rule.
       ended.end(flow.queue, row.message(), Ending.CANCELLED);
-    } else if (!waiting.endIfCancelled(row)) {
+    } else if (!(isCancelled(row) && waiting.endIfCancelled(row))) {
       Place later = new Place.Delayed(group.logTimeMicros() + ASK_AGAIN_MICROS, WhenDue.REPEAT);
       waiting.put(flow, later, row.position(), row.message());
       group.entry.effect(new ScheduleDue(flow.queue.id, flow.key, row.message(), schedule));
@@ -149,7 +150,8 @@ public final class Schedules {
 
   /** Whether a cancellation of its tenant has begun, and has not reached the schedule yet. */
   private static boolean isCancelled(WaitingMessage row) {
-    return row.flow().queue.cancellationOf(row.flow(), row.position()) != null;
+    Sweep cancellation = row.flow().queue.cancellationOf(row.flow(), row.position());
+    return cancellation != null && !cancellation.task().isReset();
   }
 
   /** Whether the last run was still in the queue when this entry began. */

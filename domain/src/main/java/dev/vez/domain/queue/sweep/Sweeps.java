@@ -10,13 +10,16 @@ import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
+import dev.vez.domain.queue.flow.Lease;
 import dev.vez.domain.queue.flow.LeaseRegistry;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.flow.QueueDeadlines;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.Ending;
+import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.stats.MessagePage;
@@ -54,6 +57,7 @@ public final class Sweeps {
   private final DeadLetters deadLetters;
   private final MessageBrowser browser;
   private final LeaseRegistry leases;
+  private final Settlements settlements;
   private final QueueDeadlines deadlines = new QueueDeadlines(QueueDeadlines.Kind.SWEEP);
 
   public Sweeps(
@@ -61,12 +65,14 @@ public final class Sweeps {
       MessageBrowser browser,
       WaitingMessages waiting,
       DeadLetters deadLetters,
-      LeaseRegistry leases) {
+      LeaseRegistry leases,
+      Settlements settlements) {
     this.group = group;
     this.browser = browser;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
     this.leases = leases;
+    this.settlements = settlements;
   }
 
   public StartSweep.Outcome start(StartSweep command) {
@@ -194,7 +200,7 @@ public final class Sweeps {
         if (!action.test(message)) {
           return sweep.advanced(message.cursor(), changed, 0);
         }
-        if (message.state() != MessageState.LEASED) {
+        if (message.state() != MessageState.LEASED || sweep.task().isReset()) {
           changed++;
         }
       }
@@ -215,7 +221,8 @@ public final class Sweeps {
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
               message.message().enqueuedAtMillis() < purge.enqueuedBeforeMillis()
-                  && (purge.isCancellation() || message.whenDue() != WhenDue.REPEAT);
+                  && (message.whenDue() != WhenDue.REPEAT
+                      || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive ->
               (redrive.error() == null || hasError(queue, message.message(), redrive.error()))
                   && deadLetters.destinationOf(message, redrive) != null;
@@ -239,8 +246,12 @@ public final class Sweeps {
 
   private boolean remove(MessageQueue queue, MessageView message, SweepTask.Purge purge) {
     if (message.state() == MessageState.LEASED) {
-      leases.stop(
-          Objects.requireNonNull(queue.lease(message.message().id())), /* isCancelled= */ true);
+      Lease lease = Objects.requireNonNull(queue.lease(message.message().id()));
+      if (purge.isReset()) {
+        settlements.drop(lease, WorkReport.NONE);
+      } else {
+        leases.stop(lease, /* isCancelled= */ true);
+      }
     } else {
       waiting.end(
           locate(queue, message), purge.isCancellation() ? Ending.CANCELLED : Ending.PURGED);

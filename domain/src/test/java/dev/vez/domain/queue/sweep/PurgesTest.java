@@ -65,6 +65,47 @@ class PurgesTest {
     assertThat(deliveriesOf(group.apply(new Tick()))).as("nothing comes back").isEmpty();
   }
 
+  @Test
+  void shouldEndLeasesAndDeliverNothingDuringAReset() {
+    group.apply(group.enqueue(times(50, "a")));
+    group.apply(group.enqueue("b", "b"));
+    group.attach(3);
+    Deliver running = group.takeDelivered().getFirst();
+
+    group.apply(new StartSweep(QUEUE, SweepTask.Purge.resetting()));
+    group.attach(10);
+
+    assertThat(runToTheEnd().changed()).isEqualTo(52);
+    assertThat(group.takeDelivered()).isEmpty();
+    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.store.all(PayloadRecord.class)).isEmpty();
+    assertThat(group.outcome(nack(running, new NackVerdict.Retry(0))))
+        .isEqualTo(new CommandOutcome.LeaseNotFound());
+  }
+
+  @Test
+  void shouldInvalidateOnlyEarlierIdempotencyKeysInAReset() {
+    group.apply(keyed(1));
+    group.apply(new StartSweep(QUEUE, SweepTask.Purge.resetting()));
+    runToTheEnd();
+    finished = null;
+    group.apply(ALL); // Replaces the record of the reset.
+    runToTheEnd();
+
+    assertThat(group.outcome(keyed(2))).isEqualTo(new EnqueueMessages.Enqueued());
+    group.apply(keyed(3));
+
+    assertThat(left()).containsExactly(2L);
+  }
+
+  private static EnqueueMessages keyed(int id) {
+    return new EnqueueMessages(
+        QUEUE,
+        List.of(
+            new NewMessage(
+                new MessageId(8, id), "a", 1, List.of(), List.of(), 1, Bytes.EMPTY, "order-1")));
+  }
+
   /** The store may still contain the deleted rows of many flows. */
   @Test
   void shouldNotReadTheFlowsOfAnEmptyQueue() {
