@@ -1364,6 +1364,7 @@ final class BrokerCommandsTest {
         "publish orders text --file -",
         "publish orders text more",
         "publish orders text --count 0",
+        "publish orders text --header Vez-Source=mail",
         "publish orders text --every 1m",
         "publish orders text --keep 1m",
         "publish orders text --name n --every 10ms",

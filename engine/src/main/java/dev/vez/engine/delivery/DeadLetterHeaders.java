@@ -4,31 +4,19 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.engine.codec.JsonText;
+import dev.vez.ports.delivery.BrokerHeaders;
 import dev.vez.ports.delivery.MessageContent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Headers that tell a consumer of a dead-letter queue how a message has failed. They replace
- * headers of the producer with the same names.
- */
+/** Adds the {@link BrokerHeaders}, which tell a consumer how a dead letter has failed. */
 final class DeadLetterHeaders {
 
-  /** Error text of the last failed attempt; empty if there was none. */
-  static final String FAILURE = "vez-failure";
-
   /**
-   * The last attempts, the oldest first, as a JSON array of {@code {"attempt": 1, "kind": "nacked",
-   * "failed_at_ms": 0, "error": ""}}; the kind is {@code nacked}, {@code expired} or {@code
-   * disconnected}.
+   * Maximum size of {@link BrokerHeaders#ATTEMPTS}. The oldest attempts are omitted if it would be
+   * larger.
    */
-  static final String ATTEMPTS = "vez-attempts";
-
-  /** The queue in which the message has failed; absent in that queue's own {@code NAME.dlq}. */
-  static final String SOURCE = "vez-source";
-
-  /** Maximum size of {@link #ATTEMPTS}. The oldest attempts are omitted if it would be larger. */
   static final int ATTEMPTS_BYTES_MAX = 8 * 1024;
 
   private DeadLetterHeaders() {}
@@ -39,16 +27,16 @@ final class DeadLetterHeaders {
         ? content
         : content.withHeaders(
             Map.of(
-                FAILURE,
+                BrokerHeaders.FAILURE,
                 history.attempts().getLast().error(),
-                ATTEMPTS,
+                BrokerHeaders.ATTEMPTS,
                 attempts(history.attempts())));
   }
 
   /** Adds the header with the source, if the message has one. */
   static MessageContent withSource(MessageContent content, MessageMetadata message) {
     String source = message.lifetime().source();
-    return source.isEmpty() ? content : content.withHeaders(Map.of(SOURCE, source));
+    return source.isEmpty() ? content : content.withHeaders(Map.of(BrokerHeaders.SOURCE, source));
   }
 
   private static String attempts(List<FailedAttempt> attempts) {

@@ -47,8 +47,8 @@ public record MessageContent(Bytes encoded) {
   }
 
   /**
-   * Returns the content of a message in a request. It shares the array of the request, unless other
-   * fields lie in between.
+   * Returns the content of a message in a request, without any {@link BrokerHeaders}. It shares the
+   * array of the request, unless other fields lie in between.
    *
    * @param message an encoded {@code vez.v1.NewMessage}
    */
@@ -73,8 +73,24 @@ public record MessageContent(Bytes encoded) {
   /** Whether the current field is content in both protocols. */
   private static boolean isShared(FieldScanner fields) {
     return fields.number >= FIRST_OF_CLIENTS
-        || fields.isContent(HEADERS)
+        || (fields.isContent(HEADERS) && !isBrokerHeader(fields.content()))
         || fields.isContent(PAYLOAD);
+  }
+
+  /** Decodes only names that begin with a V, so that other headers cost almost nothing. */
+  private static boolean isBrokerHeader(Bytes entry) {
+    boolean isBrokerHeader = false;
+    FieldScanner header = new FieldScanner(entry);
+    while (header.next()) {
+      if (header.isContent(1)) { // If the name is repeated, the last one counts.
+        Bytes name = header.content();
+        isBrokerHeader =
+            name.size() > 0
+                && (name.at(0) == 'v' || name.at(0) == 'V')
+                && BrokerHeaders.contains(header.text());
+      }
+    }
+    return isBrokerHeader;
   }
 
   /** Decodes the headers. Returns an immutable map. */

@@ -18,6 +18,27 @@ class MessageContentTest {
   private static final String PRIORITY = "880107";
 
   @Test
+  void shouldRemoveTheBrokersHeadersFromRequestsOfBothProtocols() {
+    Map<String, String> own = Map.of("vez-sources", "a", "via", "b", "", "c");
+    Bytes request =
+        MessageContent.of(Map.of("vez-attempts", "x", "VEZ-Source", "orders"), Bytes.EMPTY)
+            .withHeaders(own)
+            .withHeaders(Map.of("vez-failure", "forged"))
+            .encoded();
+
+    assertThat(MessageContent.ofRequest(request).headers()).isEqualTo(own);
+    assertThat(MessageContent.ofFilaRequest(request).headers()).isEqualTo(own);
+  }
+
+  @Test
+  void shouldRemoveABrokersHeaderWhoseEntryHasTwoNames() {
+    byte[] request = "\022\017\012\001a\012\012vez-source".getBytes(StandardCharsets.US_ASCII);
+
+    assertThat(new MessageContent(Bytes.wrap(request)).headers()).containsOnlyKeys("vez-source");
+    assertThat(MessageContent.ofRequest(Bytes.wrap(request)).headers()).isEmpty();
+  }
+
+  @Test
   void shouldReadWhatItWrites() {
     Map<String, String> headers = Map.of("name", "value", "\u00e9", "\u20ac".repeat(100), "", "");
     Bytes payload = Bytes.wrap(new byte[300]);

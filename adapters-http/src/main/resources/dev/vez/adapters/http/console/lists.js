@@ -14,7 +14,7 @@ const AGE_MS = 2_000;
 
 /** Returns the headers that the producer has set, as pairs. */
 export const ownHeaders = ({ message }) =>
-  Object.entries(message.headers ?? {}).filter(([name]) => !name.startsWith('vez-'));
+  Object.entries(message.headers ?? {}).filter(([name]) => !/^vez-(failure|attempts|source)$/.test(name));
 
 const clipped = text => (text ? h('span', { class: 'clipped' }, text) : nothing());
 

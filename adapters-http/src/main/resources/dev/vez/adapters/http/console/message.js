@@ -174,9 +174,9 @@ const pairs = (heading, list) =>
 function attempts(headers) {
   let list = [];
   try {
-    list = JSON.parse(headers['vez-attempts'] ?? '[]');
+    list = JSON.parse(headers['vez-attempts'] ?? '[]').filter(each => Number.isSafeInteger(each.failed_at_ms));
   } catch {
-    // A producer has sent a header with this name.
+    // The rest of the page does not depend on this header.
   }
   return (
     list.length > 0 &&

@@ -9,6 +9,7 @@ import dev.vez.app.cli.support.Route;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
 import dev.vez.client.Published;
+import dev.vez.ports.delivery.BrokerHeaders;
 import dev.vez.protos.vez.v1.PublishResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -161,6 +162,11 @@ public final class PublishCommand extends BrokerCommand {
     }
     if ("".equals(tenant)) {
       throw usageError("--tenant: expected the name of a tenant, but got an empty text");
+    }
+    for (String header : headers.keySet()) {
+      if (BrokerHeaders.contains(header)) {
+        throw usageError("--header: only the broker can set " + header + "; choose another name");
+      }
     }
     if (count < 1) {
       throw usageError("--count: expected 1 or more");
