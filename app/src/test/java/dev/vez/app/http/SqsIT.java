@@ -53,7 +53,6 @@ import software.amazon.awssdk.services.sqs.model.ListMessageMoveTasksResultEntry
 import software.amazon.awssdk.services.sqs.model.ListQueuesResponse;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
-import software.amazon.awssdk.services.sqs.model.MessageNotInflightException;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
@@ -293,8 +292,6 @@ final class SqsIT {
       client.sendMessage(it -> it.queueUrl(url).messageBody(url));
       Message message = receiveOne(url);
       setVisibility(url, message, 0);
-      assertThatThrownBy(() -> setVisibility(url, message, 10))
-          .isInstanceOf(MessageNotInflightException.class);
     }
     awaitVisible(dead, 2);
     assertThat(client.listDeadLetterSourceQueues(it -> it.queueUrl(dead)).queueUrls())
@@ -449,6 +446,40 @@ final class SqsIT {
         .hasSize(2)
         .isSorted()
         .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldUnblockGroupsAndResetDeduplicationInAPurge() {
+    String url = createQueue("jobs.fifo", Map.of());
+    String first = sendOnce(url, "acme", "invoice-1", "a");
+    sendOnce(url, "acme", "invoice-2", "b");
+    Message purged = receiveOne(url);
+
+    client.purgeQueue(it -> it.queueUrl(url));
+
+    assertThat(attributes(url))
+        .containsEntry(QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE, "0");
+    String second = sendOnce(url, "acme", "invoice-1", "a");
+    assertThat(sendOnce(url, "acme", "invoice-1", "a")).isEqualTo(second).isNotEqualTo(first);
+    client.deleteMessage(it -> it.queueUrl(url).receiptHandle(purged.receiptHandle()));
+    assertThat(receiveOne(url).messageId()).isEqualTo(second);
+  }
+
+  /** Laravel releases a failed job with this call, and an error would hide the job's exception. */
+  @Test
+  void shouldIgnoreAChangeOfVisibilityAfterTheTimeout() {
+    String url = createQueue("jobs", Map.of(QueueAttributeName.VISIBILITY_TIMEOUT, "1"));
+    send(url, "acme", 1);
+    Message expired = receiveOne(url);
+    awaitVisible(url, 1);
+    set(url, Map.of(QueueAttributeName.VISIBILITY_TIMEOUT, "600"));
+
+    setVisibility(url, expired, 600);
+    setVisibility(url, expired, 0);
+    assertThat(receiveOne(url).attributesAsStrings()).containsEntry("ApproximateReceiveCount", "2");
+
+    setVisibility(url, expired, 0);
+    assertThat(receive(url, 0)).as("the newer delivery keeps the message").isEmpty();
   }
 
   /** The fastest of several polls, because the machine may be busy. */

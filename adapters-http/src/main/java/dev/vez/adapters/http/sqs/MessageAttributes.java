@@ -1,6 +1,8 @@
 package dev.vez.adapters.http.sqs;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import dev.vez.ports.delivery.BrokerHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -20,16 +22,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageAttributes {
 
-  /** Headers that are no attributes begin with this, or with that of the broker. */
+  /** Prefix of the headers in which this endpoint stores everything except attributes. */
   static final String OWN_PREFIX = "sqs.";
 
-  private static final String BROKER_PREFIX = "vez-";
   private static final String TYPES = OWN_PREFIX + "types";
   private static final String TEXT = "String";
   private static final String BINARY = "Binary";
   private static final Pattern TYPE = Pattern.compile("(String|Number|Binary)(\\..+)?");
 
+  private static final Pattern NAME =
+      Pattern.compile("(?i)(?!aws\\.|amazon\\.|\\.|.*\\.\\.)[\\w.-]{1,256}(?<!\\.)");
+  private static final Pattern NUMBER =
+      Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
+
   private MessageAttributes() {}
+
+  private static boolean isReserved(String name) {
+    return name.startsWith(OWN_PREFIX) || BrokerHeaders.contains(name);
+  }
 
   /**
    * Adds attributes to the headers of a message.
@@ -39,8 +49,13 @@ final class MessageAttributes {
   static void addTo(Map<String, String> headers, JsonObject attributes) {
     JsonObject types = new JsonObject();
     for (String name : attributes.keySet()) {
-      if (name.startsWith(OWN_PREFIX) || name.startsWith(BROKER_PREFIX)) {
+      if (isReserved(name)) {
         throw SqsError.invalid("The name of the message attribute " + name + " is reserved.");
+      }
+      if (!NAME.matcher(name).matches()) {
+        throw SqsError.invalid(
+            "Invalid message attribute name. Use up to 256 letters, digits, hyphens, underscores and"
+                + " single dots between them, without the prefix AWS. or Amazon.");
       }
       SqsRequest value = new SqsRequest(new SqsRequest(attributes).map(name));
       String type = value.required("DataType");
@@ -52,6 +67,14 @@ final class MessageAttributes {
       }
       if (QueryProtocol.NOT_IN_XML.matcher(name + " " + type + " " + text).find()) {
         throw SqsError.invalid("Expected only characters of XML 1.0 in MessageAttributes.");
+      }
+      if (type.startsWith("Number") && !NUMBER.matcher(text).matches()) {
+        throw SqsError.invalid("The value of the message attribute " + name + " is not a number.");
+      }
+      if (!value.text(isBinary(type) ? "StringValue" : "BinaryValue").isEmpty()
+          || !value.texts("StringListValues").isEmpty()
+          || !value.texts("BinaryListValues").isEmpty()) {
+        throw SqsError.invalid("The message attribute " + name + " must have exactly one value.");
       }
       headers.put(name, text);
       if (!type.equals(TEXT)) {
@@ -65,14 +88,14 @@ final class MessageAttributes {
 
   /** Returns the attributes of a message. Another producer may have sent any headers. */
   static JsonObject of(Map<String, String> headers) {
-    SqsRequest types = SqsRequest.parse(headers.getOrDefault(TYPES, ""));
+    JsonObject types = SqsRequest.parse(headers.getOrDefault(TYPES, "")).parameters();
     JsonObject attributes = new JsonObject();
     new TreeMap<>(headers)
         .forEach(
             (name, value) -> {
-              if (!name.startsWith(OWN_PREFIX) && !name.startsWith(BROKER_PREFIX)) {
-                String type = types.text(name);
-                if (type.isEmpty() || (isBinary(type) && decode(value) == null)) {
+              if (!isReserved(name)) {
+                String type = types.get(name) instanceof JsonPrimitive it ? it.getAsString() : "";
+                if (!TYPE.matcher(type).matches() || (isBinary(type) && decode(value) == null)) {
                   type = TEXT;
                 }
                 JsonObject attribute = new JsonObject();

@@ -198,7 +198,7 @@ final class MessageOperations {
   /** Deletes a message. It can be deleted any number of times, with any of its receipt handles. */
   JsonObject delete(SqsRequest request) {
     String queue = request.queue();
-    settle(SettleRequest.newBuilder().setQueue(queue).addAcks(leaseId(queue, request)), false);
+    settle(SettleRequest.newBuilder().setQueue(queue).addAcks(leaseId(queue, request)));
     return new JsonObject();
   }
 
@@ -227,7 +227,10 @@ final class MessageOperations {
     return batch.json();
   }
 
-  /** Sets the end of a lease. With 0, the attempt has failed, and the message is retried. */
+  /**
+   * Sets the end of a lease. With 0, the attempt has failed, and the message is retried. As in SQS,
+   * the call succeeds without effect if the visibility timeout has already ended.
+   */
   JsonObject changeVisibility(SqsRequest request) {
     changeVisibility(request.queue(), request);
     return new JsonObject();
@@ -251,7 +254,7 @@ final class MessageOperations {
     SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(queue);
     setVisibility(
         request, leaseId(queue, entry), entry.number(VISIBILITY, 0, VISIBILITY_SECONDS_MAX, 0));
-    settle(request, true);
+    settle(request);
   }
 
   private static void setVisibility(SettleRequest.Builder request, ByteString lease, int seconds) {
@@ -269,22 +272,11 @@ final class MessageOperations {
     }
   }
 
-  /**
-   * Settles one message.
-   *
-   * @param needsLease whether it is an error if the lease has ended
-   */
-  private void settle(SettleRequest.Builder request, boolean needsLease) {
+  /** Settles one message. It is not an error if its lease has ended. */
+  private void settle(SettleRequest.Builder request) {
     SettleResponse response = broker.settleMessages(request.build());
     if (response.getFailuresCount() > 0) {
       throw error(response.getFailures(0).getFailure());
-    }
-    // SQS cannot tell a worker to stop. The message of a stopped job is still in flight.
-    SettleStatus status = response.getResults(0);
-    if (needsLease
-        && status != SettleStatus.SETTLE_STATUS_SETTLED
-        && status != SettleStatus.SETTLE_STATUS_CANCELLED) {
-      throw SqsError.prefixed("MessageNotInflight", "The message is not in flight any more.");
     }
   }
 

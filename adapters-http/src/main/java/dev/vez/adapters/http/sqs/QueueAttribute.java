@@ -110,11 +110,23 @@ enum QueueAttribute {
           choice(value.toLowerCase(Locale.ROOT), "true", "false");
       case DEDUPLICATION_SCOPE -> choice(value, "queue", "messageGroup");
       case THROUGHPUT_LIMIT -> choice(value, "perQueue", "perMessageGroupId");
-      case POLICY, KMS_KEY -> value;
+      case KMS_KEY -> value;
+      case POLICY -> {
+        if (!value.isEmpty()
+            && !value.equals("{}")
+            && SqsRequest.parse(value).parameters().isEmpty()) {
+          throw invalid("a JSON object");
+        }
+        yield value;
+      }
       case REDRIVE_ALLOW_POLICY -> {
         if (!value.isEmpty()) {
-          choice(
-              SqsRequest.parse(value).text("redrivePermission"), "allowAll", "denyAll", "byQueue");
+          SqsRequest policy = policy(value, "redrivePermission", "sourceQueueArns");
+          String permission =
+              choice(policy.text("redrivePermission"), "allowAll", "denyAll", "byQueue");
+          if (!permission.equals("byQueue") && !policy.texts("sourceQueueArns").isEmpty()) {
+            throw invalid("sourceQueueArns only with the redrivePermission byQueue");
+          }
         }
         yield value;
       }
@@ -122,7 +134,7 @@ enum QueueAttribute {
         if (value.isEmpty() || value.equals("{}")) {
           yield "";
         }
-        SqsRequest policy = SqsRequest.parse(value);
+        SqsRequest policy = policy(value, TARGET_ARN, MAX_RECEIVE_COUNT);
         var _ = deadLetterQueue(value);
         yield SqsQueue.redrivePolicy(
             policy.text(TARGET_ARN), policy.number(MAX_RECEIVE_COUNT, 1, 1_000, 10));
@@ -130,6 +142,15 @@ enum QueueAttribute {
       case ARN, CREATED, LAST_MODIFIED, VISIBLE, NOT_VISIBLE, DELAYED ->
           throw SqsError.of("InvalidAttributeName", "The attribute " + sqsName + " is read-only.");
     };
+  }
+
+  /** Parses a policy. A misspelt key is an error, because its default would apply unnoticed. */
+  private SqsRequest policy(String json, String... keys) {
+    SqsRequest policy = SqsRequest.parse(json);
+    if (!List.of(keys).containsAll(policy.parameters().keySet())) {
+      throw invalid("only the keys " + String.join(" and ", keys));
+    }
+    return policy;
   }
 
   /** Returns the queue that a {@link #REDRIVE_POLICY} names. */

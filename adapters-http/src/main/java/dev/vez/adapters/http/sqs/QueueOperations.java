@@ -258,8 +258,15 @@ final class QueueOperations {
   }
 
   JsonObject purge(SqsRequest request) {
-    var _ =
-        admin.purgeMessages(PurgeMessagesRequest.newBuilder().setQueue(request.queue()).build());
+    try {
+      var _ =
+          admin.purgeMessages(
+              PurgeMessagesRequest.newBuilder().setQueue(request.queue()).setReset(true).build());
+    } catch (StatusRuntimeException failure) {
+      throw failure.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+          ? SqsError.purgeInProgress()
+          : failure;
+    }
     return new JsonObject();
   }
 }

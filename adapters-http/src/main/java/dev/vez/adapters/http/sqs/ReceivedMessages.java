@@ -2,6 +2,7 @@ package dev.vez.adapters.http.sqs;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.vez.ports.delivery.BrokerHeaders;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Message;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class ReceivedMessages {
     String queue = message.getMetadata().getQueue();
     String source =
         headers.getOrDefault(
-            "vez-source",
+            BrokerHeaders.SOURCE,
             queue.endsWith(SqsQueue.OWN_DEAD_LETTERS)
                 ? queue.substring(0, queue.length() - SqsQueue.OWN_DEAD_LETTERS.length())
                 : "");

@@ -49,6 +49,10 @@ record SentMessage(NewMessage message, JsonObject digests) {
     Map<String, String> headers = new HashMap<>();
     MessageAttributes.addTo(headers, attributes);
     String trace = new SqsRequest(new SqsRequest(system).map(TRACE_ATTRIBUTE)).text("StringValue");
+    if (system.size() > (trace.isEmpty() ? 0 : 1)) {
+      throw SqsError.invalid(
+          "MessageSystemAttributes can only contain " + TRACE_ATTRIBUTE + ", with a StringValue.");
+    }
     if (!trace.isEmpty()) {
       headers.put(TRACE, trace);
     }

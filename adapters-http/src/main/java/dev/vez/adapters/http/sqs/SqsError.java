@@ -63,6 +63,12 @@ final class SqsError extends RuntimeException {
             + attribute);
   }
 
+  static SqsError purgeInProgress() {
+    String name = "PurgeQueueInProgress";
+    return new SqsError(
+        403, name, OLD_PREFIX + name, "Another purge of this queue is running. Try again later.");
+  }
+
   /** The queue whose ARN is this parameter does not exist. */
   static SqsError noResource(String parameter) {
     String name = "ResourceNotFoundException";

@@ -1,5 +1,6 @@
 package dev.vez.adapters.http.sqs;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -8,7 +9,6 @@ import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +27,32 @@ record SqsRequest(JsonObject parameters) {
     }
   }
 
+  /**
+   * Returns a parameter, or null if it is absent. The query protocol sends an empty list or map as
+   * an empty string.
+   *
+   * @throws SqsError if it has another type
+   */
+  private <T extends JsonElement> @Nullable T get(String name, Class<T> type, String expected) {
+    JsonElement value = parameters.get(name);
+    if (value == null || value.isJsonNull() || value.equals(new JsonPrimitive(""))) {
+      return null;
+    }
+    return as(name, value, type, expected);
+  }
+
+  private static <T extends JsonElement> T as(
+      String name, JsonElement value, Class<T> type, String expected) {
+    if (!type.isInstance(value)) {
+      throw SqsError.invalid(name + " must be " + expected + ".");
+    }
+    return type.cast(value);
+  }
+
   /** Returns a text; empty if it is absent. */
   String text(String name) {
-    return parameters.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
+    JsonPrimitive value = get(name, JsonPrimitive.class, "a string or a number");
+    return value == null ? "" : value.getAsString();
   }
 
   /**
@@ -76,14 +99,14 @@ record SqsRequest(JsonObject parameters) {
 
   /** Returns a map; empty if it is absent. */
   JsonObject map(String name) {
-    return parameters.get(name) instanceof JsonObject map ? map : new JsonObject();
+    JsonObject map = get(name, JsonObject.class, "a map");
+    return map == null ? new JsonObject() : map;
   }
 
   /** Returns a list of texts; empty if it is absent. */
   List<String> texts(String name) {
     return elements(name).stream()
-        .filter(JsonElement::isJsonPrimitive)
-        .map(JsonElement::getAsString)
+        .map(each -> as(name, each, JsonPrimitive.class, "a list of strings").getAsString())
         .toList();
   }
 
@@ -95,8 +118,7 @@ record SqsRequest(JsonObject parameters) {
   List<SqsRequest> entries() {
     List<SqsRequest> entries =
         elements("Entries").stream()
-            .filter(JsonElement::isJsonObject)
-            .map(each -> new SqsRequest(each.getAsJsonObject()))
+            .map(each -> new SqsRequest(as("Entries", each, JsonObject.class, "a list of maps")))
             .toList();
     if (entries.isEmpty()) {
       throw SqsError.prefixed(
@@ -131,9 +153,7 @@ record SqsRequest(JsonObject parameters) {
   }
 
   private List<JsonElement> elements(String name) {
-    @Nullable JsonElement list = parameters.get(name);
-    return list != null && list.isJsonArray()
-        ? StreamSupport.stream(list.getAsJsonArray().spliterator(), false).toList()
-        : List.of();
+    JsonArray list = get(name, JsonArray.class, "a list");
+    return list == null ? List.of() : list.asList();
   }
 }
