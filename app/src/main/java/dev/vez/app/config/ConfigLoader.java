@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads the configuration. Flags override environment variables, which override the file, which
@@ -17,6 +18,12 @@ public final class ConfigLoader {
 
   /** Set for the command line, which connects to a broker. The same shell may start one. */
   private static final String CLIENT_VARIABLE = "VEZ_TLS_CA_CERT";
+
+  private static final List<String> VARIABLES =
+      Stream.concat(
+              ConfigKeys.ALL.stream().<String>map(ConfigKey::variable),
+              Stream.of(DATA_FOLDER_VARIABLE, AuthKeys.BOOTSTRAP_VARIABLE))
+          .toList();
 
   private final ConfigSources sources;
   private final ConfigValues values = new ConfigValues();
@@ -70,15 +77,20 @@ public final class ConfigLoader {
             : ConfigKeys.ALL.stream().filter(it -> it.variable().equals(name)).findFirst();
     if (key.isPresent()) {
       values.setFromText(variable, key.get().name(), text);
-    } else if (namesSection(name)) {
-      List<String> known = ConfigKeys.ALL.stream().<String>map(ConfigKey::variable).toList();
-      values.problem(
-          variable,
-          "unknown variable"
-              + Suggestions.nearest(name, known)
-                  .map(near -> "; did you mean " + near + "?")
-                  .orElse(""));
+    } else if (name.startsWith("VEZ_")) {
+      Optional<String> near = Suggestions.nearest(name, VARIABLES);
+      if (namesSection(name) || near.filter(it -> isMisspelling(name, it)).isPresent()) {
+        values.problem(
+            variable, "unknown variable" + near.map(it -> "; did you mean " + it + "?").orElse(""));
+      }
     }
+  }
+
+  /** Whether similar names differ only in underscores, or only in the section of a longer key. */
+  private static boolean isMisspelling(String name, String known) {
+    String key = known.substring(known.indexOf('_', "VEZ_".length()) + 1);
+    return name.replace("_", "").equals(known.replace("_", ""))
+        || (key.contains("_") && name.endsWith(key));
   }
 
   /**
@@ -86,9 +98,10 @@ public final class ConfigLoader {
    * example those of the launcher or of a container platform.
    */
   private static boolean namesSection(String variable) {
-    return !variable.equals(CLIENT_VARIABLE)
-        && ConfigKeys.ALL.stream()
-            .anyMatch(key -> variable.startsWith(ConfigKey.variableOf(key.section() + ".")));
+    return variable.startsWith("VEZ_BOOTSTRAP_")
+        || (!variable.equals(CLIENT_VARIABLE)
+            && ConfigKeys.ALL.stream()
+                .anyMatch(key -> variable.startsWith(ConfigKey.variableOf(key.section() + "."))));
   }
 
   private void readSetting(String setting) {

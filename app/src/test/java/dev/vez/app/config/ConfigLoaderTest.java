@@ -487,8 +487,24 @@ final class ConfigLoaderTest {
             "VEZ_SERVER_LISTEN_ADDRESS: unknown variable; did you mean VEZ_SERVER_LISTEN_ADDR?");
   }
 
+  /** The broker would start without authentication, without TLS, or with an empty data folder. */
+  @Test
+  void shouldRefuseMisspeltVariablesOutsideOfSections() {
+    environment.put("VEZ_BOOTSTRAP_KEY", "secret");
+    environment.put("VEZ_DATADIR", "/var/lib/vez");
+    environment.put("VEZ_SSL_CERT_FILE", "server.pem");
+
+    assertThat(problems(load(Optional.empty(), List.of())))
+        .containsExactly(
+            "VEZ_BOOTSTRAP_KEY: unknown variable; did you mean VEZ_BOOTSTRAP_APIKEY?",
+            "VEZ_DATADIR: unknown variable; did you mean VEZ_DATA_DIR?",
+            "VEZ_SSL_CERT_FILE: unknown variable; did you mean VEZ_TLS_CERT_FILE?");
+  }
+
   @Test
   void shouldIgnoreOtherAndEmptyVariables() {
+    environment.put("VEZ_DIST_DIR", "dist");
+    environment.put("VEZ_SERVICE_PORT", "5555");
     environment.put("VEZ_JAVA_OPTS", "-Xmx1g");
     environment.put("VEZ_PORT_5555_TCP", "tcp://10.0.0.1:5555");
     environment.put("VEZ_QUEUE_MAX_ATTEMPTS", "");

@@ -78,6 +78,28 @@ final class JsonApiIT {
   }
 
   @Test
+  void shouldRemoveTheBrokersHeadersFromEveryPublish() throws IOException, InterruptedException {
+    String headers = "'headers': {'vez-attempts': 'x', 'Vez-Source': 'mail', 'own': 'kept'}";
+    String publish = "{'queue': 'jobs.dlq', 'messages': [{" + headers + "}]}";
+    try (VezServer server = start();
+        ApiClient client = new ApiClient(server.httpPort())) {
+      client.call(CREATE_QUEUE, "{'name': 'jobs'}");
+      client.call(PUBLISH, publish);
+      client.call("fila.v1.FilaService/Enqueue", "{'queue': 'jobs.dlq', " + headers + "}");
+      client.call(PUBLISH, "{'queue': 'jobs', 'messages': [{}]}");
+      client.call(
+          SETTLE,
+          "{'queue': 'jobs', 'done': [{'leaseId': %s, 'publish': [%s]}]}"
+              .formatted(client.receive("jobs").get("leaseId"), publish));
+
+      for (int i = 0; i < 3; i++) {
+        assertThat(client.receive("jobs.dlq").getAsJsonObject("message").get("headers"))
+            .hasToString("{\"own\":\"kept\"}");
+      }
+    }
+  }
+
+  @Test
   void shouldFollowVerdictsAndRejectOnlyInvalidOnes() throws IOException, InterruptedException {
     try (VezServer server = start();
         ApiClient client = new ApiClient(server.httpPort())) {
@@ -278,8 +300,31 @@ final class JsonApiIT {
           .contains("\"messages.delay_ms: Out of range uint64");
       assertThat(client.post(PUBLISH, "{'messages': [{'limits': {'llm': 1.5}}]}").body())
           .contains("\"messages.limits: ");
+      assertThat(client.post(PUBLISH, "{'messages': [{'tenant': 'a', 'tenant': 'b'}]}").body())
+          .contains("duplicate name");
+      assertThat(client.post("vez.v1.VezAdmin/Redrive?dryRun=true", "{}").body())
+          .contains("query parameters are not supported");
       String deep = "{'queue': " + "[".repeat(20_000) + "]".repeat(20_000) + "}";
       assertThat(client.post(PUBLISH, deep).statusCode()).isEqualTo(400);
+    }
+  }
+
+  /** Replacing the invalid bytes would give different tenants the same name. */
+  @Test
+  void shouldRejectABodyThatIsNotUtf8() throws IOException, InterruptedException {
+    try (VezServer server = start();
+        HttpClient http = HttpClient.newHttpClient()) {
+      HttpRequest request =
+          HttpRequest.newBuilder(
+                  URI.create("http://127.0.0.1:" + server.httpPort() + "/api/" + PUBLISH))
+              .header("Content-Type", "application/json")
+              .POST(
+                  HttpRequest.BodyPublishers.ofString(
+                      "{\"messages\": [{\"tenant\": \"müller\"}]}", StandardCharsets.ISO_8859_1))
+              .build();
+
+      assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("not valid UTF-8");
     }
   }
 

@@ -137,6 +137,9 @@ public final class ApiHandler extends Handler.Abstract {
     String apiKey = ApiKey.of(request);
     CallOptions options = options(request);
     broker.authenticate(request, apiKey, String.valueOf(method.getBareMethodName()), options);
+    if (!Objects.requireNonNullElse(request.getHttpURI().getQuery(), "").isEmpty()) {
+      throw invalid("query parameters are not supported; send all fields in the JSON body");
+    }
     Message message = parse(method, reader.readJson(request));
     Channel channel = broker.channel(request, apiKey);
     if (message instanceof ReceiveRequest receive) {

@@ -11,6 +11,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpException;
@@ -53,8 +58,8 @@ public final class RequestReader {
   /**
    * Reads a body.
    *
-   * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if it is too large, with
-   *     RESOURCE_EXHAUSTED if the client has used up its share of the memory
+   * @throws io.grpc.StatusRuntimeException with INVALID_ARGUMENT if it is too large or not UTF-8,
+   *     with RESOURCE_EXHAUSTED if the client has used up its share of the memory
    * @throws IOException if the client disconnects
    * @throws HttpException.RuntimeException if it sends nothing for too long
    */
@@ -87,7 +92,13 @@ public final class RequestReader {
       charged.addAndGet(bytes);
       body.write(part, 0, count);
     }
-    return body.toString(StandardCharsets.UTF_8);
+    String text = body.toString(StandardCharsets.UTF_8);
+    // The decoder replaces invalid bytes with this character, which valid text can contain too.
+    if (text.indexOf('\uFFFD') >= 0
+        && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), body.toByteArray())) {
+      throw invalid("the request body is not valid UTF-8");
+    }
+    return text;
   }
 
   /**
@@ -154,12 +165,13 @@ public final class RequestReader {
     return json;
   }
 
-  /** Reads a JSON text without keeping anything of it. */
+  /** Checks the syntax and size of a JSON text. Parsers would ignore a repeated name. */
   private static void checkValues(String json) {
     JsonReader reader = new JsonReader(new StringReader(json));
     // Other parsers are lenient, and could see other values in an invalid text.
     reader.setStrictness(Strictness.STRICT);
     try {
+      Deque<Set<String>> names = new ArrayDeque<>();
       JsonToken next = reader.peek();
       for (int tokens = 0; next != JsonToken.END_DOCUMENT; tokens++) {
         if (tokens > TOKENS_MAX) {
@@ -168,9 +180,21 @@ public final class RequestReader {
         switch (next) {
           case BEGIN_ARRAY -> reader.beginArray();
           case END_ARRAY -> reader.endArray();
-          case BEGIN_OBJECT -> reader.beginObject();
-          case END_OBJECT -> reader.endObject();
-          default -> reader.skipValue(); // Also a name.
+          case BEGIN_OBJECT -> {
+            reader.beginObject();
+            names.push(new HashSet<>());
+          }
+          case END_OBJECT -> {
+            reader.endObject();
+            names.removeFirst();
+          }
+          case NAME -> {
+            String name = reader.nextName();
+            if (!names.getFirst().add(name)) {
+              throw invalid("duplicate name \"%.80s\" in a JSON object".formatted(name));
+            }
+          }
+          default -> reader.skipValue();
         }
         next = reader.peek();
       }
