@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the result of an {@code on_enqueue} script to a verdict. A missing value, or one of a
- * wrong type, is replaced by its default. Too many throttle keys are an error, because ignoring one
- * would disable its limit.
+ * wrong type, is replaced by its default, and the latter causes a warning. Too many throttle keys
+ * are an error, because ignoring one would disable its limit.
  */
 final class EnqueueVerdictReader {
 
+  private static final StringValue TENANT = StringValue.disclosable("tenant");
+  private static final StringValue LIMITS = StringValue.disclosable("limits");
+  private static final StringValue AN_AMOUNT = StringValue.disclosable("the amount of a limit");
+  private static final StringValue A_LIMIT = StringValue.disclosable("the name of a limit");
   private static final StringValue FAIRNESS_KEY = StringValue.disclosable("fairness_key");
   private static final StringValue LANE = StringValue.disclosable("lane");
   private static final StringValue WEIGHT = StringValue.disclosable("weight");
@@ -35,11 +39,13 @@ final class EnqueueVerdictReader {
   private static final int ELEMENT_STEPS = 10;
 
   private final Execution execution;
+  private final ResultTable result;
   private final KeyReader keys;
   private final LuaLimits limits;
 
-  EnqueueVerdictReader(Execution execution, LuaLimits limits) {
+  EnqueueVerdictReader(Execution execution, LuaLimits limits, ResultTable result) {
     this.execution = execution;
+    this.result = result;
     this.keys = new KeyReader(execution, limits.keyBytesMax());
     this.limits = limits;
   }
@@ -48,52 +54,44 @@ final class EnqueueVerdictReader {
    * Converts the result of a script.
    *
    * @param tenant of the message; empty for none
-   * @throws ScriptException if the result is not a table, or has too many throttle keys
+   * @throws ScriptException if the result has too many throttle keys
    */
-  EnqueueVerdict read(Value result, String tenant) {
-    if (!(result instanceof TableValue table)) {
-      throw ScriptException.of(
-          "on_enqueue must return a table, but returned a " + result.typeName() + " value");
-    }
+  EnqueueVerdict read(String tenant) {
+    Value chosen = result.key(result.either(TENANT, FAIRNESS_KEY));
     return withThrottleKeys(
-            fairnessKey(execution.index(table, FAIRNESS_KEY), tenant),
-            weight(execution.index(table, WEIGHT)),
-            execution.index(table, THROTTLE_KEYS))
-        .with(timing(table))
-        .withLane(lane(execution.index(table, LANE)));
+            chosen.isNil() ? EnqueueVerdict.keyOf(tenant) : keys.read(chosen),
+            weight(),
+            result.either(LIMITS, THROTTLE_KEYS))
+        .with(timing())
+        .withLane(lane());
   }
 
-  private @Nullable String lane(Value value) {
-    return KeyReader.isKey(value)
-        ? new KeyReader(execution, LaneRef.NAME_BYTES_MAX).read(value)
-        : null;
+  private @Nullable String lane() {
+    Value lane = result.key(LANE);
+    return lane.isNil() ? null : new KeyReader(execution, LaneRef.NAME_BYTES_MAX).read(lane);
   }
 
   /** Durations are read like the delay of an {@code on_failure} script, but may be longer. */
-  private RequestedTiming timing(TableValue table) {
-    Value name = execution.index(table, NAME);
+  private RequestedTiming timing() {
+    Value name = result.key(NAME);
     RequestedTiming timing =
         new RequestedTiming(
-            millis(execution.index(table, DELAY_MS)),
-            millis(execution.index(table, TTL_MS)),
-            KeyReader.isKey(name) ? keys.read(name) : "",
-            Math.max(0, millis(execution.index(table, MAX_DELAY_MS))));
+            millis(DELAY_MS),
+            millis(TTL_MS),
+            name.isNil() ? "" : keys.read(name),
+            Math.max(0, millis(MAX_DELAY_MS)));
     return timing.equals(RequestedTiming.NONE) ? RequestedTiming.NONE : timing;
   }
 
-  private long millis(Value value) {
-    double millis = execution.toNumber(value);
+  private long millis(StringValue key) {
+    double millis = result.number(key, result.get(key));
     return millis >= 0 // NaN is not >= 0
         ? (long) Math.min(millis, Timing.MILLIS_MAX)
         : RequestedTiming.UNSET;
   }
 
-  private String fairnessKey(Value value, String tenant) {
-    return KeyReader.isKey(value) ? keys.read(value) : EnqueueVerdict.keyOf(tenant);
-  }
-
-  private int weight(Value value) {
-    double weight = execution.toNumber(value);
+  private int weight() {
+    double weight = result.number(WEIGHT, result.get(WEIGHT));
     return weight >= 1 ? (int) Math.min(weight, Integer.MAX_VALUE) : 1; // NaN is not >= 1
   }
 
@@ -103,8 +101,10 @@ final class EnqueueVerdictReader {
    * in {@code { msg.headers.a, msg.headers.b }} the second key must count even if the first header
    * is missing.
    */
-  private EnqueueVerdict withThrottleKeys(String fairnessKey, int weight, Value value) {
+  private EnqueueVerdict withThrottleKeys(String fairnessKey, int weight, StringValue field) {
+    Value value = result.get(field);
     if (!(value instanceof TableValue table)) {
+      result.ignore(field, value, "a list such as { \"llm\" }");
       return new EnqueueVerdict(fairnessKey, weight, List.of());
     }
     SortedMap<Double, String> plain = new TreeMap<>();
@@ -118,10 +118,12 @@ final class EnqueueVerdictReader {
         plain.put(number.value(), keys.read(element));
       } else if (index instanceof StringValue name) {
         withAmount.put(keys.read(name), amount(element));
+      } else {
+        result.ignore(A_LIMIT, element, "a string");
       }
       if (plain.size() + withAmount.size() > limits.throttleKeysMax()) {
         throw ScriptException.of(
-            "throttle_keys holds more keys than the limit of " + limits.throttleKeysMax());
+            field + " holds more keys than the limit of " + limits.throttleKeysMax());
       }
       position = table.positionAfter(index);
     }
@@ -135,7 +137,7 @@ final class EnqueueVerdictReader {
 
   /** Anything that is not a number counts as 1, so that the limit applies in any case. */
   private int amount(Value value) {
-    double amount = execution.toNumber(value);
+    double amount = result.number(AN_AMOUNT, value);
     return amount >= 1 ? (int) Math.min(amount, ThrottleAmount.MAX) : 1; // NaN is not >= 1
   }
 }

@@ -5,7 +5,6 @@ import dev.vez.lua.vm.Execution;
 import dev.vez.lua.vm.NilValue;
 import dev.vez.lua.vm.ScriptException;
 import dev.vez.lua.vm.StringValue;
-import dev.vez.lua.vm.TableValue;
 import dev.vez.lua.vm.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the result of an {@code on_failure} script to a verdict. A retry without a delay gets
  * the backoff. A delay that is negative or not a number counts as 0, and one above the maximum as
  * the maximum. An unknown action is an error: otherwise a misspelled {@code "dlq"} would silently
- * retry the message forever. So is a {@code key} that cannot be a throttle key: the fairness key
+ * retry the message forever. So is a {@code limit} that cannot be a throttle key: the fairness key
  * would be paused instead.
  */
 final class FailureVerdictReader {
@@ -23,6 +22,7 @@ final class FailureVerdictReader {
   private static final StringValue RETRY = StringValue.of("retry");
   private static final StringValue DLQ = StringValue.of("dlq");
   private static final StringValue PAUSE = StringValue.of("pause");
+  private static final StringValue LIMIT = StringValue.disclosable("limit");
   private static final StringValue KEY = StringValue.disclosable("key");
 
   private FailureVerdictReader() {}
@@ -30,27 +30,27 @@ final class FailureVerdictReader {
   /**
    * Converts the result of a script.
    *
-   * @throws ScriptException if the result is not a table, or its action is unknown
+   * @throws ScriptException if its action is unknown, or its limit is invalid
    */
-  static NackVerdict read(Execution execution, LuaLimits limits, Value result) {
-    if (!(result instanceof TableValue table)) {
-      throw ScriptException.of(
-          "on_failure must return a table, but returned a " + result.typeName() + " value");
+  static NackVerdict read(Execution execution, LuaLimits limits, ResultTable result) {
+    Value action = result.get(ACTION);
+    StringValue limit = result.either(LIMIT, KEY);
+    if (!execution.rawEquals(action, PAUSE) && result.get(limit).isTruthy()) {
+      result.warn(limit + ", which is ignored unless the action is \"pause\"");
     }
-    Value action = execution.index(table, ACTION);
     if (action instanceof NilValue || execution.rawEquals(action, RETRY)) {
-      Value delay = execution.index(table, DELAY_MS);
+      Value delay = result.get(DELAY_MS);
       return delay instanceof NilValue
           ? new NackVerdict.Backoff()
-          : new NackVerdict.Retry(delayMillis(execution, delay));
+          : new NackVerdict.Retry(delayMillis(result, delay));
     }
     if (execution.rawEquals(action, DLQ)) {
       return new NackVerdict.DeadLetter();
     }
     if (execution.rawEquals(action, PAUSE)) {
       return new NackVerdict.Pause(
-          delayMillis(execution, execution.index(table, DELAY_MS)),
-          throttleKey(execution, limits, execution.index(table, KEY)));
+          delayMillis(result, result.get(DELAY_MS)),
+          throttleKey(execution, limits, limit, result.get(limit)));
     }
     throw ScriptException.of(
         "action must be \"retry\", \"pause\" or \"dlq\", but is "
@@ -59,7 +59,8 @@ final class FailureVerdictReader {
                 : "a " + action.typeName() + " value"));
   }
 
-  private static @Nullable String throttleKey(Execution execution, LuaLimits limits, Value value) {
+  private static @Nullable String throttleKey(
+      Execution execution, LuaLimits limits, StringValue field, Value value) {
     if (value instanceof NilValue) {
       return null;
     }
@@ -67,14 +68,15 @@ final class FailureVerdictReader {
         KeyReader.isKey(value) ? new KeyReader(execution, limits.keyBytesMax()).read(value) : "";
     if (key.isEmpty()) {
       throw ScriptException.of(
-          "key must be the name of a throttle key, but is "
+          field
+              + " must be the name of a shared limit, but is "
               + (value instanceof StringValue ? "empty" : "a " + value.typeName() + " value"));
     }
     return key;
   }
 
-  private static long delayMillis(Execution execution, Value value) {
-    double delay = execution.toNumber(value);
+  private static long delayMillis(ResultTable result, Value value) {
+    double delay = result.number(DELAY_MS, value);
     // NaN is not > 0
     return delay > 0 ? (long) Math.min(delay, NackVerdict.Retry.DELAY_MILLIS_MAX) : 0;
   }

@@ -1,8 +1,10 @@
 package dev.vez.adapters.luaj;
 
+import dev.vez.lua.vm.Value;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.HookResult;
+import java.util.function.Consumer;
 
 /** An {@code on_enqueue} script. */
 final class LuaEnqueueHook implements EnqueueHook {
@@ -19,14 +21,22 @@ final class LuaEnqueueHook implements EnqueueHook {
 
   @Override
   public HookResult<EnqueueVerdict> run(Input input) {
-    return runtime.run(script, call(input, runtime.limits())).toResult();
+    return run(input, _ -> {});
   }
 
-  static ScriptRuntime.Call<EnqueueVerdict> call(Input input, LuaLimits limits) {
-    return (execution, function) ->
-        new EnqueueVerdictReader(execution, limits)
-            .read(
-                execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input)),
-                input.tenant());
+  @Override
+  public HookResult<EnqueueVerdict> run(Input input, Consumer<String> warnings) {
+    script.warnings().forEach(warnings);
+    return runtime.run(script, call(input, runtime.limits(), warnings)).toResult();
+  }
+
+  static ScriptRuntime.Call<EnqueueVerdict> call(
+      Input input, LuaLimits limits, Consumer<String> warnings) {
+    return (execution, function) -> {
+      Value returned =
+          execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input));
+      ResultTable result = new ResultTable(execution, HookSchema.ON_ENQUEUE, returned, warnings);
+      return new EnqueueVerdictReader(execution, limits, result).read(input.tenant());
+    };
   }
 }

@@ -44,22 +44,22 @@ public final class LuaHookCompiler implements HookCompiler {
 
   @Override
   public Compiled<EnqueueHook> compileOnEnqueue(String source) {
-    return compile(source, LuaEnqueueHook.FUNCTION, this::enqueueHook);
+    return compile(source, HookSchema.ON_ENQUEUE, this::enqueueHook);
   }
 
   @Override
   public Compiled<FailureHook> compileOnFailure(String source) {
-    return compile(source, LuaFailureHook.FUNCTION, this::failureHook);
+    return compile(source, HookSchema.ON_FAILURE, this::failureHook);
   }
 
   @Override
   public Compiled<EnqueueHook> loadOnEnqueue(String source) {
-    return load(source, LuaEnqueueHook.FUNCTION, this::enqueueHook);
+    return load(source, HookSchema.ON_ENQUEUE, this::enqueueHook);
   }
 
   @Override
   public Compiled<FailureHook> loadOnFailure(String source) {
-    return load(source, LuaFailureHook.FUNCTION, this::failureHook);
+    return load(source, HookSchema.ON_FAILURE, this::failureHook);
   }
 
   private EnqueueHook enqueueHook(Script script) {
@@ -70,8 +70,8 @@ public final class LuaHookCompiler implements HookCompiler {
     return new LuaFailureHook(script, runtime);
   }
 
-  private <H> Compiled<H> compile(String source, String function, Function<Script, H> newHook) {
-    return switch (load(source, function, Function.identity())) {
+  private <H> Compiled<H> compile(String source, HookSchema hook, Function<Script, H> newHook) {
+    return switch (load(source, hook, Function.identity())) {
       case Compiled.Refused<Script>(var reason) -> new Compiled.Refused<>(reason);
       case Compiled.Hook<Script>(var script) ->
           switch (runtime.start(script)) {
@@ -81,9 +81,9 @@ public final class LuaHookCompiler implements HookCompiler {
     };
   }
 
-  private <H> Compiled<H> load(String source, String function, Function<Script, H> newHook) {
+  private <H> Compiled<H> load(String source, HookSchema hook, Function<Script, H> newHook) {
     try {
-      return new Compiled.Hook<>(newHook.apply(new Script(compiler.compile(source), function)));
+      return new Compiled.Hook<>(newHook.apply(new Script(compiler.compile(source), hook)));
     } catch (SyntaxException e) {
       return new Compiled.Refused<>(e.reason());
     }

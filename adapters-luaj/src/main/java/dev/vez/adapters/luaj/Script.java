@@ -2,16 +2,18 @@ package dev.vez.adapters.luaj;
 
 import dev.vez.lua.vm.Prototype;
 import dev.vez.lua.vm.StringValue;
+import java.util.List;
 
 /**
  * A compiled script.
  *
  * @param main top level of the script, which defines the function
  * @param function name of the function to call
+ * @param warnings the mistakes that the source reveals
  */
-record Script(Prototype main, StringValue function) {
+record Script(Prototype main, StringValue function, List<String> warnings) {
 
-  Script(Prototype main, String function) {
-    this(main, StringValue.disclosable(function));
+  Script(Prototype main, HookSchema hook) {
+    this(main, StringValue.disclosable(hook.function()), hook.lint(main));
   }
 }

@@ -2,6 +2,7 @@ package dev.vez.adapters.luaj;
 
 import dev.vez.adapters.luaj.ScriptRuntime.Call;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.id.MessageId;
 import dev.vez.lua.source.ScriptCompiler;
 import dev.vez.lua.source.SyntaxException;
 import dev.vez.lua.vm.Execution;
@@ -13,7 +14,12 @@ import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.runtime.RandomSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Tries out a script for its author, with the same compiler, library and limits as in the broker.
@@ -21,9 +27,9 @@ import java.util.List;
  */
 public final class ScriptTrial {
 
-  /** The hooks that a script may define, in the order in which they are reported. */
-  private static final List<String> FUNCTIONS =
-      List.of(LuaEnqueueHook.FUNCTION, LuaFailureHook.FUNCTION);
+  private static final EnqueueHook.Input NEW_MESSAGE = new EnqueueHook.Input("orders", Map.of(), 0);
+  private static final FailureHook.Input FAILED_MESSAGE =
+      new FailureHook.Input("orders", new MessageId(1, 1), Map.of(), 1, "");
 
   private static final int PRINTED_LINES_MAX = 100;
   private static final int PRINTED_LINE_MAX = 1_000;
@@ -35,8 +41,9 @@ public final class ScriptTrial {
      * The script compiles.
      *
      * @param hooks names of the hooks that it defines, at least one
+     * @param warnings one line for each probable mistake, such as an unknown key
      */
-    record Accepted(List<String> hooks) implements Check {}
+    record Accepted(List<String> hooks, List<String> warnings) implements Check {}
 
     /**
      * The script does not compile, or defines no hook.
@@ -55,6 +62,7 @@ public final class ScriptTrial {
    * @param bytes bytes allocated
    * @param bytesMax maximum number of bytes
    * @param printed the first 100 printed lines, each truncated to 1,000 characters
+   * @param warnings one line for each probable mistake, such as an unknown key
    * @param <V> type of the verdict
    */
   public record Report<V>(
@@ -63,10 +71,12 @@ public final class ScriptTrial {
       long stepsMax,
       long bytes,
       long bytesMax,
-      List<String> printed) {
+      List<String> printed,
+      List<String> warnings) {
 
     public Report {
       printed = List.copyOf(printed);
+      warnings = List.copyOf(warnings);
     }
   }
 
@@ -87,18 +97,29 @@ public final class ScriptTrial {
     this.limits = limits;
   }
 
-  /** Compiles a script and finds out which hooks it defines. */
+  /**
+   * Compiles a script and finds out which hooks it defines. To find mistakes, it also runs them for
+   * a message without headers, for which they are allowed to fail.
+   */
   public Check check(String source) {
     List<String> defined = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
-    for (String function : FUNCTIONS) {
-      switch (trial(source, function, (execution, found) -> true).result()) {
-        case HookResult.Decided<Boolean> _ -> defined.add(function);
+    Set<String> warnings = new LinkedHashSet<>();
+    for (HookSchema hook : List.of(HookSchema.ON_ENQUEUE, HookSchema.ON_FAILURE)) {
+      switch (trial(source, hook, _ -> (execution, found) -> true).result()) {
+        case HookResult.Decided<Boolean> _ -> {
+          defined.add(hook.function());
+          Report<?> sample =
+              hook.equals(HookSchema.ON_ENQUEUE)
+                  ? onEnqueue(source, NEW_MESSAGE)
+                  : onFailure(source, FAILED_MESSAGE);
+          warnings.addAll(sample.warnings());
+        }
         case HookResult.Failed<Boolean>(_, var reason) -> reasons.add(reason);
       }
     }
     if (!defined.isEmpty()) {
-      return new Check.Accepted(List.copyOf(defined));
+      return new Check.Accepted(List.copyOf(defined), List.copyOf(warnings));
     }
     boolean isSameForAll = reasons.stream().distinct().count() == 1;
     return new Check.Refused(
@@ -109,15 +130,19 @@ public final class ScriptTrial {
 
   /** Runs {@code on_enqueue}. */
   public Report<EnqueueVerdict> onEnqueue(String source, EnqueueHook.Input input) {
-    return trial(source, LuaEnqueueHook.FUNCTION, LuaEnqueueHook.call(input, limits));
+    return trial(
+        source, HookSchema.ON_ENQUEUE, warnings -> LuaEnqueueHook.call(input, limits, warnings));
   }
 
   /** Runs {@code on_failure}. */
   public Report<NackVerdict> onFailure(String source, FailureHook.Input input) {
-    return trial(source, LuaFailureHook.FUNCTION, LuaFailureHook.call(input, limits));
+    return trial(
+        source, HookSchema.ON_FAILURE, warnings -> LuaFailureHook.call(input, limits, warnings));
   }
 
-  private <V> Report<V> trial(String source, String function, Call<V> call) {
+  private <V> Report<V> trial(
+      String source, HookSchema hook, Function<Consumer<String>, Call<V>> call) {
+    Set<String> warnings = new LinkedHashSet<>();
     List<String> printed = new ArrayList<>();
     Execution execution = runtime.newExecution();
     execution.printTo(
@@ -130,8 +155,12 @@ public final class ScriptTrial {
     long bytesMax = execution.meter().bytesLeft();
     HookResult<V> result;
     try {
-      Script script = new Script(compiler.compile(source), function);
-      result = runtime.run(execution, script, call, ScriptFailure::fullReason).toResult();
+      Script script = new Script(compiler.compile(source), hook);
+      warnings.addAll(script.warnings());
+      result =
+          runtime
+              .run(execution, script, call.apply(warnings::add), ScriptFailure::fullReason)
+              .toResult();
     } catch (SyntaxException e) {
       result = new HookResult.Failed<>(HookResult.Cause.SCRIPT, e.reason());
     }
@@ -141,6 +170,7 @@ public final class ScriptTrial {
         stepsMax,
         bytesMax - execution.meter().bytesLeft(),
         bytesMax,
-        printed);
+        printed,
+        List.copyOf(warnings));
   }
 }

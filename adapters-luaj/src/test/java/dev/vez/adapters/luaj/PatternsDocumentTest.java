@@ -133,10 +133,10 @@ class PatternsDocumentTest {
 
   /** Throttle keys may have an amount, as in {@code llm:tokens=950}. */
   private static EnqueueVerdict enqueueVerdict(Example example) {
-    List<String> throttleKeys = words(example.cell("throttle_keys"));
+    List<String> throttleKeys = words(example.cell("limits"));
     boolean hasAmounts = throttleKeys.stream().anyMatch(key -> key.contains("="));
     return new EnqueueVerdict(
-        example.cell("fairness_key"),
+        example.cell("tenant"),
         Integer.parseInt(example.cell("weight")),
         throttleKeys.stream().map(key -> key.replaceFirst("=.*", "")).toList(),
         hasAmounts

@@ -23,9 +23,9 @@ class ScriptTrialTest {
   @Test
   void shouldSayWhichHooksAScriptDefines() {
     assertThat(trial.check("function on_failure(msg) end"))
-        .isEqualTo(new Check.Accepted(List.of("on_failure")));
+        .isEqualTo(new Check.Accepted(List.of("on_failure"), List.of()));
     assertThat(trial.check("function on_failure(msg) end on_enqueue = print"))
-        .isEqualTo(new Check.Accepted(List.of("on_enqueue", "on_failure")));
+        .isEqualTo(new Check.Accepted(List.of("on_enqueue", "on_failure"), List.of()));
     assertThat(trial.check("on_enqueue = 1"))
         .isEqualTo(
             new Check.Refused("the script defines neither on_enqueue(msg) nor on_failure(msg)"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,23 @@ final class ScriptCommandsTest {
 
     assertThat(Invocation.of("script", "check", script.toString()))
         .isEqualTo(printed(script + " defines on_enqueue and on_failure\n"));
+  }
+
+  @Test
+  void shouldFailOnUnknownKeys() throws IOException {
+    String script =
+        script("function on_enqueue(msg) return { tenat = 'a', ttl_ms = 5 } end").toString();
+
+    Invocation check = Invocation.of("script", "check", script);
+    Invocation run = Invocation.of("script", "run", script, "--hook", "on_enqueue");
+
+    for (Invocation each : List.of(check, run)) {
+      assertThat(each.code()).isEqualTo(1);
+      assertThat(each.err())
+          .startsWith("Warning: " + script + ": on_enqueue returns the unknown key \"tenat\"")
+          .hasLineCount(1);
+    }
+    assertThat(run.out()).contains("tenant         default\n", "ttl_ms         5\n");
   }
 
   @Test
@@ -85,9 +103,9 @@ final class ScriptCommandsTest {
         .startsWith(
             """
             print: mail\t77
-            fairness_key   acme
+            tenant         acme
             weight         5
-            throttle_keys  a, b
+            limits         a, b
             """)
         .containsPattern("\nsteps          [1-9][0-9]* of 1000000\n")
         .containsPattern("\nmemory         [1-9][0-9]* of 1048576 bytes\n$");
@@ -172,6 +190,8 @@ final class ScriptCommandsTest {
         "--hook on_arrival",
         "--hook on_enqueue --payload-size -1",
         "--hook on_failure --attempts 0",
+        "--hook on_enqueue --attempts 2",
+        "--hook on_failure --lane a",
         "--attempts 1"
       })
   void shouldExplainWrongUse(String options) throws IOException {

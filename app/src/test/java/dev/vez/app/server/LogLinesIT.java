@@ -81,6 +81,23 @@ final class LogLinesIT {
   }
 
   @Test
+  void shouldLogOnceThatAScriptReturnsAnUnknownKey() {
+    join(
+        client.createQueue(
+            NewQueue.named("orders")
+                .withOnEnqueue("function on_enqueue(msg) return { tenat = 'acme' } end")));
+
+    for (int i = 0; i < 5; i++) {
+      enqueue();
+    }
+
+    assertThat(linesOnceStopped())
+        .singleElement()
+        .asString()
+        .startsWith("Queue orders: on_enqueue returns the unknown key \"tenat\"");
+  }
+
+  @Test
   void shouldTellOnceThatDeliveryPausesAndGoOnWheneverALeaseEnds() {
     join(client.createQueue(NewQueue.named("orders")));
     for (int i = 0; i < 5; i++) {

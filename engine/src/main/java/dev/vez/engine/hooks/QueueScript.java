@@ -6,8 +6,12 @@ import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
 import dev.vez.ports.hooks.HookKind;
 import dev.vez.ports.telemetry.LogThrottle;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A script of a queue. It exists as long as the queue has this script.
@@ -19,12 +23,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueScript<H> {
 
+  private static final Logger LOG = LoggerFactory.getLogger(QueueScript.class);
+  private static final int WARNINGS_MAX = 16;
+
   private final String queue;
   private final HookKind kind;
   private final String source;
   private final Function<String, Compiled<H>> load;
   private final Function<String, Compiled<H>> compile;
   private final LogThrottle failureLines = new LogThrottle();
+
+  /** Hashes of the logged warnings. Guarded by itself. */
+  private final Set<Integer> warned = new HashSet<>();
+
   private volatile @Nullable Compiled<H> loaded;
 
   private QueueScript(
@@ -107,6 +118,16 @@ public final class QueueScript<H> {
     } catch (RuntimeException | StackOverflowError faulty) {
       return new Compiled.Refused<>("the compiler threw " + faulty.getClass().getName());
     }
+  }
+
+  /** Logs a warning of the hook once. Ignores all but the first 16 different ones. */
+  public void warn(String warning) {
+    synchronized (warned) {
+      if (warned.size() == WARNINGS_MAX || !warned.add(warning.hashCode())) {
+        return;
+      }
+    }
+    LOG.warn("Queue {}: {}. Check the script with vez script check (logged once)", queue, warning);
   }
 
   LogThrottle failureLines() {

@@ -86,7 +86,7 @@ final class EnqueueHookStage {
   }
 
   private HookResult<EnqueueVerdict> run(QueueScript<EnqueueHook> script, EnqueueHook.Input input) {
-    return runner.run(script, hook -> checked(hook.run(input)));
+    return runner.run(script, hook -> checked(hook.run(input, script::warn)));
   }
 
   /**

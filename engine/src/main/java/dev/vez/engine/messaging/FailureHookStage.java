@@ -129,7 +129,7 @@ final class FailureHookStage {
               content.tenant(),
               content.limits());
       NackVerdict verdict =
-          switch (runner.run(script, hook -> hook.run(input))) {
+          switch (runner.run(script, hook -> hook.run(input, script::warn))) {
             case HookResult.Decided<NackVerdict>(var decided) ->
                 Verdicts.restricted(decided, queue);
             case HookResult.Failed<NackVerdict> _ -> new NackVerdict.Backoff();

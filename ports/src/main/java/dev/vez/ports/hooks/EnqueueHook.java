@@ -2,6 +2,7 @@ package dev.vez.ports.hooks;
 
 import dev.vez.ports.delivery.MessageContent;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A compiled {@code on_enqueue} script of one queue. Thread-safe; keeps no state between calls. */
 @FunctionalInterface
@@ -13,6 +14,16 @@ public interface EnqueueHook {
    * @param input data for the script
    */
   HookResult<EnqueueVerdict> run(Input input);
+
+  /**
+   * Like {@link #run(Input)}, and reports what the script probably does by mistake, such as
+   * returning an unknown key.
+   *
+   * @param warnings receives one line for each mistake, without any content of the message
+   */
+  default HookResult<EnqueueVerdict> run(Input input, Consumer<String> warnings) {
+    return run(input);
+  }
 
   /**
    * Data for the script.

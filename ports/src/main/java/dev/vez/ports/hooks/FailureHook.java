@@ -4,6 +4,7 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.FailedAttempt;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A compiled {@code on_failure} script of one queue. Thread-safe; keeps no state between calls. */
 @FunctionalInterface
@@ -15,6 +16,16 @@ public interface FailureHook {
    * @param input data for the script
    */
   HookResult<NackVerdict> run(Input input);
+
+  /**
+   * Like {@link #run(Input)}, and reports what the script probably does by mistake, such as
+   * returning an unknown key.
+   *
+   * @param warnings receives one line for each mistake, without any content of the message
+   */
+  default HookResult<NackVerdict> run(Input input, Consumer<String> warnings) {
+    return run(input);
+  }
 
   /**
    * Data for the script.

@@ -8,16 +8,16 @@ import picocli.CommandLine.Command;
 /** {@code vez script check}. */
 @Command(
     name = "check",
-    description = "Checks whether a broker would accept a script, and lists the hooks it defines.",
+    description = "Checks a script for errors and unknown names, and lists the hooks it defines.",
     footer = {"", "Example: vez script check orders.lua"})
 final class ScriptCheckCommand extends ScriptSubcommand {
 
   @Override
   public Integer call() {
     return switch (trial(ScriptConfig.EMPTY).check(source())) {
-      case ScriptTrial.Check.Accepted(var hooks) -> {
+      case ScriptTrial.Check.Accepted(var hooks, var warnings) -> {
         out().println(fileName() + " defines " + String.join(" and ", hooks));
-        yield 0;
+        yield report(warnings);
       }
       case ScriptTrial.Check.Refused(var reason) ->
           throw new CommandFailure(fileName() + ": " + reason);

@@ -6,6 +6,7 @@ import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.FailedAttempt;
+import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueVerdict;
 import dev.vez.ports.hooks.FailureHook;
@@ -103,7 +104,18 @@ final class ScriptRunCommand extends ScriptSubcommand {
       throw usageError("--attempts: expected 1 or more");
     }
     ScriptTrial trial = trial(key -> Optional.ofNullable(config.get(key)));
-    switch (hook) {
+    List<String> ofOtherHook =
+        switch (hook) {
+          case ON_ENQUEUE -> List.of("--attempts", "--error");
+          case ON_FAILURE -> List.of("--lane", "--payload-size");
+          default -> List.of();
+        };
+    for (String option : ofOtherHook) {
+      if (spec().commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usageError(option + " does not apply to " + hook);
+      }
+    }
+    return switch (hook) {
       case ON_ENQUEUE ->
           show(
               trial.onEnqueue(
@@ -125,20 +137,22 @@ final class ScriptRunCommand extends ScriptSubcommand {
                       limits)),
               ScriptRunCommand::members);
       default -> throw usageError("--hook: expected on_enqueue or on_failure");
-    }
-    return 0;
+    };
   }
 
-  private <V> void show(ScriptTrial.Report<V> report, Function<V, Map<String, Object>> members) {
+  private <V> int show(ScriptTrial.Report<V> report, Function<V, Map<String, Object>> members) {
     report.printed().forEach(line -> out().println("print: " + TerminalText.ofLine(line)));
     switch (report.result()) {
       case HookResult.Decided<V>(var verdict) -> {
         members.apply(verdict).forEach(this::line);
         line("steps", report.steps() + " of " + report.stepsMax());
         line("memory", report.bytes() + " of " + report.bytesMax() + " bytes");
+        return report(report.warnings());
       }
-      case HookResult.Failed<V>(_, var reason) ->
-          throw new CommandFailure(fileName() + ": " + reason);
+      case HookResult.Failed<V>(_, var reason) -> {
+        var _ = report(report.warnings());
+        throw new CommandFailure(fileName() + ": " + reason);
+      }
     }
   }
 
@@ -152,14 +166,27 @@ final class ScriptRunCommand extends ScriptSubcommand {
 
   private static Map<String, Object> members(EnqueueVerdict verdict) {
     Map<String, Object> members = new LinkedHashMap<>();
-    members.put("fairness_key", verdict.fairnessKey());
+    members.put("tenant", verdict.fairnessKey());
     if (verdict.lane() != null) {
       members.put("lane", verdict.lane());
     }
     members.put("weight", verdict.weight());
-    members.put("throttle_keys", verdict.throttleKeys());
+    members.put("limits", verdict.throttleKeys());
     if (!verdict.amounts().isEmpty()) {
       members.put("amounts", verdict.amounts());
+    }
+    RequestedTiming timing = verdict.timing();
+    if (timing.delayMillis() != RequestedTiming.UNSET) {
+      members.put("delay_ms", timing.delayMillis());
+    }
+    if (timing.ttlMillis() != RequestedTiming.UNSET) {
+      members.put("ttl_ms", timing.ttlMillis());
+    }
+    if (!timing.name().isEmpty()) {
+      members.put("name", timing.name());
+    }
+    if (timing.maxDelayMillis() != 0) {
+      members.put("max_delay_ms", timing.maxDelayMillis());
     }
     return members;
   }
@@ -178,7 +205,7 @@ final class ScriptRunCommand extends ScriptSubcommand {
         members.put("action", "pause");
         members.put("delay_ms", delayMillis);
         if (throttleKey != null) {
-          members.put("key", throttleKey);
+          members.put("limit", throttleKey);
         }
       }
     }

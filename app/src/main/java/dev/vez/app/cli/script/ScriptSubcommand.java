@@ -39,6 +39,13 @@ abstract class ScriptSubcommand extends BaseCommand {
     return file.toString();
   }
 
+  /** Prints warnings, and returns the exit status: 1 if there are any. */
+  final int report(List<String> warnings) {
+    out().flush();
+    warnings.forEach(each -> note("Warning: " + fileName() + ": " + each));
+    return warnings.isEmpty() ? 0 : 1;
+  }
+
   final String source() {
     try {
       return Files.readString(file);
