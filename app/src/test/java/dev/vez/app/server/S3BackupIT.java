@@ -5,15 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.vez.app.cli.Invocation;
+import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.harness.NewQueue;
 import dev.vez.app.harness.TestClient;
+import dev.vez.app.tls.CertificateAuthority;
+import dev.vez.app.tls.Identity;
+import dev.vez.app.tls.PemFile;
 import dev.vez.client.BrokerAddress;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import org.gaul.s3proxy.BlobStores;
 import org.gaul.s3proxy.S3Proxy;
@@ -29,6 +38,9 @@ final class S3BackupIT {
 
   private static final String TARGET = "s3://backups/brokers/vez";
 
+  /** What listing the target prints once the store has answered. */
+  private static final String REACHED = "Error: there is no backup in " + TARGET;
+
   @TempDir private Path folder;
 
   private @Nullable S3Proxy store;
@@ -40,10 +52,22 @@ final class S3BackupIT {
     Files.createDirectories(buckets.resolve("backups"));
     Properties properties = new Properties();
     properties.setProperty("jclouds.filesystem.basedir", buckets.toString());
+    CertificateAuthority authority = CertificateAuthority.create("S3 CA", Duration.ofDays(1));
+    Files.writeString(caFile(), PemFile.of(authority.identity().certificate()));
+    Identity identity = authority.issueServer(List.of("localhost"), Duration.ofDays(1));
+    KeyStore keys = KeyStore.getInstance("PKCS12");
+    keys.load(null, null);
+    keys.setKeyEntry(
+        "s3", identity.key(), "secret".toCharArray(), new Certificate[] {identity.certificate()});
+    try (OutputStream out = Files.newOutputStream(folder.resolve("s3.p12"))) {
+      keys.store(out, "secret".toCharArray());
+    }
     S3Proxy started =
         S3Proxy.builder()
             .blobStore(BlobStores.create("filesystem-nio2", properties))
             .endpoint(URI.create("http://127.0.0.1:0"))
+            .secureEndpoint(URI.create("https://127.0.0.1:0"))
+            .keyStore(folder.resolve("s3.p12").toString(), "secret")
             .awsAuthentication(AuthenticationType.AWS_V4, "key", "secret")
             .build();
     started.start();
@@ -120,6 +144,55 @@ final class S3BackupIT {
         .startsWith("Error: found no AWS credentials: set AWS_ACCESS_KEY_ID");
     System.clearProperty("aws.region");
     assertThat(listing(TARGET)).startsWith("Error: found no AWS region: set AWS_REGION");
+  }
+
+  @Test
+  void shouldTrustTheCaBundleOfTheAwsTools() throws IOException {
+    System.setProperty(
+        "aws.endpointUrl", "https://localhost:" + Objects.requireNonNull(store).getSecurePort());
+    String ca = caFile().toString();
+
+    assertThat(listingIn(Map.of())).contains("unknown CA; set AWS_CA_BUNDLE");
+    assertThat(listingIn(Map.of("AWS_CA_BUNDLE", ca, "SSL_CERT_FILE", "none"))).startsWith(REACHED);
+    assertThat(listingIn(Map.of("AWS_CA_BUNDLE", "", "SSL_CERT_FILE", ca))).startsWith(REACHED);
+    assertThat(listingIn(Map.of("AWS_CA_BUNDLE", "none.pem")))
+        .startsWith("Error: AWS_CA_BUNDLE: cannot read none.pem");
+
+    Path config =
+        Files.writeString(folder.resolve("config"), "[default]\nca_bundle = " + ca + "\n");
+    System.setProperty("aws.configFile", config.toString());
+    assertThat(listingIn(Map.of("SSL_CERT_FILE", "none"))).startsWith(REACHED);
+  }
+
+  @Test
+  void shouldReadTheOtherSettingsOfTheAwsTools() {
+    assumeThat(System.getenv()).doesNotContainKey("AWS_REGION");
+    System.clearProperty("aws.region");
+    assertThat(listingIn(Map.of("AWS_DEFAULT_REGION", "eu-west-1"))).startsWith(REACHED);
+
+    String closed = "127.0.0.1:" + LoopbackPorts.free();
+    assertThat(listingIn(Map.of("AWS_DEFAULT_REGION", "any", "HTTP_PROXY", closed)))
+        .contains("Connection refused");
+
+    System.setProperty("aws.endpointUrl", "127.0.0.1:9000");
+    assertThat(listingIn(Map.of("AWS_DEFAULT_REGION", "any")))
+        .startsWith("Error: invalid AWS settings");
+
+    System.setProperty("aws.profile", "misspelt");
+    try {
+      assertThat(listingIn(Map.of()))
+          .startsWith("Error: AWS_PROFILE names the profile \"misspelt\"");
+    } finally {
+      System.clearProperty("aws.profile");
+    }
+  }
+
+  private Path caFile() {
+    return folder.resolve("ca.pem");
+  }
+
+  private static String listingIn(Map<String, String> environment) {
+    return Invocation.in(environment, "backup", "list", TARGET).err();
   }
 
   private static String listing(String target) {

@@ -82,7 +82,7 @@ final class BackupCreateCommand extends BrokerCommand {
   @Override
   protected void run(BrokerSession session) {
     try {
-      create(session, new Backups(BackupTarget.of(target)));
+      create(session, new Backups(BackupTarget.of(target, environment())));
     } catch (IOException e) {
       throw new CommandFailure("cannot create a backup in " + target + ": " + Backups.reason(e), e);
     }

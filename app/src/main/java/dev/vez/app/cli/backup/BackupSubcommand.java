@@ -19,7 +19,7 @@ abstract class BackupSubcommand extends BaseCommand {
 
   /** Reads the manifests in the target. */
   final Backups readBackups() throws IOException {
-    return new Backups(BackupTarget.of(target));
+    return new Backups(BackupTarget.of(target, environment()));
   }
 
   @Override

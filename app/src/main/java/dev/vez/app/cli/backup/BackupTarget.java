@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** Where backups are stored: a folder or a bucket. Its files have names without folders. */
 interface BackupTarget {
@@ -22,12 +23,13 @@ interface BackupTarget {
   /**
    * Returns the target with this address.
    *
+   * @param environment environment variables, for the settings of AWS
    * @throws CommandFailure if it is neither a folder nor a bucket, or if credentials are missing
    */
-  static BackupTarget of(String address) {
+  static BackupTarget of(String address, Map<String, String> environment) {
     // An unset variable or a misspelt bucket must not become a folder without notice.
     boolean isFolder = !address.isBlank() && !address.matches("(?is)s3(:|//).*|.*://.*");
-    return isFolder ? new FolderTarget(Path.of(address)) : S3Target.of(address);
+    return isFolder ? new FolderTarget(Path.of(address)) : S3Target.of(address, environment);
   }
 
   /** Returns all files. Empty if the folder does not exist. */

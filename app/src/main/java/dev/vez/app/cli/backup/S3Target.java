@@ -1,11 +1,13 @@
 package dev.vez.app.cli.backup;
 
 import dev.vez.app.cli.support.CommandFailure;
+import dev.vez.app.tls.TrustManagers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,22 +49,19 @@ final class S3Target implements BackupTarget {
   /**
    * Returns the target with this address, without accessing it.
    *
-   * @throws CommandFailure if the address is invalid, or if the region or credentials are missing
+   * @throws CommandFailure if the address or a setting is invalid, or if the region or credentials
+   *     are missing
    */
-  static S3Target of(String address) {
+  static S3Target of(String address, Map<String, String> environment) {
     Matcher parts = ADDRESS.matcher(address);
     if (!parts.matches()) {
       throw new CommandFailure(
           "expected a folder or s3://BUCKET/PREFIX, but got \"" + address + "\"");
     }
-    Region region;
-    try {
-      region = new DefaultAwsRegionProviderChain().getRegion();
-    } catch (SdkException missing) {
-      throw new CommandFailure(
-          "found no AWS region: set AWS_REGION, to any value if the store is not Amazon's",
-          missing);
-    }
+    AwsSettings settings = new AwsSettings(environment);
+    AwsConnections connections = new AwsConnections(settings);
+    AwsHttpService.install();
+    Region region = region(settings);
     DefaultCredentialsProvider credentials = DefaultCredentialsProvider.builder().build();
     try {
       credentials.resolveCredentials();
@@ -76,17 +75,43 @@ final class S3Target implements BackupTarget {
     }
     S3ClientBuilder client =
         S3Client.builder()
-            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .httpClient(UrlConnectionHttpClient.create(connections))
             .forcePathStyle(true)
             .region(region)
             .credentialsProvider(credentials)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     // By default, the SDK sends a checksum after the content. Many compatible stores reject it, or
     // store it as part of the object. Backups have their own checksums, and are read back.
-    if (SdkSystemSetting.AWS_REQUEST_CHECKSUM_CALCULATION.getStringValue().isEmpty()) {
+    if (SdkSystemSetting.AWS_REQUEST_CHECKSUM_CALCULATION.getStringValue().isEmpty()
+        && settings.ofProfile("request_checksum_calculation").isEmpty()) {
       client.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
     }
-    return new S3Target(address, parts.group(1), parts.group(2), client.build());
+    try {
+      return new S3Target(address, parts.group(1), parts.group(2), client.build());
+    } catch (RuntimeException invalid) { // The SDK has no exception type for invalid settings.
+      throw new CommandFailure(
+          "invalid AWS settings; check that AWS_ENDPOINT_URL and AWS_ENDPOINT_URL_S3 are unset or have the form https://HOST:PORT (%s)"
+              .formatted(invalid.getMessage()),
+          invalid);
+    }
+  }
+
+  /** Like the AWS CLI: AWS_REGION, then AWS_DEFAULT_REGION, the profile, and the machine. */
+  private static Region region(AwsSettings settings) {
+    // A property, so that the STS client sees it too. Without a region, that client ignores
+    // AWS_ENDPOINT_URL and sends its token to Amazon.
+    if (SdkSystemSetting.AWS_REGION.getStringValue().filter(name -> !name.isBlank()).isEmpty()) {
+      settings
+          .variable("AWS_DEFAULT_REGION")
+          .ifPresent(name -> System.setProperty(SdkSystemSetting.AWS_REGION.property(), name));
+    }
+    try {
+      return new DefaultAwsRegionProviderChain().getRegion();
+    } catch (SdkException missing) {
+      throw new CommandFailure(
+          "found no AWS region: set AWS_REGION, to any value if the store is not Amazon's",
+          missing);
+    }
   }
 
   @Override
@@ -143,6 +168,11 @@ final class S3Target implements BackupTarget {
         // The broker has failed while the client read from it.
         if (cause instanceof CommandFailure failure) {
           throw failure;
+        }
+        if (TrustManagers.isOtherAuthority(cause)) {
+          throw new IOException(
+              "the server's certificate was signed by an unknown CA; set AWS_CA_BUNDLE to a PEM file with the CA's certificate",
+              e);
         }
       }
       throw new IOException(name.isEmpty() ? reason(e) : prefix + name + ": " + reason(e), e);

@@ -2,6 +2,7 @@ package dev.vez.app.cli.support;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,6 +24,11 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** The output format, which may also be given before the name of the command. */
   public OutputFormat format() {
     return BrokerOptions.of(spec()).format();
+  }
+
+  /** The environment variables. */
+  protected final Map<String, String> environment() {
+    return BrokerOptions.of(spec()).environment();
   }
 
   public final PrintWriter out() {

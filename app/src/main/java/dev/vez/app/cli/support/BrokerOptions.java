@@ -173,6 +173,10 @@ public final class BrokerOptions {
     return cell;
   }
 
+  Map<String, String> environment() {
+    return environment;
+  }
+
   OutputFormat format() {
     return format;
   }
