@@ -59,6 +59,16 @@ groups:
           description: It misses log entries that are older than five minutes. The cluster may lose its majority if another node fails.
           runbook_url: docs/operations.md#vezreplicationlag
 
+      - alert: VezReplicasDiverged
+        # The range bridges leader changes, and checks at which the diverged node did not answer.
+        expr: max by (job) (max_over_time(vez_raft_diverged[5m])) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The replicas of the cluster {{ $labels.job }} have diverged
+          description: Nodes have different data at the same log index. A leader change can lose or repeat messages.
+          runbook_url: docs/operations.md#vezreplicasdiverged
+
       - alert: VezDiskFull
         expr: vez_disk_free_bytes < vez_disk_reserve_bytes
         for: 1m

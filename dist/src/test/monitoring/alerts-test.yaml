@@ -312,6 +312,27 @@ tests:
           - labels: '{alertname="VezJobRunsLong", queue="hung"}'
             value: 1
 
+  - name: VezReplicasDiverged
+    interval: 1m
+    input_series:
+      # Node a finds a divergence after ten minutes. Node b takes over, and the odd node is removed later.
+      - series: 'vez_raft_diverged{job="vez", instance="a:9464"}'
+        values: '0x9 1x4 0x25'
+      - series: 'vez_raft_diverged{job="vez", instance="b:9464"}'
+        values: '0x16 1x3 0x19'
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - labels: '{alertname="VezReplicasDiverged", job="vez"}'
+            value: 1
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
+
   - name: VezBackupOld
     interval: 1h
     input_series:

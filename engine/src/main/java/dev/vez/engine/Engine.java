@@ -295,7 +295,8 @@ public final class Engine {
         new ReplicaReading(
             status.get() instanceof GroupStatus.Leading,
             member.view().term(),
-            parts.group.replica().appliedIndex()));
+            parts.group.replica().appliedIndex(),
+            parts.cluster != null && parts.cluster.hasFoundDivergence()));
   }
 
   /**

@@ -62,7 +62,7 @@ class NodeMonitorTest {
     node.enqueued("orders", "hello");
 
     assertThat(node.engine().monitor().replica())
-        .contains(new ReplicaReading(true, 1, before.appliedIndex() + 1));
+        .contains(new ReplicaReading(true, 1, before.appliedIndex() + 1, false));
   }
 
   @Test

@@ -60,6 +60,11 @@ final class NodeGauges {
             .buildObserver();
     ObservableLongMeasurement applied =
         gauge("vez.raft.applied_index", "", "Last log entry in the store of this node");
+    ObservableLongMeasurement diverged =
+        gauge(
+            "vez.raft.diverged",
+            "",
+            "1 if this node is the leader and replicas have diverged, else 0");
     meter.batchCallback(
         () -> {
           monitor
@@ -69,11 +74,13 @@ final class NodeGauges {
                     leader.record(replica.isLeader() ? 1 : 0, common);
                     changes.record(replica.leaderChanges(), common);
                     applied.record(replica.appliedIndex(), common);
+                    diverged.record(replica.hasFoundDivergence() ? 1 : 0, common);
                   });
         },
         leader,
         changes,
-        applied);
+        applied,
+        diverged);
     watchSnapshotCopy(monitor);
   }
 

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -115,6 +116,23 @@ final class ClusterCommandsTest {
         .endsWith("\nNode 2 is " + progress + "\n");
     assertThat(notInSync(status.build()))
         .isEqualTo("node 2 is " + progress + "; node 3 is joining");
+  }
+
+  @Test
+  void shouldFailAtOnceIfReplicasHaveDiverged() {
+    GetStatusResponse.Builder status = synced(100, 100, 100, 40).toBuilder();
+    status.getGroupBuilder().addDivergedNodes(2);
+    broker.clusterStatuses.add(status.build());
+
+    for (Invocation run :
+        List.of(
+            vez("cluster", "status"),
+            vez("cluster", "status", "--output", "json"),
+            vez("cluster", "status", "--wait-in-sync", "3600"))) {
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.out()).contains("c-1");
+      assertThat(run.err()).startsWith("Error: the replicas have diverged: nodes [2] ");
+    }
   }
 
   /** Such as a node that was just restarted. */

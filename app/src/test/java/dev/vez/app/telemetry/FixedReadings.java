@@ -45,7 +45,7 @@ final class FixedReadings implements NodeMonitor {
 
   @Override
   public Optional<ReplicaReading> replica() {
-    return Optional.of(new ReplicaReading(true, 1, 5));
+    return Optional.of(new ReplicaReading(true, 1, 5, false));
   }
 
   @Override

@@ -199,6 +199,11 @@ public final class ClusterNode {
     return clusterAdmin.problems();
   }
 
+  /** Whether this node is the leader, and has found that replicas have diverged. */
+  public boolean hasFoundDivergence() {
+    return membershipReconciler.hasFoundDivergence();
+  }
+
   /** Forwards changes of API keys to the leader if necessary. */
   public ApiKeyChanges apiKeys() {
     return apiKeys;

@@ -1,6 +1,7 @@
 package dev.vez.engine.group;
 
 import dev.vez.domain.command.RaiseMachineVersion;
+import dev.vez.domain.hash.Digest;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -18,8 +19,11 @@ import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +56,11 @@ public final class GroupReplica<M extends StateMachine> {
   /** If the node crashes sooner than this after a clock step, the step can count as downtime. */
   private static final long CLOCK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The digest is sampled at the first entry of each block of this many log indexes. */
+  private static final int DIGEST_BLOCK_ENTRIES = 1_024;
+
+  private static final int DIGEST_SAMPLES_MAX = 8;
+
   private static final Rejection NOT_LEADING = new Rejection.LeaderUnknown();
 
   private final GroupDefinition<M> definition;
@@ -82,6 +91,7 @@ public final class GroupReplica<M extends StateMachine> {
   // The fields below are only accessed on the group thread.
   private final NodeClock nodeClock;
   private final ClockSync clockSync;
+  private final NavigableMap<Long, Digest> digestSamples = new TreeMap<>();
   private @Nullable M machine;
   private @Nullable Leader leader;
   private boolean draining;
@@ -249,7 +259,8 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private ReplicaState stateOf(M current) {
-    return new ReplicaState(appliedIndex, current.digest(), current.machineVersion());
+    return new ReplicaState(
+        appliedIndex, current.digest(), current.machineVersion(), Map.copyOf(digestSamples));
   }
 
   /**
@@ -325,6 +336,7 @@ public final class GroupReplica<M extends StateMachine> {
     machine = recovered;
     nodeClock.recovered(recovered.logTimeMicros());
     appliedIndex = restored.applied().index();
+    digestSamples.clear();
     listener.onRecovered(recovered, restored);
     LOG.info("Installed a snapshot from the leader, up to entry {}", appliedIndex);
     return restored.applied();
@@ -444,8 +456,18 @@ public final class GroupReplica<M extends StateMachine> {
     }
     nodeClock.saveIfStepped();
     currentStore.write(new StoreBatch(new AppliedPosition(index, term), applied.mutations()));
+    if (index / DIGEST_BLOCK_ENTRIES != appliedIndex / DIGEST_BLOCK_ENTRIES) {
+      sampleDigest(index, current.digest());
+    }
     appliedIndex = index;
     afterApply(currentBatcher, entry, applied, startNanos);
+  }
+
+  private void sampleDigest(long index, Digest digest) {
+    digestSamples.put(index, digest);
+    if (digestSamples.size() > DIGEST_SAMPLES_MAX) {
+      digestSamples.pollFirstEntry();
+    }
   }
 
   /** Reports how long the replication of an entry took, if this node has proposed it. */

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterMonitorTest {
 
@@ -62,6 +64,58 @@ class ClusterMonitorTest {
             "The disk of node 1 is nearly full",
             "Node 2 is down",
             "Node 3 is down");
+  }
+
+  @Test
+  void shouldReportDivergedReplicasUntilTheOddOneIsRemoved() {
+    cluster.lead(1);
+    cluster.scheduler.advanceMillis(3_000);
+    assertThat(hasFoundDivergence(1)).isFalse();
+
+    cluster.logs.skipNextEntry(3);
+    cluster.createQueue(1, "missed");
+    cluster.createQueue(1, "orders");
+    cluster.scheduler.advanceMillis(3_000);
+
+    assertThat(hasFoundDivergence(1)).isTrue();
+    assertThat(cluster.status(2).group().divergedNodes()).containsExactly(3L);
+    assertThat(problemsAt(2))
+        .containsExactly(
+            "The replicas have diverged: nodes [3] have different data than the others");
+
+    cluster.lead(2);
+    cluster.scheduler.advanceMillis(3_000);
+    assertThat(hasFoundDivergence(1)).isFalse();
+    assertThat(hasFoundDivergence(2)).isTrue();
+
+    cluster.accepted(cluster.clusterAdmin(2).removeNode(3));
+    cluster.scheduler.advanceMillis(10_000);
+    assertThat(hasFoundDivergence(2)).isFalse();
+  }
+
+  /** Under load, replicas are almost never at the same index. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldCompareAReplicaThatLagsBehind(boolean diverges) {
+    cluster.lead(1);
+    cluster.scheduler.advanceMillis(3_000);
+    if (diverges) {
+      cluster.logs.skipNextEntry(3);
+    }
+    cluster.createQueue(1, "missed");
+    cluster.createQueue(1, "orders");
+    while (cluster.logs.entries() < 1_100) {
+      cluster.accepted(cluster.enqueue(1, "orders", "a"));
+    }
+    cluster.logs.holdBack(3);
+    cluster.accepted(cluster.enqueue(1, "orders", "b"));
+    cluster.scheduler.advanceMillis(3_000);
+
+    assertThat(hasFoundDivergence(1)).isEqualTo(diverges);
+  }
+
+  private boolean hasFoundDivergence(long node) {
+    return cluster.engine(node).monitor().replica().orElseThrow().hasFoundDivergence();
   }
 
   private List<String> problemsAt(long node) {

@@ -12,6 +12,7 @@ import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.SnapshotCopy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +76,11 @@ final class SharedLogs {
   void holdBack(long nodeId) {
     log.heldBack = nodeId;
     log.open.values().forEach(Member::catchUp);
+  }
+
+  /** Lets a node miss the next entry, so that its replica diverges. */
+  void skipNextEntry(long nodeId) {
+    Objects.requireNonNull(log.open.get(nodeId)).sent++;
   }
 
   long leader() {

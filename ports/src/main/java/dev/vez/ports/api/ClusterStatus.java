@@ -49,6 +49,8 @@ public record ClusterStatus(String clusterId, List<Node> nodes, Group group) {
    * @param committedIndex log index of the last committed entry
    * @param replicas replicas of the members that have responded, ordered by node ID
    * @param wantedVoters number of voters that the group should have
+   * @param divergedNodes nodes whose replicas differ from the most others at the same log index, in
+   *     order
    */
   public record Group(
       long leaderNodeId,
@@ -57,12 +59,14 @@ public record ClusterStatus(String clusterId, List<Node> nodes, Group group) {
       List<Long> learners,
       long committedIndex,
       List<Replica> replicas,
-      int wantedVoters) {
+      int wantedVoters,
+      List<Long> divergedNodes) {
 
     public Group {
       voters = List.copyOf(voters);
       learners = List.copyOf(learners);
       replicas = List.copyOf(replicas);
+      divergedNodes = List.copyOf(divergedNodes);
     }
   }
 

@@ -77,6 +77,7 @@ final class ClusterAdminMethods {
                 .addAllLearners(group.learners())
                 .setCommittedIndex(group.committedIndex())
                 .setWantedVoters(group.wantedVoters())
+                .addAllDivergedNodes(group.divergedNodes())
                 .addAllReplicas(
                     group.replicas().stream().map(ClusterAdminMethods::replica).toList()))
         .build();

@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 /** {@code vez cluster status}. */
 @Command(
     name = "status",
-    description = "Shows the nodes of a cluster, and how far each has replicated the log.",
+    description = {
+      "Shows the nodes of a cluster, and how far each has replicated the log.",
+      "Fails if replicas have diverged."
+    },
     footer = {
       "",
       "Examples:",
@@ -59,10 +62,20 @@ final class ClusterStatusCommand extends ClusterSubcommand {
 
   @Override
   protected void run(BrokerSession session) {
-    print(waitSeconds > 0 ? awaitSync(session) : status(session), this::printForPeople);
+    GetStatusResponse status = waitSeconds > 0 ? awaitSync(session) : status(session);
+    print(status, this::printForPeople);
+    if (hasDiverged(status)) {
+      throw new CommandFailure(
+          "the replicas have diverged: nodes %s have different data than the others at the same log index; see docs/operations.md#vezreplicasdiverged"
+              .formatted(status.getGroup().getDivergedNodesList()));
+    }
   }
 
-  /** Waits until all replicas have caught up, and returns the last status. */
+  private static boolean hasDiverged(GetStatusResponse status) {
+    return status.getGroup().getDivergedNodesCount() > 0;
+  }
+
+  /** Waits until all replicas have caught up or some have diverged, and returns the last status. */
   private GetStatusResponse awaitSync(BrokerSession session) {
     CatchUp catchUp = new CatchUp();
     List<GetStatusResponse> synced = new ArrayList<>();
@@ -73,7 +86,7 @@ final class ClusterStatusCommand extends ClusterSubcommand {
             () -> {
               try {
                 GetStatusResponse status = status(session);
-                return catchUp.isComplete(status) && synced.add(status);
+                return (hasDiverged(status) || catchUp.isComplete(status)) && synced.add(status);
               } catch (CommandFailure failure) {
                 if (!BrokerSession.isTemporary(failure)) {
                   throw failure;
@@ -127,12 +140,6 @@ final class ClusterStatusCommand extends ClusterSubcommand {
                 "Node " + node.getNodeId() + " is " + CatchUp.describe(node.getSnapshotCopy()));
       }
     }
-    if (isDiverged(group)) {
-      out()
-          .println(
-              "The replicas have diverged (different state at the same index); see"
-                  + " docs/clustering.md, what a failure looks like");
-    }
   }
 
   private static String state(ClusterNode node) {
@@ -161,18 +168,6 @@ final class ClusterStatusCommand extends ClusterSubcommand {
         : replicas.stream()
             .map(each -> each.getNodeId() + ":" + each.getAppliedIndex())
             .collect(Collectors.joining(","));
-  }
-
-  /** Whether two replicas have different state at the same index. This is always a bug. */
-  private static boolean isDiverged(ClusterGroup group) {
-    return group.getReplicasList().stream()
-        .anyMatch(
-            each ->
-                group.getReplicasList().stream()
-                    .anyMatch(
-                        other ->
-                            each.getAppliedIndex() == other.getAppliedIndex()
-                                && !each.getDigest().equals(other.getDigest())));
   }
 
   private static String shown(List<Long> nodes) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds and removes replicas until every member of the cluster has one. This completes the steps
  * that let a node join a cluster or leave it. Also raises the machine version once all nodes
- * support a newer one.
+ * support a newer one, and compares the replicas.
  *
  * <p>Runs on the leader. It executes one step at a time and then compares the actual with the
  * wanted state again, so that nothing is lost if the group gets another leader meanwhile.
@@ -55,6 +55,7 @@ public final class MembershipReconciler {
   private final ConsensusGroupClient control;
   private final Runnable announce;
   private final Timers timers;
+  private final DivergenceDetector divergence = new DivergenceDetector();
 
   private volatile boolean stopped;
 
@@ -104,6 +105,11 @@ public final class MembershipReconciler {
     stopped = true;
   }
 
+  /** Whether this node is the leader, and its last check has found that replicas have diverged. */
+  public boolean hasFoundDivergence() {
+    return divergence.hasDiverged();
+  }
+
   private void again(long delayMillis) {
     if (!stopped) {
       timers.schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::check);
@@ -136,6 +142,7 @@ public final class MembershipReconciler {
       announce.run();
     }
     if (!isLeading.getAsBoolean()) {
+      divergence.reset();
       reportCopy();
       tellWhereOutside();
       again(CALM_MILLIS);
@@ -155,6 +162,7 @@ public final class MembershipReconciler {
             .states(nodes)
             .thenCompose(
                 states -> {
+                  divergence.check(states);
                   upgrade(nodes, states);
                   return takeStep(states);
                 })

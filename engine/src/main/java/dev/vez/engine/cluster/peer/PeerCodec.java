@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.MemberRecord;
+import dev.vez.engine.cluster.peer.proto.EarlierDigest;
 import dev.vez.engine.cluster.peer.proto.Member;
 import dev.vez.engine.cluster.peer.proto.NodeStateResponse;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
@@ -14,7 +15,10 @@ import dev.vez.engine.cluster.peer.proto.PeerRequest;
 import dev.vez.engine.cluster.peer.proto.SnapshotProgress;
 import dev.vez.engine.group.ReplicaState;
 import dev.vez.ports.consensus.SnapshotCopy;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Encodes and decodes the values of requests between nodes. */
 public final class PeerCodec {
@@ -88,7 +92,8 @@ public final class PeerCodec {
                     .setAppliedIndex(replica.appliedIndex())
                     .setDigestHigh(replica.digest().high())
                     .setDigestLow(replica.digest().low())
-                    .setMachineVersion(replica.machineVersion()));
+                    .setMachineVersion(replica.machineVersion())
+                    .addAllEarlierDigests(earlierDigests(replica)));
     state
         .snapshotCopy()
         .ifPresent(
@@ -113,12 +118,34 @@ public final class PeerCodec {
                 new ReplicaState(
                     state.getAppliedIndex(),
                     new Digest(state.getDigestHigh(), state.getDigestLow()),
-                    state.getMachineVersion()))
+                    state.getMachineVersion(),
+                    earlierDigests(state)))
             : Optional.empty(),
         state.hasSnapshotCopy()
             ? Optional.of(
                 new SnapshotCopy(
                     copy.getCopiedBytes(), copy.getTotalBytes(), copy.getBytesPerSecond()))
             : Optional.empty());
+  }
+
+  private static List<EarlierDigest> earlierDigests(ReplicaState replica) {
+    return new TreeMap<>(replica.earlierDigests())
+        .entrySet().stream()
+            .map(
+                each ->
+                    EarlierDigest.newBuilder()
+                        .setIndex(each.getKey())
+                        .setHigh(each.getValue().high())
+                        .setLow(each.getValue().low())
+                        .build())
+            .toList();
+  }
+
+  private static Map<Long, Digest> earlierDigests(NodeStateResponse state) {
+    Map<Long, Digest> digests = new TreeMap<>();
+    state
+        .getEarlierDigestsList()
+        .forEach(each -> digests.put(each.getIndex(), new Digest(each.getHigh(), each.getLow())));
+    return digests;
   }
 }

@@ -3,6 +3,7 @@ package dev.vez.engine.cluster.routing;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.membership.DivergenceDetector;
 import dev.vez.engine.cluster.membership.MembershipService;
 import dev.vez.engine.cluster.membership.ReplicaPlacement;
 import dev.vez.engine.cluster.peer.ClusterSetup;
@@ -81,6 +82,12 @@ public final class ClusterAdminService implements ClusterAdmin {
               + (hasMajority ? "" : ", because a majority of its nodes is not reachable");
       problems.add(new Problem(Problem.Kind.NO_LEADER, true, summary, 0));
     }
+    List<Long> diverged = DivergenceDetector.divergedNodes(states);
+    if (!diverged.isEmpty()) {
+      String summary =
+          "The replicas have diverged: nodes " + diverged + " have different data than the others";
+      problems.add(new Problem(Problem.Kind.REPLICAS_DIVERGED, true, summary, 0));
+    }
     for (long node : nodes) {
       NodeState state = states.get(node);
       if (state == null) {
@@ -154,7 +161,8 @@ public final class ClusterAdminService implements ClusterAdmin {
         nodes(view, GroupMember.Role.LEARNER),
         view.committedIndex(),
         replicas,
-        ReplicaPlacement.votersOf(members.all()));
+        ReplicaPlacement.votersOf(members.all()),
+        DivergenceDetector.divergedNodes(states));
   }
 
   private static List<Long> nodes(GroupView view, GroupMember.Role role) {
