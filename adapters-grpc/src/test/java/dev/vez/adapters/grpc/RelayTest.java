@@ -11,6 +11,7 @@ import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.CallRouter;
+import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.peers.TestNodeTls;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -54,7 +55,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what a client sees if the node that it calls is not the leader. */
 class RelayTest {
 
-  private final GrpcPeerTransport peers = new GrpcPeerTransport(TestNodeTls.of(2));
+  private final GrpcPeerTransport peers =
+      new GrpcPeerTransport(TestNodeTls.of(2), TestServer.VERSION);
   private final TestServer leader = new TestServer(new CallRelay(new Leaders(), peers::forClients));
   private final Leaders leaders = new Leaders();
   private final TestServer follower = new TestServer(new CallRelay(leaders, peers::forClients));
@@ -88,6 +90,21 @@ class RelayTest {
               assertThat(batch.messages().getFirst().content().payload().toByteArray())
                   .containsExactly('a');
             });
+  }
+
+  @Test
+  void shouldNotExecuteACallThatANodeOfAnotherVersionRelays() {
+    ProgramVersion newer = new ProgramVersion("vez 2.0.0", "f1", "p2");
+    Leaders known = new Leaders();
+    known.add(leader);
+    try (GrpcPeerTransport newerPeers = new GrpcPeerTransport(TestNodeTls.of(3), newer);
+        TestServer other = new TestServer(new CallRelay(known, newerPeers::forClients))) {
+      Failure failure =
+          Failure.of(() -> FilaServiceGrpc.newBlockingStub(other.connect()).enqueue(enqueue("a")));
+
+      assertThat(failure.reason()).isEqualTo("NOT_LEADER");
+      assertThat(leader.messaging.enqueued).isEmpty();
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.vez.adapters.grpc.server.GrpcServerSettings;
 import dev.vez.adapters.grpc.server.NodeServer;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.peers.PeerService;
+import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.peers.TestNodeTls;
 import dev.vez.ports.telemetry.AuditLog;
 import io.grpc.InsecureChannelCredentials;
@@ -21,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** A server with fake use cases on a free loopback port, and channels to it. */
 public final class TestServer implements AutoCloseable {
+
+  public static final ProgramVersion VERSION = new ProgramVersion("vez 1.0.0", "f1", "p1");
 
   public final FakeMessaging messaging = new FakeMessaging();
   final FakeQueueAdmin admin = new FakeQueueAdmin();
@@ -51,7 +54,8 @@ public final class TestServer implements AutoCloseable {
 
   private TestServer(
       GrpcServerSettings settings, List<ServerInterceptor> interceptors, CallRelay relay) {
-    BrokerApi api = new BrokerApi(access, access, relay, /* isOpen= */ true, null, AuditLog.NONE);
+    BrokerApi api =
+        new BrokerApi(access, access, relay, /* isOpen= */ true, null, AuditLog.NONE, VERSION);
     server = new GrpcServer(settings, api, time, time, interceptors);
     server.start();
     port = server.port();

@@ -5,6 +5,7 @@ import static dev.vez.protos.vez.v1.MessageState.MESSAGE_STATE_SCHEDULED;
 import static dev.vez.protos.vez.v1.MessageState.MESSAGE_STATE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.UnknownFieldSet;
 import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
@@ -16,6 +17,9 @@ import dev.vez.ports.api.QueueStats.ThrottleStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.vez.v1.ApiKey;
+import dev.vez.protos.vez.v1.CreateCheckpointRequest;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListApiKeysRequest;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
@@ -23,9 +27,11 @@ import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.Permission;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.QueueInfo;
 import dev.vez.protos.vez.v1.SetPermissionsRequest;
 import dev.vez.protos.vez.v1.SharedLimitLevel;
+import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezAdminGrpc.VezAdminBlockingStub;
 import io.grpc.Status;
@@ -147,5 +153,47 @@ class VezAdminTest {
 
   private static Permission permission(String kind, String pattern) {
     return Permission.newBuilder().setKind(kind).setPattern(pattern).build();
+  }
+
+  @Test
+  void shouldReportItsVersion() {
+    assertThat(client.getVersion(GetVersionRequest.getDefaultInstance()))
+        .isEqualTo(
+            Version.newBuilder()
+                .setRelease("vez 1.0.0")
+                .setDataFormat("f1")
+                .setProtocol("p1")
+                .build());
+  }
+
+  @Test
+  void shouldRejectFieldsOfANewerClient() {
+    UnknownFieldSet newer =
+        UnknownFieldSet.newBuilder()
+            .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+            .build();
+    PurgeMessagesRequest purge =
+        PurgeMessagesRequest.newBuilder().setQueue("orders").setUnknownFields(newer).build();
+    DeclareRequest.Builder declare = DeclareRequest.newBuilder();
+    declare.getTargetBuilder().setQueue("orders");
+    declare.getSettingsBuilder().getPerTenantBuilder().setUnknownFields(newer);
+
+    for (Failure failure :
+        List.of(
+            Failure.of(() -> client.purgeMessages(purge)),
+            Failure.of(() -> client.declare(declare.build())))) {
+      assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+      assertThat(failure.text())
+          .contains("does not know field 99 of vez.v1.", "upgrade the broker");
+    }
+  }
+
+  @Test
+  void shouldNotLetAnOlderCommandLineLabelABackup() {
+    Failure failure =
+        Failure.of(() -> client.createCheckpoint(CreateCheckpointRequest.getDefaultInstance()));
+
+    assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    assertThat(failure.text()).contains("the command line is older", "vez 1.0.0");
   }
 }

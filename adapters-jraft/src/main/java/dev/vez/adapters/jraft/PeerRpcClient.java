@@ -175,6 +175,7 @@ final class PeerRpcClient implements RpcClient {
     return switch (response) {
       case PeerResponse.Answered(var answer) -> RpcMessage.decode(answer);
       case PeerResponse.NotTaken(var why) -> throw new RemotingException(why);
+      case PeerResponse.Incompatible(var why) -> throw new RemotingException(why);
       case PeerResponse.Unknown(var why) -> throw new RemotingException(why);
     };
   }

@@ -191,6 +191,7 @@ public final class PeerRaftRpc implements RpcType {
           yield RaftMessage.decode(response, message);
         }
         case PeerResponse.NotTaken(var why) -> throw new IOException(why);
+        case PeerResponse.Incompatible(var why) -> throw new IOException(why);
         case PeerResponse.Unknown(var why) -> throw new IOException(why);
       };
     }

@@ -310,6 +310,8 @@ final class ClusterBootstrap {
         told.clear();
         toldNanos = System.nanoTime();
       }
+      // One peer with the wrong version must not keep this node from joining through another.
+      String refusal = null;
       for (String address : knownPeers) {
         JoinClient.Outcome outcome = ask(address, identity);
         if (outcome instanceof JoinClient.Outcome.NotNow(var leader, _) && !leader.isEmpty()) {
@@ -322,14 +324,16 @@ final class ClusterBootstrap {
             log.info("Joined cluster {} as node {}", clusterId, nodeId);
             return joined;
           }
-          case JoinClient.Outcome.Refused(var why) ->
-              throw new StartFailure("the cluster rejected this node: " + why);
+          case JoinClient.Outcome.Refused(var why) -> refusal = why;
           case JoinClient.Outcome.NotNow(_, var why) -> {
             if (told.add(address + why)) {
               log.warn("Cannot join the cluster through {}, will retry: {}", address, why);
             }
           }
         }
+      }
+      if (refusal != null) {
+        throw new StartFailure("the cluster rejected this node: " + refusal);
       }
       pause();
     }

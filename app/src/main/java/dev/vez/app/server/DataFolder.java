@@ -3,12 +3,11 @@ package dev.vez.app.server;
 import dev.vez.adapters.rocksdb.RocksDbStateStores;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
-import dev.vez.adapters.rocksdb.format.StoreHeader;
 import dev.vez.app.config.HostAndPort;
 import dev.vez.app.runtime.DiskSpace;
 import dev.vez.app.runtime.FilePermissions;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.engine.BuildVersion;
-import dev.vez.engine.DataFormat;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.storage.DamagedStoreException;
 import java.io.IOException;
@@ -62,7 +61,7 @@ final class DataFolder implements AutoCloseable {
   private static final int LAYOUT = 2;
 
   /** Identifies the format of everything in the folder. */
-  private static final String FORMAT = LAYOUT + "." + StoreHeader.FORMAT + "." + DataFormat.ID;
+  private static final String FORMAT = LAYOUT + "." + ThisProgram.DATA_FORMAT;
 
   private final Path path;
   private final FileChannel lock;

@@ -18,6 +18,7 @@ import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
 import dev.vez.app.config.HostAndPort;
 import dev.vez.app.config.HttpKeys;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.runtime.ThreadTimers;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
@@ -94,7 +95,8 @@ final class TransportModule {
             member.map(it -> relay(engine, it)).orElse(CallRelay.NONE),
             config.get(AuthKeys.INSECURE),
             engine.clusterAdmin().<IntSupplier>map(admin -> admin::nodeCount).orElse(null),
-            log),
+            log,
+            ThisProgram.VERSION),
         clock,
         timers,
         telemetry.interceptors());

@@ -13,6 +13,7 @@ import dev.vez.app.config.HttpKeys;
 import dev.vez.app.config.NodeTlsKeys;
 import dev.vez.app.config.TlsKeys;
 import dev.vez.app.runtime.DiskSpace;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.telemetry.AuditFile;
 import dev.vez.app.telemetry.BrokerTelemetry;
 import dev.vez.app.telemetry.DiskReadings;
@@ -167,7 +168,7 @@ public final class VezServer implements AutoCloseable {
   private ClusterMember join(
       DataFolder folder, @Nullable StartFailure damage, BrokerTelemetry telemetry) {
     NodeTls tls = nodeTls(telemetry);
-    GrpcPeerTransport peers = new GrpcPeerTransport(tls);
+    GrpcPeerTransport peers = new GrpcPeerTransport(tls, ThisProgram.VERSION);
     undo.push(peers::close);
     ClusterBootstrap bootstrap = new ClusterBootstrap(folder, config, peers);
     if (damage != null) {

@@ -2,12 +2,15 @@ package dev.vez.app.cli;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CancelResponse;
 import dev.vez.protos.vez.v1.CancelResult;
+import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.ClusterAdminGrpc;
+import dev.vez.protos.vez.v1.CreateCheckpointRequest;
 import dev.vez.protos.vez.v1.DeclareRequest;
 import dev.vez.protos.vez.v1.DeleteQueueRequest;
 import dev.vez.protos.vez.v1.DeleteQueueResponse;
@@ -20,6 +23,7 @@ import dev.vez.protos.vez.v1.GetConfigResponse;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
 import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListConfigRequest;
 import dev.vez.protos.vez.v1.ListConfigResponse;
 import dev.vez.protos.vez.v1.ListLanesRequest;
@@ -59,6 +63,7 @@ import dev.vez.protos.vez.v1.StopJobResponse;
 import dev.vez.protos.vez.v1.Target;
 import dev.vez.protos.vez.v1.TransferLeadershipRequest;
 import dev.vez.protos.vez.v1.TransferLeadershipResponse;
+import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.ForwardingServerCall;
@@ -103,6 +108,7 @@ final class CannedBroker implements AutoCloseable {
   volatile String configValue = "";
   volatile ListConfigResponse config = ListConfigResponse.getDefaultInstance();
   volatile SettingsView overridden = SettingsView.getDefaultInstance();
+  volatile Checkpoint checkpoint = Checkpoint.getDefaultInstance();
   volatile long redriven = 1;
 
   /** Settings of all targets; null if the queue does not exist. */
@@ -119,6 +125,10 @@ final class CannedBroker implements AutoCloseable {
 
   /** Pages of messages to return, one per call; the last one is repeated. */
   final Queue<PeekMessagesResponse> peeked = new ConcurrentLinkedQueue<>();
+
+  /** The broker's version; null if it is too old to report one. */
+  volatile @Nullable Version version =
+      Version.newBuilder().setProtocol(ThisProgram.VERSION.protocol()).build();
 
   /** Failure of all calls, if set. */
   volatile @Nullable Status failure;
@@ -178,7 +188,9 @@ final class CannedBroker implements AutoCloseable {
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       String token =
           headers.get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER));
-      tokens.add(token == null ? "none" : token);
+      if (!call.getMethodDescriptor().equals(VezAdminGrpc.getGetVersionMethod())) {
+        tokens.add(token == null ? "none" : token);
+      }
       if (!call.getMethodDescriptor().equals(VezServiceGrpc.getPublishMethod())) {
         return next.startCall(call, headers);
       }
@@ -214,6 +226,22 @@ final class CannedBroker implements AutoCloseable {
   }
 
   private final class VezAdmin extends VezAdminGrpc.VezAdminImplBase {
+    @Override
+    public void getVersion(GetVersionRequest request, StreamObserver<Version> to) {
+      Version known = version;
+      if (known == null) {
+        super.getVersion(request, to);
+      } else {
+        to.onNext(known);
+        to.onCompleted();
+      }
+    }
+
+    @Override
+    public void createCheckpoint(CreateCheckpointRequest request, StreamObserver<Checkpoint> to) {
+      answer(request, checkpoint, to);
+    }
+
     @Override
     public void declare(DeclareRequest request, StreamObserver<SettingsView> to) {
       answer(request, SettingsView.getDefaultInstance(), to);

@@ -3,24 +3,32 @@ package dev.vez.app.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
+import dev.vez.app.cli.Invocation;
 import dev.vez.app.config.Config;
+import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.app.tls.NodeCertificate;
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerService;
+import dev.vez.ports.peers.ProgramVersion;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -110,6 +118,38 @@ final class ClusterBootstrapTest {
                   + " are only \\d+ MiB");
       assertThat(requests).hasValue(0);
       assertThat(store).exists();
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void shouldNotJoinAClusterOfAnotherVersion() {
+    String secret = GeneratedSecret.create();
+    String address = "127.0.0.1:" + LoopbackPorts.free();
+    Config founder =
+        TestConfig.with(
+            folder.resolve("1"),
+            "cluster.enabled=true",
+            "cluster.secret=" + secret,
+            "cluster.bind_addr=" + address,
+            "cluster.advertise_client_addr=127.0.0.1:5555");
+    ProgramVersion other = new ProgramVersion("vez 9.9.9", "other", ThisProgram.VERSION.protocol());
+    try (VezServer server = VezServer.start(founder);
+        DataFolder opened = DataFolder.open(folder.resolve("2"));
+        var peers =
+            new GrpcPeerTransport(
+                NodeCertificate.derive(2, GeneratedSecret.parse(secret), Optional.empty()),
+                other)) {
+      ClusterBootstrap joining =
+          new ClusterBootstrap(opened, config("node_id=2", "peers=" + address), peers);
+
+      assertThatThrownBy(joining::establish)
+          .isInstanceOf(StartFailure.class)
+          .hasMessageContainingAll(
+              "rejected this node", "vez 9.9.9", ThisProgram.VERSION.describe());
+      assertThat(Invocation.of("--addr", "127.0.0.1:" + server.port(), "cluster", "status").out())
+          .contains(address)
+          .doesNotContain("n1:5556");
     }
   }
 

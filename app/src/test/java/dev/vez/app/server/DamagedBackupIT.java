@@ -98,6 +98,7 @@ final class DamagedBackupIT {
                     manifest, Files.readAllBytes(manifest.resolveSibling(older + ".manifest"))),
             "is that of backup " + older),
         new Damage("later format", forge("vez backup 2", "vez backup 3"), "another version"),
+        new Damage("other data format", forge("format .*", "format x"), "with data format x, but"),
         new Damage("relative path", forge("-OPTIONS-\\d+", "-../../../victim"), invalid),
         new Damage("absolute path", forge("-OPTIONS-\\d+", "-/victim"), invalid),
         new Damage("path out of the target", forge(" (\\d+-CURRENT)", " ../backups/$1"), invalid),
@@ -180,14 +181,6 @@ final class DamagedBackupIT {
 
     outputOf(restore(backups, data));
     assertThat(victim).hasContent("unchanged");
-  }
-
-  @Test
-  void shouldWarnOfAnotherDataFormat() throws Exception {
-    forge("format .*", "format other").apply(backups.resolve(newer + ".manifest"));
-
-    assertThat(vez("backup", "verify", backups).err()).contains(newer, "another data format");
-    assertThat(restore(backups, data).err()).contains("another data format");
   }
 
   @Test

@@ -50,6 +50,7 @@ import dev.vez.protos.vez.v1.GetHealthRequest;
 import dev.vez.protos.vez.v1.GetOverviewRequest;
 import dev.vez.protos.vez.v1.GetRekeyProgressRequest;
 import dev.vez.protos.vez.v1.GetStatusRequest;
+import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.ListSettingsRequest;
 import dev.vez.protos.vez.v1.ListSharedLimitsRequest;
@@ -460,7 +461,7 @@ final class MethodPermissionsIT {
         row(
             VezAdminGrpc.getCreateCheckpointMethod(),
             Needs.SUPERADMIN_KEY,
-            CreateCheckpointRequest.getDefaultInstance()),
+            CreateCheckpointRequest.newBuilder().setRecordsVersion(true).build()),
         row(
             VezAdminGrpc.getReadCheckpointMethod(),
             Needs.SUPERADMIN_KEY,
@@ -551,6 +552,10 @@ final class MethodPermissionsIT {
             Needs.SUPERADMIN_KEY,
             TransferLeadershipRequest.newBuilder().setNodeId(9).build(),
             Status.Code.INVALID_ARGUMENT),
+        row(
+            VezAdminGrpc.getGetVersionMethod(),
+            Needs.ANY_KEY,
+            GetVersionRequest.getDefaultInstance()),
         row(HealthGrpc.getCheckMethod(), Needs.NOTHING, HealthCheckRequest.getDefaultInstance()),
         row(HealthGrpc.getWatchMethod(), Needs.NOTHING, HealthCheckRequest.getDefaultInstance()),
         row(

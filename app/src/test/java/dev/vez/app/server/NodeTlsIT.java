@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.adapters.grpc.codec.RelayedCaller;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
+import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.adapters.grpc.server.CallLimits;
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.tls.CertificateAuthority;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.Identity;
@@ -259,6 +261,9 @@ final class NodeTlsIT {
     AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     keys.updateIdentityCredentials(new X509Certificate[] {node.certificate()}, node.key());
     return NettyChannelBuilder.forAddress("localhost", port)
+        .intercept(
+            MetadataUtils.newAttachHeadersInterceptor(
+                new VersionHandshake(ThisProgram.VERSION).headers()))
         // Java only resumes sessions with a known port.
         .overrideAuthority("node.vez:" + port)
         .sslContext(
@@ -324,7 +329,8 @@ final class NodeTlsIT {
   private JoinClient.Outcome joinAs(long node, long certified, int port) {
     MemberRecord member =
         new MemberRecord(node, "folder", "n:5556", "n:5555", MemberRecord.Role.VOTER);
-    try (GrpcPeerTransport peers = new GrpcPeerTransport(certificate(certified))) {
+    try (GrpcPeerTransport peers =
+        new GrpcPeerTransport(certificate(certified), ThisProgram.VERSION)) {
       // The other library, so that the node never becomes a member.
       return join(
           JoinClient.ask(peers, "127.0.0.1:" + port, member, "ratis", MachineVersion.NEWEST));

@@ -77,7 +77,8 @@ public final class SharedCalls<N> {
   private Result<Object> result(PeerResponse response) {
     return switch (response) {
       case PeerResponse.Answered(var number) -> (Result<Object>) find(number);
-      case PeerResponse.NotTaken _ -> Result.rejected(new Rejection.LeaderUnknown());
+      case PeerResponse.NotTaken _, PeerResponse.Incompatible _ ->
+          Result.rejected(new Rejection.LeaderUnknown());
       case PeerResponse.Unknown(var why) -> Result.rejected(new Rejection.OutcomeUnknown(why));
     };
   }

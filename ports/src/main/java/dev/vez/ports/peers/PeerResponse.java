@@ -16,6 +16,13 @@ public sealed interface PeerResponse {
   record NotTaken(String why) implements PeerResponse {}
 
   /**
+   * The peer runs an incompatible version, so the request was not sent.
+   *
+   * @param why for the operator; names both versions
+   */
+  record Incompatible(String why) implements PeerResponse {}
+
+  /**
    * The outcome is unknown: the peer may have handled the request.
    *
    * @param why for the user

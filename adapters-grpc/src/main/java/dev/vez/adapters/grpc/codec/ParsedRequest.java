@@ -10,7 +10,6 @@ import dev.vez.ports.delivery.MessageSize;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,9 +75,14 @@ public sealed interface ParsedRequest<Q> {
             REQUEST_BYTES + bytes.length + (long) elements * 2 * MessageSize.OBJECT_BYTES);
       } catch (StatusRuntimeException e) {
         return new NotUnderstood<>(
-            e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
-                ? CallFailure.tooLarge(e.getStatus())
-                : malformed());
+            switch (e.getStatus().getCode()) {
+              case RESOURCE_EXHAUSTED -> CallFailure.tooLarge(e.getStatus());
+              case INVALID_ARGUMENT ->
+                  RejectionStatus.of(
+                      new InvalidArgument(
+                          "request", String.valueOf(e.getStatus().getDescription())));
+              default -> malformed();
+            });
       } catch (IOException | RuntimeException e) {
         return new NotUnderstood<>(malformed());
       }

@@ -4,10 +4,15 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
+import dev.vez.protos.vez.v1.RemoveNodeRequest;
+import dev.vez.protos.vez.v1.Settings;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * Counts the elements of an encoded request before it is parsed: messages, headers, other repeated
@@ -27,6 +32,16 @@ final class RequestElements {
 
   private static final int BYTES_PER_ELEMENT = 8;
 
+  /**
+   * Messages of these files must not have unknown fields. Ignoring one could turn a filtered purge
+   * into a complete one, or drop a limit.
+   */
+  private static final Set<FileDescriptor> STRICT_FILES =
+      Set.of(
+          PurgeMessagesRequest.getDescriptor().getFile(),
+          RemoveNodeRequest.getDescriptor().getFile(),
+          Settings.getDescriptor().getFile());
+
   private final CodedInputStream input;
   private final int totalMax;
   private int total;
@@ -40,7 +55,8 @@ final class RequestElements {
    * Returns the number of elements in a request.
    *
    * @throws IOException if the request is malformed
-   * @throws io.grpc.StatusRuntimeException with RESOURCE_EXHAUSTED if it has too many elements
+   * @throws io.grpc.StatusRuntimeException with RESOURCE_EXHAUSTED if it has too many elements, and
+   *     with INVALID_ARGUMENT if an administrative request has an unknown field
    */
   static int count(byte[] request, Descriptor type) throws IOException {
     RequestElements elements = new RequestElements(request);
@@ -52,6 +68,13 @@ final class RequestElements {
     int elements = 0;
     for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
       FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (field == null && STRICT_FILES.contains(type.getFile())) {
+        throw Status.INVALID_ARGUMENT
+            .withDescription(
+                "this broker does not know field %d of %s; use a client of the broker's version, or upgrade the broker"
+                    .formatted(WireFormat.getTagFieldNumber(tag), type.getFullName()))
+            .asRuntimeException();
+      }
       boolean isMessage = field != null && field.getJavaType() == JavaType.MESSAGE;
       if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
         throw new InvalidProtocolBufferException("A group could contain any number of elements");

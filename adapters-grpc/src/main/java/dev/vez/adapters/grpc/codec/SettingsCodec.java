@@ -80,10 +80,6 @@ public final class SettingsCodec {
       SettingsChange.Mode mode,
       dev.vez.protos.vez.v1.Settings settings,
       List<String> clear) {
-    if (hasUnknownFields(settings)) {
-      return invalid(
-          "settings", "Expected settings that this broker knows, but the client is newer");
-    }
     Set<Setting> cleared = EnumSet.noneOf(Setting.class);
     List<String> entries = new ArrayList<>();
     for (String path : clear) {
@@ -112,12 +108,6 @@ public final class SettingsCodec {
     return nearest
         .map(meant -> "; did you mean \"" + meant + "\"?")
         .orElse(", such as paused or per_tenant.concurrency");
-  }
-
-  private static boolean hasUnknownFields(Message message) {
-    return !message.getUnknownFields().isEmpty()
-        || message.getAllFields().values().stream()
-            .anyMatch(value -> value instanceof Message part && hasUnknownFields(part));
   }
 
   public static Result<Target> target(dev.vez.protos.vez.v1.Target target) {

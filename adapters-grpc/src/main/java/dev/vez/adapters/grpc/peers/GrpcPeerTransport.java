@@ -5,6 +5,7 @@ import dev.vez.ports.peers.NodeTls;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.peers.PeerWatch;
+import dev.vez.ports.peers.ProgramVersion;
 import io.grpc.Channel;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,12 +34,15 @@ public final class GrpcPeerTransport implements PeerTransport {
   private final Map<String, PeerChannels> byAddress = new ConcurrentHashMap<>();
 
   private final NodeTls tls;
+  private final ProgramVersion version;
   private volatile boolean closed;
 
   /**
    * @param tls identifies this node, and the nodes that it trusts
+   * @param version of this node; no request is sent to a node with an incompatible one
    */
-  public GrpcPeerTransport(NodeTls tls) {
+  public GrpcPeerTransport(NodeTls tls, ProgramVersion version) {
+    this.version = version;
     this.tls = tls;
     Thread.ofVirtual().name("peer-deadlines").start(this::checkDeadlines);
   }
@@ -96,7 +100,8 @@ public final class GrpcPeerTransport implements PeerTransport {
   }
 
   private PeerChannels connections(String address) {
-    PeerChannels connections = byAddress.computeIfAbsent(address, to -> new PeerChannels(to, tls));
+    PeerChannels connections =
+        byAddress.computeIfAbsent(address, to -> new PeerChannels(to, tls, version));
     if (closed) {
       connections.close();
     }

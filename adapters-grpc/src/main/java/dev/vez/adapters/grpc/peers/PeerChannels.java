@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc.peers;
 import dev.vez.ports.peers.NodeTls;
 import dev.vez.ports.peers.PeerTransport.Lane;
 import dev.vez.ports.peers.PeerWatch;
+import dev.vez.ports.peers.ProgramVersion;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,6 +15,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +50,7 @@ final class PeerChannels {
 
   private final String address;
   private final NodeTls tls;
+  private final VersionHandshake handshake;
 
   /** For everything that must not wait for large messages. */
   private final Connection urgent;
@@ -62,7 +65,8 @@ final class PeerChannels {
    * @param address {@code host:port}
    * @throws IllegalArgumentException if the address is invalid
    */
-  PeerChannels(String address, NodeTls tls) {
+  PeerChannels(String address, NodeTls tls, ProgramVersion version) {
+    this.handshake = new VersionHandshake(version);
     this.address = address;
     this.tls = tls;
     this.urgent = new Connection(NODE_WINDOW_BYTES);
@@ -70,7 +74,7 @@ final class PeerChannels {
     this.ofClients = new Connection(CLIENT_WINDOW_BYTES);
     for (Lane lane : Lane.values()) {
       Connection connection = lane == Lane.ENTRIES ? entries : urgent;
-      streams.put(lane, new PeerStream(connection::ready, lane));
+      streams.put(lane, new PeerStream(connection::ready, lane, address, handshake));
     }
   }
 
@@ -126,7 +130,11 @@ final class PeerChannels {
               .maxInboundMessageSize(GrpcPeerTransport.MESSAGE_BYTES_MAX)
               .flowControlWindow(windowBytes)
               .build();
-      calls = ClientInterceptors.intercept(channel, new OwnContext());
+      calls =
+          ClientInterceptors.intercept(
+              channel,
+              new OwnContext(),
+              MetadataUtils.newAttachHeadersInterceptor(handshake.headers()));
     }
 
     Channel ready() {

@@ -36,8 +36,10 @@ public final class PeerServiceMethods extends ServerCall.Listener<PeerFrame> {
    * Binds the services of a node.
    *
    * @param services returns what answers the requests of a lane
+   * @param handshake tells callers the version of this node
    */
-  public static ServerServiceDefinition bind(Function<Lane, PeerService> services) {
+  public static ServerServiceDefinition bind(
+      Function<Lane, PeerService> services, VersionHandshake handshake) {
     ServerServiceDefinition.Builder bound = ServerServiceDefinition.builder(PeerFrame.SERVICE);
     for (Lane lane : Lane.values()) {
       MethodDescriptor<PeerFrame, PeerFrame> method = PeerFrame.method(lane);
@@ -51,7 +53,7 @@ public final class PeerServiceMethods extends ServerCall.Listener<PeerFrame> {
                   new Metadata());
               return new ServerCall.Listener<>() {};
             }
-            call.sendHeaders(new Metadata());
+            call.sendHeaders(handshake.headers());
             call.request(1);
             return new PeerServiceMethods(call, service);
           });

@@ -33,6 +33,8 @@ final class PeerStream {
 
   private final Supplier<Channel> connection;
   private final Lane lane;
+  private final String address;
+  private final VersionHandshake handshake;
 
   /** Null if no stream is open. Guarded by this object. */
   private @Nullable Exchange current;
@@ -41,10 +43,13 @@ final class PeerStream {
    * Does not connect yet.
    *
    * @param connection returns the connection to the other node
+   * @param address address of the other node, for error messages
    */
-  PeerStream(Supplier<Channel> connection, Lane lane) {
+  PeerStream(Supplier<Channel> connection, Lane lane, String address, VersionHandshake handshake) {
     this.connection = connection;
     this.lane = lane;
+    this.address = address;
+    this.handshake = handshake;
   }
 
   CompletionStage<PeerResponse> ask(Bytes request, long timeoutMillis) {
@@ -99,7 +104,12 @@ final class PeerStream {
      */
     private final SequencedMap<Long, PeerFrame> unsent = new LinkedHashMap<>();
 
+    /** Whether the other node has accepted the stream, and has a compatible version. */
     private boolean isConnected;
+
+    /** Set if the other node has an incompatible version. */
+    private @Nullable String versionError;
+
     private long lastNumber;
 
     /** What becomes of all requests once the stream has ended; null before. */
@@ -131,10 +141,19 @@ final class PeerStream {
     }
 
     @Override
-    public synchronized void onReady() {
+    public synchronized void onHeaders(Metadata headers) {
+      checkVersion(headers);
+      if (versionError != null) {
+        call.cancel("incompatible version", null);
+        return;
+      }
       isConnected = true;
       unsent.values().forEach(call::sendMessage);
       unsent.clear();
+    }
+
+    private void checkVersion(Metadata headers) {
+      versionError = handshake.check(headers, "the node at " + address, "this node");
     }
 
     @Override
@@ -161,10 +180,16 @@ final class PeerStream {
       PeerResponse outcome;
       List<Pending> lost;
       synchronized (this) {
-        outcome =
-            isConnected && !isRejection(status)
-                ? new PeerResponse.Unknown("no response: " + status.getCode())
-                : new PeerResponse.NotTaken(describe(status));
+        if (VersionHandshake.hasVersion(trailers)) {
+          checkVersion(trailers);
+        }
+        if (versionError != null) {
+          outcome = new PeerResponse.Incompatible(versionError);
+        } else if (isConnected) {
+          outcome = new PeerResponse.Unknown("no response: " + status.getCode());
+        } else {
+          outcome = new PeerResponse.NotTaken(describe(status));
+        }
         end = outcome;
         lost = List.copyOf(pending.values());
         pending.clear();
@@ -195,12 +220,6 @@ final class PeerStream {
       }
       late.forEach(each -> each.response().complete(outcome));
     }
-  }
-
-  /** Whether the other node has rejected the stream itself. */
-  private static boolean isRejection(Status status) {
-    return status.getCode() == Status.Code.UNAUTHENTICATED
-        || status.getCode() == Status.Code.UNIMPLEMENTED;
   }
 
   private static String describe(Status status) {

@@ -3,6 +3,7 @@ package dev.vez.adapters.grpc.server;
 import dev.vez.adapters.grpc.call.CallRelay;
 import dev.vez.ports.api.Authentication;
 import dev.vez.ports.api.UseCases;
+import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.telemetry.AuditLog;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOpen whether callers on other machines may use the broker without an API key
  * @param clusterNodes returns the number of nodes in the cluster; null on a standalone node
  * @param audit records administrative calls
+ * @param version the version of this program
  */
 public record BrokerApi(
     Authentication authentication,
@@ -23,10 +25,5 @@ public record BrokerApi(
     CallRelay relay,
     boolean isOpen,
     @Nullable IntSupplier clusterNodes,
-    AuditLog audit) {
-
-  /** What a standalone node offers. */
-  public BrokerApi(Authentication authentication, UseCases useCases) {
-    this(authentication, useCases, CallRelay.NONE, true, null, AuditLog.NONE);
-  }
-}
+    AuditLog audit,
+    ProgramVersion version) {}

@@ -7,9 +7,11 @@ import dev.vez.adapters.grpc.connection.Connections;
 import dev.vez.adapters.grpc.connection.TlsSettings;
 import dev.vez.adapters.grpc.connection.Transport;
 import dev.vez.adapters.grpc.connection.WireBudgets;
+import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.ports.peers.NodeTls;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport.Lane;
+import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.Timers;
 import io.grpc.Attributes;
@@ -87,6 +89,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final long STATUS_MILLIS = 100;
 
   private final GrpcServerSettings settings;
+  private final ProgramVersion version;
   private final ServingStatus servingStatus = new ServingStatus();
   private final OpenCallRegistry calls;
   private final Transport transport = new Transport();
@@ -116,6 +119,7 @@ public final class GrpcServer implements AutoCloseable {
       Timers timers,
       List<ServerInterceptor> interceptors) {
     this.settings = settings;
+    this.version = api.version();
     this.calls = new OpenCallRegistry(settings.requests().timeoutMillis(), clock, timers);
     this.budgets = new WireBudgets(settings.wire(), clock);
     Connections connections = new Connections(settings.wire().connectionsMax(), budgets, clock);
@@ -134,7 +138,7 @@ public final class GrpcServer implements AutoCloseable {
         new VezServiceMethods(
                 api.useCases(), CallLimits.maxEnqueueBytes(settings.requests().maxMessageBytes()))
             .bind(api.relay(), calls, clock));
-    relayed.add(new VezAdminMethods(api.useCases()).bind(api.relay(), calls));
+    relayed.add(new VezAdminMethods(api.useCases(), version).bind(api.relay(), calls));
     relayed.add(
         new FilaAdminMethods(
                 api.useCases(), api.clusterNodes() == null ? () -> 0 : api.clusterNodes())
@@ -175,7 +179,8 @@ public final class GrpcServer implements AutoCloseable {
    */
   public NodeServer forNodes(
       InetSocketAddress address, NodeTls tls, Function<Lane, PeerService> services) {
-    return new NodeServer(address, tls, budgets, relayed, ofNodes, services);
+    return new NodeServer(
+        address, tls, new VersionHandshake(version), budgets, relayed, ofNodes, services);
   }
 
   /**

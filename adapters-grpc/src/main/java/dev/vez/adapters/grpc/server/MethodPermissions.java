@@ -88,6 +88,7 @@ final class MethodPermissions {
           entry(VezAdminGrpc.getExplainMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getPeekMessagesMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getGetOverviewMethod(), Requirement.ANY_VIEWER),
+          entry(VezAdminGrpc.getGetVersionMethod(), Requirement.KEY),
           entry(VezAdminGrpc.getGetHealthMethod(), Requirement.ANY_VIEWER),
           entry(VezAdminGrpc.getRetryMessageMethod(), Requirement.ANY_ADMIN),
           entry(VezAdminGrpc.getRedriveMessageMethod(), Requirement.GLOBAL_ADMIN),

@@ -5,6 +5,7 @@ import dev.vez.adapters.grpc.connection.Transport;
 import dev.vez.adapters.grpc.connection.WireBudgets;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.grpc.peers.PeerServiceMethods;
+import dev.vez.adapters.grpc.peers.VersionHandshake;
 import dev.vez.ports.peers.NodeTls;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport.Lane;
@@ -23,8 +24,8 @@ import java.util.function.Function;
 
 /**
  * The port for the other nodes of a cluster: for their requests, and for the calls of clients that
- * they relay. Only callers with the certificate of a node can connect. The port has threads of its
- * own, so that clients cannot delay heartbeats.
+ * they relay. Only callers with the certificate of a node can connect, and only with a compatible
+ * version. The port has threads of its own, so that clients cannot delay heartbeats.
  */
 public final class NodeServer implements AutoCloseable {
 
@@ -43,6 +44,7 @@ public final class NodeServer implements AutoCloseable {
   NodeServer(
       InetSocketAddress address,
       NodeTls tls,
+      VersionHandshake handshake,
       WireBudgets budgets,
       List<ServerServiceDefinition> relayed,
       List<ServerInterceptor> interceptors,
@@ -65,7 +67,8 @@ public final class NodeServer implements AutoCloseable {
             .permitKeepAliveTime(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .addTransportFilter(connections)
-            .addService(PeerServiceMethods.bind(services));
+            .intercept(handshake)
+            .addService(PeerServiceMethods.bind(services, handshake));
     transport.applyTo(builder, connections.gate());
     relayed.forEach(
         each -> builder.addService(ServerInterceptors.interceptForward(each, interceptors)));

@@ -23,6 +23,7 @@ import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
+import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -43,6 +44,7 @@ import dev.vez.protos.vez.v1.RedriveResponse;
 import dev.vez.protos.vez.v1.RevokeApiKeyResponse;
 import dev.vez.protos.vez.v1.SetConfigResponse;
 import dev.vez.protos.vez.v1.SetPermissionsResponse;
+import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
@@ -52,8 +54,15 @@ import java.util.concurrent.CompletionStage;
 final class VezAdminMethods {
 
   private final UseCases useCases;
+  private final Version version;
 
-  VezAdminMethods(UseCases useCases) {
+  VezAdminMethods(UseCases useCases, ProgramVersion version) {
+    this.version =
+        Version.newBuilder()
+            .setRelease(version.release())
+            .setDataFormat(version.dataFormat())
+            .setProtocol(version.protocol())
+            .build();
     this.useCases = useCases;
   }
 
@@ -192,8 +201,15 @@ final class VezAdminMethods {
             MaintenanceTypes::previews)
         .unaryLong(
             VezAdminGrpc.getCreateCheckpointMethod(),
-            (_, by) -> useCases.checkpoints(by.caller()).create(),
-            VezAdminMethods::checkpoint)
+            (request, by) ->
+                request.getRecordsVersion()
+                    ? useCases.checkpoints(by.caller()).create()
+                    : CompletableFuture.completedFuture(olderCommandLine()),
+            this::checkpoint)
+        .unaryHere(
+            VezAdminGrpc.getGetVersionMethod(),
+            (_, _) -> CompletableFuture.completedFuture(Result.accepted(version)),
+            answer -> answer)
         .unary(
             VezAdminGrpc.getReadCheckpointMethod(),
             (request, by) ->
@@ -303,10 +319,19 @@ final class VezAdminMethods {
         /* requiresSuffix= */ false);
   }
 
-  private static Checkpoint checkpoint(Checkpoints.Checkpoint created) {
+  private Result<Checkpoints.Checkpoint> olderCommandLine() {
+    return Result.rejected(
+        new Rejection.InvalidArgument(
+            "records_version",
+            "the command line is older than the broker, which runs %s, and would create a backup that cannot be restored; use the command line of the broker's version"
+                .formatted(version.getRelease())));
+  }
+
+  private Checkpoint checkpoint(Checkpoints.Checkpoint created) {
     Checkpoint.Builder answer =
         Checkpoint.newBuilder()
             .setId(created.id())
+            .setVersion(version)
             .setLogIndex(created.logIndex())
             .setCreatedAtMs(created.createdAtMillis())
             .setDigest(created.digest());

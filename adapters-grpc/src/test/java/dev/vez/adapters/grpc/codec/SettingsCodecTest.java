@@ -3,7 +3,6 @@ package dev.vez.adapters.grpc.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.UnknownFieldSet;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
@@ -120,16 +119,6 @@ class SettingsCodecTest {
     request.getTargetBuilder().clearTenant();
     assertThat(problemOf(request.addClear("max_atempts")))
         .endsWith("did you mean \"max_attempts\"?");
-
-    request
-        .clearClear()
-        .getSettingsBuilder()
-        .getPerTenantBuilder()
-        .setUnknownFields(
-            UnknownFieldSet.newBuilder()
-                .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
-                .build());
-    assertThat(problemOf(request)).startsWith("settings: Expected settings that this broker knows");
   }
 
   @Test

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 
 class GrpcPeerTransportTest extends PeerTransportContract {
 
-  private final PeerTransport peers = new GrpcPeerTransport(TestNodeTls.of(2));
+  private final PeerTransport peers = new GrpcPeerTransport(TestNodeTls.of(2), TestServer.VERSION);
+  private final VersionHandshake handshake = new VersionHandshake(TestServer.VERSION);
   private final TestServer broker = new TestServer();
   private final Map<String, NodeServer> servers = new HashMap<>();
 
@@ -146,7 +147,7 @@ class GrpcPeerTransportTest extends PeerTransportContract {
     PeerService service = (_, question) -> CompletableFuture.completedFuture(question);
     Server server =
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-            .addService(PeerServiceMethods.bind(_ -> service))
+            .addService(PeerServiceMethods.bind(_ -> service, handshake))
             .build()
             .start();
     ManagedChannel channel =
@@ -155,7 +156,7 @@ class GrpcPeerTransportTest extends PeerTransportContract {
             .build();
     try {
       assertThat(
-              new PeerStream(() -> channel, Lane.ENGINE)
+              new PeerStream(() -> channel, Lane.ENGINE, "n1:5556", handshake)
                   .ask(bytes("a"), 30_000)
                   .toCompletableFuture()
                   .join())

@@ -19,7 +19,9 @@ class MethodPermissionsTest {
   @Test
   void shouldDefineAPermissionForEveryMethodOfTheServer() {
     FakeAccess access = FakeAccess.ofFakes();
-    BrokerApi api = new BrokerApi(access, access, CallRelay.NONE, true, () -> 3, AuditLog.NONE);
+    BrokerApi api =
+        new BrokerApi(
+            access, access, CallRelay.NONE, true, () -> 3, AuditLog.NONE, TestServer.VERSION);
     try (GrpcServer server = new GrpcServer(TestServer.settings(), api, time, time, List.of())) {
       List<MethodDescriptor<?, ?>> methods =
           server.services().stream()

@@ -2,11 +2,13 @@ package dev.vez.app.cli.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.vez.app.runtime.ThisProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
  *
  * @param id time of its creation, such as 2026-12-23T08-15-00.042Z
  * @param broker name of the broker or cluster
- * @param version version of Vez that created it
+ * @param version version of the broker that it is a copy of
  * @param format data format of that version
  * @param queues number of queues, including dead-letter queues
  * @param messages number of messages in any state, counted just after the checkpoint
@@ -80,6 +82,16 @@ record Backup(
 
   long bytes() {
     return files.stream().mapToLong(StoredFile::bytes).sum();
+  }
+
+  /** Returns why this program cannot restore the backup even if it is intact; empty if it can. */
+  Optional<String> versionProblem() {
+    return format.equals(ThisProgram.DATA_FORMAT)
+        ? Optional.empty()
+        : Optional.of(
+            "it was created by %s with data format %s, but this is %s with data format %s; use the version that created it"
+                .formatted(
+                    version, format, ThisProgram.VERSION.release(), ThisProgram.DATA_FORMAT));
   }
 
   /** Returns the content of the manifest. */

@@ -5,8 +5,6 @@ import dev.vez.app.cli.backup.Backup.StoredFile;
 import dev.vez.app.cli.support.BrokerCommand;
 import dev.vez.app.cli.support.BrokerSession;
 import dev.vez.app.cli.support.CommandFailure;
-import dev.vez.engine.BuildVersion;
-import dev.vez.engine.DataFormat;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.protos.vez.v1.Checkpoint;
 import dev.vez.protos.vez.v1.CheckpointFile;
@@ -92,7 +90,8 @@ final class BackupCreateCommand extends BrokerCommand {
     String broker = brokerName(session);
     Checkpoint checkpoint =
         session.callForLong(
-            VezAdminGrpc.getCreateCheckpointMethod(), CreateCheckpointRequest.getDefaultInstance());
+            VezAdminGrpc.getCreateCheckpointMethod(),
+            CreateCheckpointRequest.newBuilder().setRecordsVersion(true).build());
     List<QueueInfo> queues =
         session
             .call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
@@ -115,8 +114,8 @@ final class BackupCreateCommand extends BrokerCommand {
         new Backup(
             NAME.format(Instant.ofEpochMilli(checkpoint.getCreatedAtMs())),
             broker,
-            BuildVersion.text(),
-            DataFormat.ID,
+            checkpoint.getVersion().getRelease(),
+            checkpoint.getVersion().getDataFormat(),
             queues.size(),
             queues.stream()
                 .mapToLong(

@@ -4,10 +4,10 @@ import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
 import dev.vez.app.server.RestoredFolder;
 import dev.vez.app.server.StartFailure;
-import dev.vez.engine.DataFormat;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,11 +64,9 @@ final class BackupRestoreCommand extends BackupSubcommand {
   }
 
   private void restore(Backups backups, Backup backup, RestoredFolder folder) throws IOException {
-    if (!backup.format().equals(DataFormat.ID)) {
-      err()
-          .printf(
-              "Warning: this backup has another data format; restoring it may require %s%n",
-              backup.version());
+    Optional<String> otherVersion = backup.versionProblem();
+    if (otherVersion.isPresent()) {
+      throw new IOException(otherVersion.get());
     }
     try (Progress progress = new Progress(backup.bytes(), Long.MAX_VALUE, terminal())) {
       backups.extract(backup, folder.checkpoint(), progress);

@@ -3,12 +3,12 @@ package dev.vez.app.cli.backup;
 import dev.vez.app.cli.backup.Backup.StoredFile;
 import dev.vez.app.cli.support.CommandFailure;
 import dev.vez.app.cli.support.TerminalText;
-import dev.vez.engine.DataFormat;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     name = "verify",
     description = {
       "Reads all backups in a folder or bucket, and compares their checksums. Fails if one is",
-      "damaged, or if there is none."
+      "damaged or has the data format of another version, or if there is none."
     },
     footer = {"", "Example: vez backup verify /backups/vez"})
 final class BackupVerifyCommand extends BackupSubcommand {
@@ -35,19 +35,16 @@ final class BackupVerifyCommand extends BackupSubcommand {
     for (Backup backup : backups.readable()) {
       List<String> problems =
           backup.files().stream().map(damagedFiles::get).filter(Objects::nonNull).toList();
-      if (problems.isEmpty()) {
+      Optional<String> otherVersion = backup.versionProblem();
+      if (otherVersion.isPresent()) {
+        damaged.put(backup.id(), otherVersion.get());
+      } else if (problems.isEmpty()) {
         latestIntact = backup.id();
       } else {
         damaged.put(
             backup.id(),
             problems.getFirst()
                 + (problems.size() == 1 ? "" : " (one of " + problems.size() + " such files)"));
-      }
-      if (!backup.format().equals(DataFormat.ID)) {
-        err()
-            .printf(
-                "Warning: backup %s has another data format; restoring it may require %s%n",
-                backup.id(), backup.version());
       }
     }
     if (!damaged.isEmpty()) {
@@ -59,7 +56,7 @@ final class BackupVerifyCommand extends BackupSubcommand {
           %d of %d backups in %s cannot be restored
           %sThe latest intact backup: %s
           To get a new one, run "vez backup create" without --quick. It also replaces the damaged files that
-          the broker still has. Then verify again, and delete the backups that are still damaged."""
+          the broker still has. Then verify again, and delete the listed backups that you no longer need."""
               .formatted(damaged.size(), count, backups, list, latestIntact));
     }
     out().println(count + (count == 1 ? " backup is" : " backups are") + " intact");

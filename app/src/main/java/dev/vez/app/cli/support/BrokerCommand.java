@@ -3,6 +3,7 @@ package dev.vez.app.cli.support;
 import com.google.protobuf.Message;
 import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.VezException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -145,6 +146,10 @@ public abstract class BrokerCommand extends BaseCommand {
     } catch (IllegalArgumentException notValid) {
       throw usageError(notValid.getMessage() + sources);
     } catch (CommandFailure failure) {
+      if (failure.getCause() instanceof VezException cause
+          && cause.code() == VezException.Code.UNAUTHENTICATED) {
+        throw failure; // Its text already says where the API key comes from.
+      }
       throw new CommandFailure(failure.getMessage() + sources, failure);
     }
   }

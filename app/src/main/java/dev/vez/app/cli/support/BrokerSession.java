@@ -1,12 +1,16 @@
 package dev.vez.app.cli.support;
 
+import dev.vez.app.runtime.ThisProgram;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.Producer;
 import dev.vez.client.ProducerOptions;
 import dev.vez.client.VezClient;
 import dev.vez.client.VezException;
+import dev.vez.ports.peers.ProgramVersion;
+import dev.vez.protos.vez.v1.GetVersionRequest;
 import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.Version;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -50,7 +54,8 @@ public final class BrokerSession implements AutoCloseable {
   /**
    * Connects to the broker.
    *
-   * @throws CommandFailure if no broker answers within 5 seconds, or a file cannot be read
+   * @throws CommandFailure if no broker answers within 5 seconds, the broker has another protocol,
+   *     or a file cannot be read
    * @throws IllegalArgumentException if an option is invalid
    */
   static BrokerSession open(BrokerOptions options, String cell, ClientOptions client) {
@@ -65,6 +70,7 @@ public final class BrokerSession implements AutoCloseable {
             client.timeout());
     try {
       session.connect();
+      session.checkVersion();
       return session;
     } catch (CommandFailure failure) {
       session.close();
@@ -98,6 +104,31 @@ public final class BrokerSession implements AutoCloseable {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       throw new CommandFailure(ConnectionAdvice.of(place, cause), cause);
     }
+  }
+
+  /** A broker with another protocol could ignore or misread the fields of a request. */
+  private void checkVersion() {
+    String release;
+    try {
+      Version broker =
+          callRepeatable(
+              VezAdminGrpc.getGetVersionMethod(), GetVersionRequest.getDefaultInstance());
+      if (broker.getProtocol().equals(ThisProgram.VERSION.protocol())) {
+        return;
+      }
+      release =
+          new ProgramVersion(broker.getRelease(), broker.getDataFormat(), broker.getProtocol())
+              .describe();
+    } catch (CommandFailure failure) {
+      if (!(failure.getCause() instanceof VezException cause
+          && cause.code() == VezException.Code.UNIMPLEMENTED)) {
+        throw failure;
+      }
+      release = "an older version of Vez that does not report its number (or another program)";
+    }
+    throw new CommandFailure(
+        "incompatible versions: the broker at %s runs %s, but this command line is %s. Use the command line of the broker's version"
+            .formatted(place, TerminalText.of(release), ThisProgram.VERSION.describe()));
   }
 
   /** Whether the same call may succeed later, because nodes may be restarting. */

@@ -32,7 +32,7 @@ public final class JoinClient {
     record Joined(String clusterId) implements Outcome {}
 
     /**
-     * The node cannot join with its current configuration.
+     * The node cannot join with its current configuration or version.
      *
      * @param why message for the administrator
      */
@@ -78,12 +78,15 @@ public final class JoinClient {
         .ask(address, Lane.ENGINE, PeerCodec.encode(question), TIMEOUT_MILLIS)
         .thenApply(
             answer ->
-                answer instanceof PeerResponse.NotTaken(var why)
-                    ? new Outcome.NotNow("", why)
-                    : outcome(
-                        PeerClient.result(
-                            answer, known -> known.hasJoined() ? known.getJoined() : null),
-                        self));
+                switch (answer) {
+                  case PeerResponse.NotTaken(var why) -> new Outcome.NotNow("", why);
+                  case PeerResponse.Incompatible(var why) -> new Outcome.Refused(why);
+                  case PeerResponse.Answered _, PeerResponse.Unknown _ ->
+                      outcome(
+                          PeerClient.result(
+                              answer, known -> known.hasJoined() ? known.getJoined() : null),
+                          self);
+                });
   }
 
   /**

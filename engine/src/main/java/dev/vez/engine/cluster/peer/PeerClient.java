@@ -93,7 +93,8 @@ public final class PeerClient {
           yield unknown("the leader's answer could not be decoded");
         }
       }
-      case PeerResponse.NotTaken _ -> Result.rejected(new Rejection.LeaderUnknown());
+      case PeerResponse.NotTaken _, PeerResponse.Incompatible _ ->
+          Result.rejected(new Rejection.LeaderUnknown());
       case PeerResponse.Unknown(var why) ->
           unknown("the node that was asked did not answer: " + why);
     };
