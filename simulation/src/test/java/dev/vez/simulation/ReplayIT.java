@@ -6,35 +6,48 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed produces the same run in every process, with every garbage collector. */
 @Tag("simulation")
-@Tag("long")
 class ReplayIT {
 
-  private static final int SEEDS = 10;
+  private static final List<Long> SEEDS = LongStream.rangeClosed(1, 10).boxed().toList();
 
   @Test
-  void shouldDoTheSameInAnotherProcess() throws IOException {
-    // This process has another garbage collector.
-    Process other = start("-XX:+UseG1GC");
-    List<String> hashes = TraceHashes.of(SEEDS);
+  @Tag("long")
+  void shouldDoTheSameInAnotherProcessWithTheSeedsOfThisRotation() throws IOException {
+    assertSameInAnotherProcess(Rotation.part("seeds", SEEDS, /* parts= */ 5));
+  }
 
-    assertThat(hashes).hasSize(SEEDS).doesNotHaveDuplicates();
+  @Test
+  @Tag("soak")
+  void shouldDoTheSameInAnotherProcess() throws IOException {
+    assertSameInAnotherProcess(SEEDS);
+  }
+
+  private static void assertSameInAnotherProcess(List<Long> seeds) throws IOException {
+    // This process has another garbage collector.
+    Process other = start("-XX:+UseG1GC", seeds);
+    List<String> hashes = TraceHashes.of(seeds);
+
+    assertThat(hashes).hasSameSizeAs(seeds).doesNotHaveDuplicates();
     assertThat(hashes(other)).isEqualTo(hashes);
   }
 
-  private static Process start(String collector) throws IOException {
+  private static Process start(String collector, List<Long> seeds) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             collector,
+            "-XX:TieredStopAtLevel=1",
             "--sun-misc-unsafe-memory-access=allow",
             "-cp",
             System.getProperty("java.class.path"),
             TraceHashes.class.getName(),
-            Integer.toString(SEEDS))
+            seeds.stream().map(String::valueOf).collect(Collectors.joining(",")))
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

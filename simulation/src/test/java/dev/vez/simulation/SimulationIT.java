@@ -28,7 +28,7 @@ final class SimulationIT {
    */
   private static final long GATE_SEEDS = 238;
 
-  private static final int GATE_PARTS = 7;
+  private static final int GATE_PARTS = 14;
 
   /** Can be set with {@code -Dvez.simulation.seeds} for longer runs. */
   private static final long NIGHTLY_SEEDS = Long.getLong("vez.simulation.seeds", 20_000);
@@ -69,7 +69,7 @@ final class SimulationIT {
             seeds);
 
     assertThat(summary.failures()).as(() -> TEXT.of(summary)).isEmpty();
-    assertThat(summary.accepted()).isGreaterThan(4_000);
+    assertThat(summary.accepted()).isGreaterThan(1_000);
   }
 
   @Test

@@ -32,7 +32,7 @@ class MutantIT {
 
   private static final int MUTANTS_MIN = 30;
   private static final int SAMPLE = 3;
-  private static final int PARTS = 20;
+  private static final int PARTS = 30;
 
   /** Many times what the rarest defect needs, so that a search never fails by chance. */
   private static final int RUNS_MAX = 20_000;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.simulation.Rotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues that are fair by time, with workers in virtual time. */
@@ -146,9 +148,28 @@ class WorkerTimeTest {
    * jobs, whatever the durations are.
    */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  @Tag("long")
+  @MethodSource("seeds")
+  @Tag("soak")
   void shouldDivideWorkerTimeFairlyBetweenAnyKeys(int seed) {
+    assertFairBetweenRandomKeys(seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seedsOfThisRotation")
+  @Tag("long")
+  void shouldDivideWorkerTimeFairlyBetweenTheKeysOfThisRotation(int seed) {
+    assertFairBetweenRandomKeys(seed);
+  }
+
+  static List<Integer> seeds() {
+    return List.of(1, 2, 3, 4, 5, 6, 7, 8);
+  }
+
+  static List<Integer> seedsOfThisRotation() {
+    return Rotation.part("seeds", seeds(), /* parts= */ 4);
+  }
+
+  private void assertFairBetweenRandomKeys(int seed) {
     Random random = new Random(seed);
     int keys = 2 + random.nextInt(4);
     int workers = 1 + random.nextInt(8);
