@@ -11,6 +11,7 @@ import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -102,6 +103,8 @@ public final class RestoredFolder implements AutoCloseable {
           machine,
           store,
           new ClockOffsetFile(folder.path()));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
     Files.move(stores(), folder.groups(), StandardCopyOption.ATOMIC_MOVE);
     folder.markComplete();
