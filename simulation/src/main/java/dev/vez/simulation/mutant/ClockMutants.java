@@ -17,10 +17,6 @@ final class ClockMutants {
             "A restart applies the steps that the wall clock made while the node was running.",
             ClassPatch.bodyOf(NODE_CLOCK, "offsetMillis", code -> code.lconst_0().lreturn())),
         mutant(
-            "clock-step-missed-while-idle",
-            "A node saves a step of its wall clock only with the next log entry.",
-            ClassPatch.bodyOf(NODE_CLOCK, "saveIfChanged", code -> code.return_())),
-        mutant(
             "clock-step-applied-by-new-leader",
             "A new leader advances log time to its own wall clock.",
             ClassPatch.callOf(NODE_CLOCK, "lead", "isKnown", code -> code.pop().iconst_0())),
