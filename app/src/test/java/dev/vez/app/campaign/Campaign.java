@@ -2,6 +2,7 @@ package dev.vez.app.campaign;
 
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
+import dev.vez.app.harness.Clients;
 import dev.vez.app.harness.ClusterMember;
 import dev.vez.app.harness.Directory;
 import dev.vez.app.harness.Drain;
@@ -10,6 +11,7 @@ import dev.vez.app.harness.Endpoint;
 import dev.vez.app.harness.Event;
 import dev.vez.app.harness.Habits;
 import dev.vez.app.harness.History;
+import dev.vez.app.harness.JobWorkload;
 import dev.vez.app.harness.Payloads;
 import dev.vez.app.harness.ProducerSpec;
 import dev.vez.app.harness.ProducerSpec.Sizes;
@@ -30,9 +32,9 @@ import java.util.SplittableRandom;
  * for a while, drains the queues and checks the history. The nodes and their data are kept between
  * rounds.
  *
- * <p>One queue has consumers of all kinds all the time, as in the crash test of a standalone
- * broker. The other has none until the end of the round, so that the order of its messages can be
- * checked.
+ * <p>The Java client runs the {@link JobWorkload}. With {@code fila.v1}, one queue has consumers of
+ * all kinds all the time, as in the crash test of a standalone broker. The other has none until the
+ * end of the round, so that the order of its messages can be checked.
  */
 final class Campaign implements AutoCloseable {
 
@@ -94,8 +96,44 @@ final class Campaign implements AutoCloseable {
   }
 
   /** Runs one round with this number of faults. All faults are used once before any is repeated. */
-  void run(int faults) {
+  void run(Clients clients, int faults) {
     round++;
+    switch (clients) {
+      case JAVA -> runJava(faults);
+      case FILA -> runFila(faults);
+    }
+  }
+
+  private void runJava(int faults) {
+    Recorder recorder = new Recorder(new History(), new Payloads(0));
+    try (JobWorkload workload =
+        new JobWorkload(
+            recorder.history(), cluster.network().stableAddresses(), "round-" + round)) {
+      Verdict verdict =
+          workload.check(historyFile(), () -> strikeAndDrain(recorder, workload, faults));
+      figures.judged(recorder.history(), verdict);
+    }
+  }
+
+  private void strikeAndDrain(Recorder recorder, JobWorkload workload, int faults) {
+    SplittableRandom choices = random.split();
+    Nemesis nemesis = new Nemesis(cluster, pace, Directory.ofCluster(), recorder, choices.split());
+    workload.start();
+    workload.awaitProgress();
+    for (int i = 0; i < faults; i++) {
+      strikeOnce(nemesis, choices);
+      workload.awaitProgress();
+      workload.hold(true);
+      cluster.awaitAgreement(WHOLE_LIMIT);
+      workload.hold(false);
+    }
+    workload.drain(anyProcess().address());
+    restartAll(recorder);
+    workload.drainAgain(anyProcess().address());
+    cluster.awaitAgreement(WHOLE_LIMIT);
+  }
+
+  private void runFila(int faults) {
     String competing = "competing-" + round;
     String ordered = "ordered-" + round;
     Recorder recorder = new Recorder(new History(), new Payloads(random.nextLong()), CALL_LIMIT);
@@ -143,17 +181,21 @@ final class Campaign implements AutoCloseable {
           pace.messagesPerSecond() / TICKS_PER_SECOND,
           MESSAGES_PER_ROUND_MAX);
       for (int i = 0; i < faults; i++) {
-        Elapse.of(CALM);
-        Fault fault = nextFault(choices);
-        long begun = System.nanoTime();
-        nemesis.strike(fault);
-        figures.struck(fault, Duration.ofNanos(System.nanoTime() - begun));
+        strikeOnce(nemesis, choices);
         awaitProgress(recorder, competing, ordered);
         workload.hold();
         cluster.awaitAgreement(WHOLE_LIMIT);
         workload.goOn();
       }
     }
+  }
+
+  private void strikeOnce(Nemesis nemesis, SplittableRandom choices) {
+    Elapse.of(CALM);
+    Fault fault = nextFault(choices);
+    long begun = System.nanoTime();
+    nemesis.strike(fault);
+    figures.struck(fault, Duration.ofNanos(System.nanoTime() - begun));
   }
 
   private Fault nextFault(SplittableRandom choices) {
@@ -179,18 +221,7 @@ final class Campaign implements AutoCloseable {
   private void drain(Recorder recorder, List<String> queues) {
     Endpoint endpoint = anyProcess().endpoint();
     Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
-    cluster.awaitAgreement(WHOLE_LIMIT);
-    recorder.fault("kill -9 of all nodes after the drain");
-    for (ClusterMember member : cluster.members()) {
-      member.kill();
-    }
-    for (ClusterMember member : cluster.members()) {
-      member.start();
-    }
-    for (ClusterMember member : cluster.members()) {
-      member.awaitServing(START_LIMIT);
-    }
-    cluster.awaitWhole(WHOLE_LIMIT);
+    restartAll(recorder);
     endpoint = anyProcess().endpoint();
     for (String queue : queues) {
       Queues.sendOneOfEach(recorder, endpoint, queue, KEYS);
@@ -198,6 +229,13 @@ final class Campaign implements AutoCloseable {
     Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
     cluster.awaitAgreement(WHOLE_LIMIT);
     recorder.history().add(Event.Drained::new);
+  }
+
+  private void restartAll(Recorder recorder) {
+    cluster.awaitAgreement(WHOLE_LIMIT);
+    recorder.fault("kill -9 of all nodes after the drain");
+    cluster.members().forEach(ClusterMember::kill);
+    begin();
   }
 
   private BrokerProcess anyProcess() {

@@ -4,6 +4,7 @@ import dev.vez.app.harness.Answer;
 import dev.vez.app.harness.Event;
 import dev.vez.app.harness.Findings;
 import dev.vez.app.harness.History;
+import dev.vez.app.harness.JobEvent;
 import dev.vez.app.harness.Verdict;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -39,7 +40,8 @@ final class CampaignFigures {
     for (Event event : history.events()) {
       if (event instanceof Event.EnqueueAnswered answered) {
         enqueued.merge(answered.answer(), 1L, Long::sum);
-      } else if (event instanceof Event.Delivered) {
+      } else if (event instanceof Event.Delivered
+          || event instanceof Event.OfJob(_, JobEvent.Delivered _)) {
         deliveries++;
       }
     }

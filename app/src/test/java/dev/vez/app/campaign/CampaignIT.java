@@ -2,26 +2,31 @@ package dev.vez.app.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.app.harness.Clients;
+import dev.vez.app.harness.Rotation;
 import dev.vez.app.harness.WorkFolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Faults in three nodes and their network never lose accepted messages, bring back settled ones or
  * make live leases overlap, and the cluster recovers.
  *
  * <p>{@code -Dvez.campaign.seed=N} repeats the choices of a run, but not the timing. {@code
- * -Dvez.campaign.minutes=N} sets the duration of the long test per consensus library.
+ * -Dvez.campaign.minutes=N} sets the duration of the long test per consensus library. The library
+ * and the clients of the short test depend on the commit; see {@link Rotation}.
  */
 @Tag("cluster")
 @EnabledOnOs(OS.LINUX)
@@ -38,41 +43,57 @@ class CampaignIT {
   /** Rounds in which the order could not be checked, because leaders changed during the drain. */
   private static final int UNJUDGED_ROUNDS_MAX = 3;
 
-  /** Injects a third of the faults, chosen at random. */
-  @ParameterizedTest
-  @ValueSource(strings = {"jraft", "ratis"})
+  /** Faults in the short test. */
+  private static final int FAULTS = Integer.getInteger("vez.campaign.faults", 3);
+
+  private record Variant(String consensus, Clients clients) {}
+
+  /** Uses {@code fila.v1} in other rotations than {@code CrashIT}. */
+  private static final List<Variant> ROTATION =
+      List.of(
+          new Variant("jraft", Clients.FILA),
+          new Variant("ratis", Clients.JAVA),
+          new Variant("jraft", Clients.JAVA),
+          new Variant("ratis", Clients.FILA),
+          new Variant("jraft", Clients.JAVA),
+          new Variant("jraft", Clients.JAVA));
+
+  /** Injects a few faults, chosen at random. */
+  @Test
   @Tag("long")
-  void shouldKeepItsPromisesWhateverHappens(String consensus) {
+  void shouldKeepItsPromisesWhateverHappens() {
+    Variant variant = Rotation.choose(ROTATION);
     Random random = new Random(SEED);
     List<Fault> all = new ArrayList<>(ALL_FAULTS);
     Collections.shuffle(all, random);
-    List<Fault> faults = all.subList(0, all.size() / 3);
+    List<Fault> faults = all.subList(0, FAULTS);
     campaign(
-        "campaign-" + consensus,
-        consensus,
+        "campaign-" + variant.consensus(),
+        variant.consensus(),
         Pace.QUICK,
         faults,
         campaign -> {
-          campaign.run(faults.size());
+          campaign.run(variant.clients(), faults.size());
           for (int i = 0; i < UNJUDGED_ROUNDS_MAX && !campaign.figures().isAllJudged(); i++) {
-            campaign.run(1);
+            campaign.run(variant.clients(), 1);
           }
         });
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ratis", "jraft"})
+  @CsvSource({"ratis,JAVA", "jraft,JAVA", "ratis,FILA", "jraft,FILA"})
   @Tag("soak")
-  void shouldKeepItsPromisesForLong(String consensus) {
-    long end = System.nanoTime() + LONG.toNanos();
+  void shouldKeepItsPromisesForLong(String consensus, Clients clients) {
+    int thirds = clients == Clients.JAVA ? 2 : 1;
+    long end = System.nanoTime() + LONG.toNanos() / 3 * thirds;
     campaign(
-        "campaign-long-" + consensus,
+        "campaign-long-" + consensus + "-" + clients.name().toLowerCase(Locale.ROOT),
         consensus,
         Pace.FULL,
         ALL_FAULTS,
         campaign -> {
           do {
-            campaign.run(ALL_FAULTS.size() / 2);
+            campaign.run(clients, ALL_FAULTS.size() / 2);
             System.out.println(campaign.figures());
           } while (System.nanoTime() - end < 0
               || !campaign.figures().faults().containsAll(ALL_FAULTS));

@@ -2,13 +2,16 @@ package dev.vez.app.crash;
 
 import dev.vez.app.harness.BrokerProcess;
 import dev.vez.app.harness.BrokerSpec;
+import dev.vez.app.harness.Clients;
 import dev.vez.app.harness.Directory;
 import dev.vez.app.harness.Drain;
 import dev.vez.app.harness.Elapse;
 import dev.vez.app.harness.Endpoint;
 import dev.vez.app.harness.Event;
+import dev.vez.app.harness.FaultyNetwork;
 import dev.vez.app.harness.Habits;
 import dev.vez.app.harness.History;
+import dev.vez.app.harness.JobWorkload;
 import dev.vez.app.harness.Payloads;
 import dev.vez.app.harness.ProducerSpec;
 import dev.vez.app.harness.ProducerSpec.Sizes;
@@ -26,10 +29,11 @@ import java.util.SplittableRandom;
  * Kills a broker under load repeatedly, on the same data, then drains its queues and checks the
  * history of the clients.
  *
- * <p>There are two queues. {@code competing} always has consumers of all kinds, to test leases,
- * retries, returned messages, and late acks through the next process. {@code ordered} has one
- * consumer, in every third round only. Messages that are pending during a restart have then
- * certainly not been leased, so their order can be checked.
+ * <p>The Java client runs the {@link JobWorkload}. For {@code fila.v1}, there are two queues.
+ * {@code competing} always has consumers of all kinds, to test leases, retries, returned messages,
+ * and late acks through the next process. {@code ordered} has one consumer, in every third round
+ * only. Messages that are pending during a restart have then certainly not been leased, so their
+ * order can be checked.
  *
  * <p>The operating system keeps written data when a process is killed. So this does not test fsync,
  * but everything between a response and the recovery.
@@ -49,10 +53,13 @@ final class CrashCampaign {
 
   private static final Duration ROUND_LIMIT = Duration.ofSeconds(3);
 
+  private static final int JAVA_ROUND_MILLIS_MAX = 2_000;
+
   private final Path folder;
   private final BrokerSpec spec;
   private final SplittableRandom random;
   private final CrashFigures figures = new CrashFigures();
+  private int javaRuns;
   private long startNanos = Duration.ofSeconds(1).toNanos();
 
   CrashCampaign(Path folder, long seed) {
@@ -88,7 +95,52 @@ final class CrashCampaign {
    * Runs some rounds, drains the queues, and checks the history. The data is kept for the next
    * call.
    */
-  void run(int rounds) {
+  void run(Clients clients, int rounds) {
+    switch (clients) {
+      case JAVA -> runJava(rounds);
+      case FILA -> runFila(rounds);
+    }
+  }
+
+  private void runJava(int rounds) {
+    javaRuns++;
+    Recorder recorder = new Recorder(new History(), new Payloads(0));
+    try (FaultyNetwork network = new FaultyNetwork(1);
+        JobWorkload workload =
+            new JobWorkload(recorder.history(), network.stableAddresses(), "run-" + javaRuns)) {
+      figures.judged(
+          workload.check(
+              folder.resolve("history.txt"),
+              () -> killAndDrain(recorder, network, workload, rounds)));
+    }
+  }
+
+  private void killAndDrain(
+      Recorder recorder, FaultyNetwork network, JobWorkload workload, int rounds) {
+    for (int round = 1; round <= rounds; round++) {
+      while (random.nextInt(4) == 0) {
+        killWhileStarting(recorder);
+      }
+      try (BrokerProcess broker = start(recorder, network)) {
+        if (round == 1) {
+          workload.start();
+        }
+        workload.awaitProgress();
+        Elapse.of(Duration.ofMillis(random.nextInt(JAVA_ROUND_MILLIS_MAX)));
+        kill(recorder, broker);
+      }
+      network.detach(1); // Another test may take the port.
+    }
+    try (BrokerProcess broker = start(recorder, network)) {
+      workload.drain(broker.address());
+    }
+    network.detach(1);
+    try (BrokerProcess broker = start(recorder, network)) {
+      workload.drainAgain(broker.address());
+    }
+  }
+
+  private void runFila(int rounds) {
     Recorder recorder = new Recorder(new History(), new Payloads(random.nextLong()));
     Queues.note(recorder, COMPETING, VISIBILITY);
     Queues.note(recorder, ORDERED, VISIBILITY);
@@ -126,14 +178,18 @@ final class CrashCampaign {
         ordered.consume(ORDERED, Habits.DILIGENT);
       }
       awaitLoad(recorder.history());
-      if (random.nextInt(5) == 0) {
-        broker.pause(Duration.ofMillis(random.nextInt(50, 400)));
-      }
-      broker.kill();
-      recorder.history().add(at -> new Event.ServerEnded(at, broker.number(), "killed"));
+      kill(recorder, broker);
       directory.withdraw();
-      figures.killed();
     }
+  }
+
+  private void kill(Recorder recorder, BrokerProcess broker) {
+    if (random.nextInt(5) == 0) {
+      broker.pause(Duration.ofMillis(random.nextInt(50, 400)));
+    }
+    broker.kill();
+    recorder.history().add(at -> new Event.ServerEnded(at, broker.number(), "killed"));
+    figures.killed();
   }
 
   /** Waits for a number of messages instead of a time, so that slow machines do not test less. */
@@ -160,6 +216,13 @@ final class CrashCampaign {
     recorder.history().add(at -> new Event.ServerServing(at, broker.number()));
     startNanos = broker.servingAfter().toNanos();
     figures.started(broker.servingAfter());
+    return broker;
+  }
+
+  /** Starts a process behind the address that the Java client knows. */
+  private BrokerProcess start(Recorder recorder, FaultyNetwork network) {
+    BrokerProcess broker = start(recorder);
+    network.attach(1, broker.address().port(), broker.address().port());
     return broker;
   }
 

@@ -49,7 +49,7 @@ public final class Drain {
   }
 
   /** Returns false also if there is no leader to ask. */
-  private static boolean isEmpty(TestClient client, String queue) {
+  static boolean isEmpty(TestClient client, String queue) {
     try {
       return depth(client, queue) == 0;
     } catch (CompletionException failure) {

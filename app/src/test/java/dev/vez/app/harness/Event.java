@@ -93,6 +93,9 @@ public sealed interface Event {
   /** A fault was injected or repaired. */
   record Fault(long at, String what) implements Event {}
 
+  /** An event of the {@link JobWorkload}. */
+  record OfJob(long at, JobEvent event) implements Event {}
+
   /** All queues were drained, and all their messages acked. */
   record Drained(long at) implements Event {}
 }

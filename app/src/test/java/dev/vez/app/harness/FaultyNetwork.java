@@ -1,6 +1,7 @@
 package dev.vez.app.harness;
 
 import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.client.BrokerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The network between the nodes of a cluster on this machine. Each direction between two nodes can
@@ -23,7 +25,7 @@ import java.util.Map;
  * proxies know the sender, and processes need no privileges or namespaces. All of {@code
  * 127.0.0.0/8} must be loopback addresses, as on Linux.
  *
- * <p>The clients of the test connect to the nodes directly.
+ * <p>The clients of the test connect to the nodes directly, or through {@link #stableAddresses}.
  */
 public final class FaultyNetwork implements AutoCloseable {
 
@@ -59,6 +61,13 @@ public final class FaultyNetwork implements AutoCloseable {
   /** Address of a node's client port, as seen by the other nodes. */
   public String clientAddress(int node) {
     return name(node) + ":" + clientPorts.get(node);
+  }
+
+  /** Addresses of all nodes for clients. They stay the same after restarts, and are never cut. */
+  public List<BrokerAddress> stableAddresses() {
+    return IntStream.rangeClosed(1, nodes)
+        .mapToObj(node -> new BrokerAddress(address(node, node), clientPorts.getOrDefault(node, 0)))
+        .toList();
   }
 
   /** Address of a node's consensus port, as seen by the other nodes. */

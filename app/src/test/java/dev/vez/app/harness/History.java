@@ -55,6 +55,11 @@ public final class History {
     events.add(event.apply(clock.getAsLong()));
   }
 
+  /** Adds an event of the {@link JobWorkload} with the current time. */
+  void add(JobEvent event) {
+    add(at -> new Event.OfJob(at, event));
+  }
+
   /** Whether clients may start further calls. */
   public synchronized boolean hasRoom() {
     return events.size() < limit - limit / 10;

@@ -142,6 +142,7 @@ public final class Timeline {
       case Event.Drained ignored -> drained = true;
       case Event.Replicated ignored -> replicated = true;
       case Event.Fault ignored -> {}
+      case Event.OfJob ignored -> {}
       case Event.ServerServing ignored -> {}
       case Event.ServerEnded ignored -> {}
       case Event.StreamEnded ignored -> {}

@@ -33,6 +33,11 @@ public final class Verdict {
     return new Verdict(history, CHECKERS.stream().map(checker -> checker.check(timeline)).toList());
   }
 
+  /** Checks a run of the {@link JobWorkload}. */
+  static Verdict onJobs(History history) {
+    return new Verdict(history, JobChecker.check(history.events()));
+  }
+
   /** Result of each checker. */
   public List<Findings> findings() {
     return findings;

@@ -3,7 +3,9 @@
  * runs and kills a broker. {@link dev.vez.app.harness.Workload} generates load and records all
  * calls and deliveries in a {@link dev.vez.app.harness.History}. Afterwards, {@link
  * dev.vez.app.harness.Checker}s check the history. The harness does not look inside the broker: it
- * checks only guarantees that clients can observe.
+ * checks only guarantees that clients can observe. {@link dev.vez.app.harness.JobWorkload} and
+ * {@link dev.vez.app.harness.JobChecker} do the same with the Java client instead of {@code
+ * fila.v1}.
  */
 @NullMarked
 package dev.vez.app.harness;

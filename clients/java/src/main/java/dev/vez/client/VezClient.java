@@ -17,6 +17,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
 import io.grpc.stub.MetadataUtils;
@@ -239,10 +240,10 @@ public final class VezClient implements Publisher, AutoCloseable {
             "The API key is sent in clear text to " + addresses + ". Use https:// to protect it");
       }
     }
-    return new VezClient(cells, name -> channel(cells, name, options), options);
+    return new VezClient(cells, name -> channel(cells, name, options).build(), options);
   }
 
-  private static ManagedChannel channel(Cells cells, String name, ClientOptions options) {
+  static ManagedChannelBuilder<?> channel(Cells cells, String name, ClientOptions options) {
     List<BrokerAddress> addresses = cells.nodes(name);
     ChannelCredentials credentials =
         cells.hasTls() && !addresses.get(0).secure()
@@ -257,8 +258,7 @@ public final class VezClient implements Publisher, AutoCloseable {
         .maxInboundMessageSize(options.maxMessageBytes())
         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .keepAliveWithoutCalls(true)
-        .build();
+        .keepAliveWithoutCalls(true);
   }
 
   private static ChannelCredentials credentials(BrokerAddress address, ClientOptions options) {
@@ -346,7 +346,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   public VezClient forCell(String name) {
     return new VezClient(
         Cells.of(cells.nodes(name)),
-        unnamed -> channel(cells, name, options),
+        unnamed -> channel(cells, name, options).build(),
         options.withApiKey(cells.apiKey(name, options.apiKey())));
   }
 
