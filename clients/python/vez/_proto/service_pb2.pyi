@@ -313,12 +313,14 @@ class NewMessage(_message.Message):
     def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., name: _Optional[str] = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ..., lane: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., batch_timeout_ms: _Optional[int] = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., keep_ms: _Optional[int] = ...) -> None: ...
 
 class Pause(_message.Message):
-    __slots__ = ["duration_ms", "limit"]
+    __slots__ = ["duration_ms", "limit", "minimum"]
     DURATION_MS_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MINIMUM_FIELD_NUMBER: _ClassVar[int]
     duration_ms: int
     limit: str
-    def __init__(self, duration_ms: _Optional[int] = ..., limit: _Optional[str] = ...) -> None: ...
+    minimum: bool
+    def __init__(self, duration_ms: _Optional[int] = ..., limit: _Optional[str] = ..., minimum: bool = ...) -> None: ...
 
 class Permanent(_message.Message):
     __slots__ = []
@@ -385,10 +387,12 @@ class Repeat(_message.Message):
     def __init__(self, every_ms: _Optional[int] = ..., cron: _Optional[str] = ..., zone: _Optional[str] = ...) -> None: ...
 
 class RetryAfter(_message.Message):
-    __slots__ = ["delay_ms"]
+    __slots__ = ["delay_ms", "minimum"]
     DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    MINIMUM_FIELD_NUMBER: _ClassVar[int]
     delay_ms: int
-    def __init__(self, delay_ms: _Optional[int] = ...) -> None: ...
+    minimum: bool
+    def __init__(self, delay_ms: _Optional[int] = ..., minimum: bool = ...) -> None: ...
 
 class RetryKey(_message.Message):
     __slots__ = ["key", "positions", "window_ms"]

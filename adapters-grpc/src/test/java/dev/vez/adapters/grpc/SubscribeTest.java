@@ -275,6 +275,8 @@ class SubscribeTest {
             .setSettle(
                 SettleRequest.newBuilder()
                     .addNacks(nack.setRetryAfter(RetryAfter.getDefaultInstance()).build())
+                    .addNacks(nack.setRetryAfter(RetryAfter.newBuilder().setMinimum(true)).build())
+                    .addNacks(nack.setPause(Pause.newBuilder().setMinimum(true)).build())
                     .addNacks(nack.setSnooze(Snooze.newBuilder().setDelayMs(-1)).build())
                     .addNacks(nack.setPermanent(Permanent.getDefaultInstance()).build())
                     .addNacks(nack.setPause(Pause.newBuilder().setDurationMs(7).setLimit("llm")))));
@@ -283,6 +285,8 @@ class SubscribeTest {
         .map(each -> ((Settlement.Nack) each).verdict())
         .containsExactly(
             new Verdict.RetryAfter(0),
+            new Verdict.RetryAfter(0, true),
+            new Verdict.Pause(0, "", true),
             new Verdict.Snooze(Long.MAX_VALUE),
             new Verdict.Permanent(),
             new Verdict.Pause(7, "llm"));

@@ -537,11 +537,12 @@ public final class CommandCodec {
   private static void write(NackVerdict verdict, FieldWriter out) {
     switch (verdict) {
       case NackVerdict.Backoff() -> out.number(1, 1);
-      case NackVerdict.Retry(var delayMillis) -> out.number(1, 2).number(2, delayMillis);
+      case NackVerdict.Retry(var delayMillis, var isMinimum) ->
+          out.number(1, 2).number(2, delayMillis).flag(6, isMinimum);
       case NackVerdict.DeadLetter() -> out.number(1, 3);
-      case NackVerdict.Pause(var delayMillis, var throttleKey, var isFromWorker) -> {
+      case NackVerdict.Pause(var delayMillis, var throttleKey, var isFromWorker, var isMinimum) -> {
         out.number(1, 4).number(2, delayMillis).optional(3, throttleKey);
-        out.flag(4, isFromWorker);
+        out.flag(4, isFromWorker).flag(6, isMinimum);
       }
       case NackVerdict.Snooze(var delayMillis) -> out.number(1, 5).number(2, delayMillis);
     }
@@ -550,9 +551,9 @@ public final class CommandCodec {
   private static NackVerdict readVerdict(FieldReader in) {
     return switch (in.integer(1)) {
       case 1 -> new NackVerdict.Backoff();
-      case 2 -> new NackVerdict.Retry(in.number(2));
+      case 2 -> new NackVerdict.Retry(in.number(2), in.flag(6));
       case 3 -> new NackVerdict.DeadLetter();
-      case 4 -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4));
+      case 4 -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4), in.flag(6));
       case 5 -> new NackVerdict.Snooze(in.number(2));
       default -> throw unknown();
     };

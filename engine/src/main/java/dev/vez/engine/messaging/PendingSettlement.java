@@ -286,7 +286,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     @Override
     public int bytes() {
       int limitBytes =
-          command.verdict() instanceof NackVerdict.Pause(_, var limit, _) && limit != null
+          command.verdict() instanceof NackVerdict.Pause(_, var limit, _, _) && limit != null
               ? limit.length()
               : 0;
       return COMMAND_BYTES

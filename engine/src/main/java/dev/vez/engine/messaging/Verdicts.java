@@ -25,10 +25,10 @@ final class Verdicts {
   /** Returns why a verdict is invalid for any message, or null. */
   static @Nullable InvalidArgument check(Verdict verdict, RequestLimits limits) {
     return switch (verdict) {
-      case Verdict.RetryAfter(var millis) -> duration("retry_after.delay_ms", millis);
+      case Verdict.RetryAfter(var millis, _) -> duration("retry_after.delay_ms", millis);
       case Verdict.Snooze(var millis) -> duration("snooze.delay_ms", millis);
       case Verdict.Permanent() -> null;
-      case Verdict.Pause(var millis, var limit) ->
+      case Verdict.Pause(var millis, var limit, _) ->
           Utf8.sizeOf(limit) > limits.keyBytesMax()
               ? unknownLimit(Utf8.cut(limit, limits.keyBytesMax()) + "...")
               : duration("pause.duration_ms", millis);
@@ -58,12 +58,14 @@ final class Verdicts {
   /** Converts the valid verdict of a worker for the log. */
   static NackVerdict ofWorker(Verdict verdict, QueueDescriptor queue) {
     return switch (verdict) {
-      case Verdict.RetryAfter(var millis) -> new NackVerdict.Retry(millis);
+      case Verdict.RetryAfter(var millis, var isMinimum) ->
+          new NackVerdict.Retry(millis, isMinimum);
       case Verdict.Snooze(var millis) -> new NackVerdict.Snooze(Math.max(WAIT_MILLIS_MIN, millis));
       case Verdict.Permanent() -> new NackVerdict.DeadLetter();
-      case Verdict.Pause(var millis, var limit) when limit.isEmpty() ->
-          new NackVerdict.Pause(Math.max(WAIT_MILLIS_MIN, millis), null, /* isFromWorker= */ true);
-      case Verdict.Pause(var millis, var limit) ->
+      case Verdict.Pause(var millis, var limit, var isMinimum) when limit.isEmpty() ->
+          new NackVerdict.Pause(
+              Math.max(WAIT_MILLIS_MIN, millis), null, /* isFromWorker= */ true, isMinimum);
+      case Verdict.Pause(var millis, var limit, _) ->
           restricted(
               new NackVerdict.Pause(
                   Math.clamp(millis, WAIT_MILLIS_MIN, LIMIT_PAUSE_MILLIS_MAX),
@@ -75,7 +77,7 @@ final class Verdicts {
 
   /** Shortens the pause of a shared limit if an admin of only some queues has set up the queue. */
   static NackVerdict restricted(NackVerdict verdict, QueueDescriptor queue) {
-    return verdict instanceof NackVerdict.Pause(var millis, var limit, var isFromWorker)
+    return verdict instanceof NackVerdict.Pause(var millis, var limit, var isFromWorker, _)
             && limit != null
             && queue.isRestricted()
         ? new NackVerdict.Pause(

@@ -134,6 +134,8 @@ public final class SampleCommands {
         nack(new NackVerdict.Pause(28, "llm"), FailedAttempt.Kind.DISCONNECTED, WorkReport.NONE),
         nack(new NackVerdict.Snooze(33), FailedAttempt.Kind.NACKED, REPORT),
         nack(new NackVerdict.Pause(0, null, true), FailedAttempt.Kind.NACKED, REPORT),
+        nack(new NackVerdict.Retry(27, true), FailedAttempt.Kind.NACKED, REPORT),
+        nack(new NackVerdict.Pause(0, null, true, true), FailedAttempt.Kind.NACKED, REPORT),
         nack(new NackVerdict.Backoff(), FailedAttempt.Kind.NACKED, WorkReport.NONE),
         nack(new NackVerdict.DeadLetter(), FailedAttempt.Kind.NACKED, WorkReport.NONE),
         new ExtendLease(QUEUE, MESSAGE, LEASE, 29, true),

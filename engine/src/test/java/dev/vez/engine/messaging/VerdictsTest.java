@@ -39,6 +39,8 @@ class VerdictsTest {
   static Stream<Arguments> waits() {
     return Stream.of(
         Arguments.of(QUEUE, new Verdict.RetryAfter(5_000), 5_000, 1),
+        Arguments.of(QUEUE, new Verdict.RetryAfter(5_000, true), 5_000, 1),
+        Arguments.of(QUEUE, new Verdict.Pause(5_000, "", true), 5_000, 1),
         Arguments.of(QUEUE, new Verdict.Snooze(5_000), 5_000, 0),
         Arguments.of(QUEUE, new Verdict.Snooze(0), 1_000, 0),
         Arguments.of(QUEUE, new Verdict.Pause(0, ""), 1_000, 1),
@@ -62,6 +64,34 @@ class VerdictsTest {
     assertThat(sink.deliveries()).hasSize(2);
     assertThat(sink.deliveries().getLast().message().attempts()).isEqualTo(attempts);
     assertThat(seenByScript).isEmpty();
+  }
+
+  static Stream<Arguments> minimums() {
+    return Stream.of(
+        Arguments.of(new Verdict.RetryAfter(0, true), 3_000, 4_000),
+        Arguments.of(new Verdict.Pause(0, "", true), 3_000, 4_000),
+        Arguments.of(new Verdict.RetryAfter(60_000, true), 60_000, 60_000),
+        Arguments.of(new Verdict.Pause(60_000, "", true), 60_000, 60_000),
+        Arguments.of(new Verdict.Pause(0, "llm", true), 1_000, 1_000),
+        Arguments.of(new Verdict.RetryAfter(500), 500, 500),
+        Arguments.of(new Verdict.Pause(0, ""), 1_000, 1_000));
+  }
+
+  /** The backoff after the fourth attempt is 3 to 4 seconds. */
+  @ParameterizedTest
+  @MethodSource("minimums")
+  void shouldWaitForTheLongerOfAMinimumAndTheBackoff(Verdict verdict, long least, long most) {
+    var _ = start(QUEUE);
+    for (int i = 0; i < 3; i++) {
+      var _ = settle(nack(sink.deliveries().getLast(), new Verdict.RetryAfter(0)));
+    }
+
+    assertThat(settle(nack(sink.deliveries().getLast(), verdict))).containsExactly(SETTLED);
+
+    node.scheduler.advanceMillis(least - 100);
+    assertThat(sink.deliveries()).hasSize(4);
+    node.scheduler.advanceMillis(most - least + 200);
+    assertThat(sink.deliveries()).hasSize(5);
   }
 
   @Test

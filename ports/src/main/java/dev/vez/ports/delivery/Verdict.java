@@ -6,8 +6,18 @@ package dev.vez.ports.delivery;
  */
 public sealed interface Verdict {
 
-  /** Retries the message after a delay. The attempt counts. */
-  record RetryAfter(long delayMillis) implements Verdict {}
+  /**
+   * Retries the message after a delay. The attempt counts.
+   *
+   * @param isMinimum whether the queue's backoff applies if it is longer
+   */
+  record RetryAfter(long delayMillis, boolean isMinimum) implements Verdict {
+
+    /** Creates a retry after exactly this delay. */
+    public RetryAfter(long delayMillis) {
+      this(delayMillis, false);
+    }
+  }
 
   /** Delivers the message again after a delay of at least a second. The attempt does not count. */
   record Snooze(long delayMillis) implements Verdict {}
@@ -20,6 +30,13 @@ public sealed interface Verdict {
    *
    * @param limit the shared limit of the message that pauses; the attempt does not count. If it is
    *     empty, the tenant pauses and the attempt counts
+   * @param isMinimum whether the queue's backoff applies if it is longer; ignored with a limit
    */
-  record Pause(long durationMillis, String limit) implements Verdict {}
+  record Pause(long durationMillis, String limit, boolean isMinimum) implements Verdict {
+
+    /** Creates a pause of exactly this duration. */
+    public Pause(long durationMillis, String limit) {
+      this(durationMillis, limit, false);
+    }
+  }
 }

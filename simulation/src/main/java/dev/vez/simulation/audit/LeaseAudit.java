@@ -347,10 +347,10 @@ final class LeaseAudit {
 
   private static boolean isValid(MessageStory message, Verdict verdict) {
     return switch (verdict) {
-      case Verdict.RetryAfter(var millis) -> millis <= VERDICT_MILLIS_MAX;
+      case Verdict.RetryAfter(var millis, _) -> millis <= VERDICT_MILLIS_MAX;
       case Verdict.Snooze(var millis) -> millis <= VERDICT_MILLIS_MAX;
       case Verdict.Permanent() -> true;
-      case Verdict.Pause(var millis, var limit) ->
+      case Verdict.Pause(var millis, var limit, _) ->
           millis <= VERDICT_MILLIS_MAX
               && (limit.isEmpty()
                   || message.call.amounts().stream()
@@ -361,13 +361,13 @@ final class LeaseAudit {
   /** Records what the verdict of a worker demands, whatever a script would decide. */
   private static void decide(Verdict verdict, LeaseStory lease, long calledAtMicros) {
     switch (verdict) {
-      case Verdict.RetryAfter(var delay) -> lease.retryMicros = calledAtMicros + millis(delay);
+      case Verdict.RetryAfter(var delay, _) -> lease.retryMicros = calledAtMicros + millis(delay);
       case Verdict.Snooze(var delay) -> {
         lease.isExcused = true;
         lease.retryMicros = calledAtMicros + millis(Math.max(1_000, delay));
       }
       case Verdict.Permanent() -> lease.isDeadLetter = true;
-      case Verdict.Pause(var duration, var limit) when limit.isEmpty() ->
+      case Verdict.Pause(var duration, var limit, _) when limit.isEmpty() ->
           lease.retryMicros = calledAtMicros + millis(Math.max(1_000, duration));
       case Verdict.Pause _ -> lease.isExcused = true; // PauseAudit checks the pause.
     }

@@ -182,7 +182,7 @@ final class VerdictMutants {
   }
 
   private static NackVerdict pauseAsScript(NackVerdict verdict) {
-    return verdict instanceof NackVerdict.Pause(var millis, var limit, _)
+    return verdict instanceof NackVerdict.Pause(var millis, var limit, _, _)
         ? new NackVerdict.Pause(millis, limit)
         : verdict;
   }

@@ -115,7 +115,7 @@ final class MessageLedger {
 
     /** Whether a worker's nack has no effect, because it pauses a limit of other messages. */
     boolean rejects(NackMessage nack) {
-      return nack.verdict() instanceof NackVerdict.Pause(_, var limit, var isFromWorker)
+      return nack.verdict() instanceof NackVerdict.Pause(_, var limit, var isFromWorker, _)
           && isFromWorker
           && limit != null
           && !message.throttleKeys().contains(limit);
@@ -591,7 +591,8 @@ final class MessageLedger {
   private void judgePauses() {
     for (Executed each : commands) {
       if (each.command() instanceof NackMessage nack
-          && nack.verdict() instanceof NackVerdict.Pause(long millis, var limit, var isFromWorker)
+          && nack.verdict()
+              instanceof NackVerdict.Pause(long millis, var limit, var isFromWorker, _)
           && limit != null
           && (restricted.contains(nack.queue())
               ? millis > RESTRICTED_PAUSE_MILLIS_MAX
@@ -649,7 +650,7 @@ final class MessageLedger {
    */
   private static boolean isExcused(Standing standing, NackVerdict verdict) {
     return verdict instanceof NackVerdict.Snooze
-        || (verdict instanceof NackVerdict.Pause(_, var throttleKey, _)
+        || (verdict instanceof NackVerdict.Pause(_, var throttleKey, _, _)
             && throttleKey != null
             && standing.message().throttleKeys().contains(throttleKey));
   }
@@ -919,11 +920,11 @@ final class MessageLedger {
           misstep(Invariant.DEAD_LETTERS_MOVE, before, now);
         }
       }
-      case NackVerdict.Retry(long delayMillis) -> judgeRetry(before, now, delayMillis);
+      case NackVerdict.Retry(long delayMillis, _) -> judgeRetry(before, now, delayMillis);
       case NackVerdict.Backoff() ->
           judgeRetry(before, now, FailurePlan.NO_SCRIPT.delayMillisMin(now.attempts()));
       case NackVerdict.Snooze _ -> misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
-      case NackVerdict.Pause(long delayMillis, var limit, boolean isFromWorker) -> {
+      case NackVerdict.Pause(long delayMillis, var limit, boolean isFromWorker, _) -> {
         if (isFromWorker && limit != null && !stops.mayBeStopped(before)) {
           misstep(Invariant.ATTEMPTS_ONLY_GROW, before, now);
         } else if (isFromWorker && hasTooManyAttempts(now) && hasDeadLetterQueue(before.queue())) {

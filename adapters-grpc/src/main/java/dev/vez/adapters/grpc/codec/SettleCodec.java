@@ -140,12 +140,16 @@ public final class SettleCodec {
     return switch (nack.getVerdictCase()) {
       case VERDICT_NOT_SET -> null;
       case RETRY_AFTER ->
-          new Verdict.RetryAfter(WireTypes.count(nack.getRetryAfter().getDelayMs()));
+          new Verdict.RetryAfter(
+              WireTypes.count(nack.getRetryAfter().getDelayMs()),
+              nack.getRetryAfter().getMinimum());
       case SNOOZE -> new Verdict.Snooze(WireTypes.count(nack.getSnooze().getDelayMs()));
       case PERMANENT -> new Verdict.Permanent();
       case PAUSE ->
           new Verdict.Pause(
-              WireTypes.count(nack.getPause().getDurationMs()), nack.getPause().getLimit());
+              WireTypes.count(nack.getPause().getDurationMs()),
+              nack.getPause().getLimit(),
+              nack.getPause().getMinimum());
     };
   }
 

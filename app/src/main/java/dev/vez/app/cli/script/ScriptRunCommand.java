@@ -194,14 +194,14 @@ final class ScriptRunCommand extends ScriptSubcommand {
   private static Map<String, Object> members(NackVerdict verdict) {
     Map<String, Object> members = new LinkedHashMap<>();
     switch (verdict) {
-      case NackVerdict.Retry(long delayMillis) -> {
+      case NackVerdict.Retry(long delayMillis, _) -> {
         members.put("action", "retry");
         members.put("delay_ms", delayMillis);
       }
       case NackVerdict.Backoff() -> members.put("action", "retry");
       case NackVerdict.DeadLetter() -> members.put("action", "dlq");
       case NackVerdict.Snooze _ -> throw new IllegalStateException("Scripts cannot snooze");
-      case NackVerdict.Pause(var delayMillis, var throttleKey, _) -> {
+      case NackVerdict.Pause(var delayMillis, var throttleKey, _, _) -> {
         members.put("action", "pause");
         members.put("delay_ms", delayMillis);
         if (throttleKey != null) {

@@ -235,18 +235,18 @@ public final class FailedDeliveries {
    */
   private void retry(Lease lease, MessageMetadata message, NackVerdict verdict) {
     MessageQueue queue = lease.flow.queue;
+    long backoffMillis =
+        RetryBackoff.delayMillis(message, queue.settings().number(Setting.MAX_RETRY_DELAY));
     long delayMillis =
         switch (verdict) {
-          case NackVerdict.Retry(var chosen) -> chosen;
+          case NackVerdict.Retry(var chosen, var isMinimum) ->
+              isMinimum ? Math.max(chosen, backoffMillis) : chosen;
           case NackVerdict.Snooze(var chosen) -> chosen;
-          case NackVerdict.Pause _ -> 0;
-          case NackVerdict.Backoff _, NackVerdict.DeadLetter _ ->
-              RetryBackoff.delayMillis(message, queue.settings().number(Setting.MAX_RETRY_DELAY));
+          case NackVerdict.Pause pause -> pause.isMinimum() ? backoffMillis : 0;
+          case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> backoffMillis;
         };
     long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
-    if (verdict instanceof NackVerdict.Pause) {
-      waiting.putBack(lease, message);
-    } else if (queue.keepsOrder()) {
+    if (verdict instanceof NackVerdict.Pause || queue.keepsOrder()) {
       holdBack(lease, dueMicros);
       waiting.putBack(lease, message);
     } else if (delayMillis > 0) {

@@ -121,7 +121,7 @@ public final class Settlements {
     if (!lease.matches(command.lease())) {
       return new CommandOutcome.LeaseLost(lease.id);
     }
-    if (command.verdict() instanceof NackVerdict.Pause(_, var throttleKey, var isFromWorker)
+    if (command.verdict() instanceof NackVerdict.Pause(_, var throttleKey, var isFromWorker, _)
         && isFromWorker
         && throttleKey != null
         && !lease.message.throttleKeys().contains(throttleKey)) {
