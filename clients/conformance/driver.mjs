@@ -40,9 +40,9 @@ const FAILURES = {
 };
 
 const VERDICTS = {
-  retry_after: (ms) => new RetryAfter(ms),
-  snooze: (ms) => new Snooze(ms),
-  pause: (ms, limit) => new Pause(ms, limit),
+  retry_after: (duration) => new RetryAfter(duration),
+  snooze: (duration) => new Snooze(duration),
+  pause: (duration, limit) => new Pause(duration, limit),
   permanent: () => new Permanent('bad request'),
 };
 
@@ -97,7 +97,7 @@ const handle = async (job) => {
     }
   }
   if (headers.verdict) {
-    throw VERDICTS[headers.verdict](Number(headers.verdict_ms), headers.limit);
+    throw VERDICTS[headers.verdict](headers.retry_after ?? { milliseconds: Number(headers.verdict_ms) }, headers.limit);
   }
   if (headers.fails_with) {
     throw FAILURES[headers.fails_with]();

@@ -85,7 +85,7 @@ def handle(job):
         if job.headers["awaits_stop"] != "return":
             job.check_stop()
     if "verdict" in job.headers:
-        duration = int(job.headers.get("verdict_ms", 0)) / 1000
+        duration = job.headers.get("retry_after", int(job.headers.get("verdict_ms", 0)) / 1000)
         raise VERDICTS[job.headers["verdict"]](duration, job.headers.get("limit", ""))
     if "fails_with" in job.headers:
         raise FAILURES[job.headers["fails_with"]]()

@@ -28,7 +28,7 @@ type Options struct {
 	// APIKey is VEZ_API_KEY by default. If cells have different keys, it is a list: a=KEY;b=KEY.
 	APIKey string
 
-	// TLS contains for example a client certificate. By default, the client trusts the authorities in the file
+	// TLS contains for example a client certificate. Without RootCAs, the client trusts the authorities in the file
 	// VEZ_TLS_CA_CERT, or those of the system.
 	TLS *tls.Config
 
@@ -112,10 +112,13 @@ func first(values ...string) string {
 	return ""
 }
 
-// trust returns a configuration that trusts the authorities in a file, or those of the system if the name is empty.
-func trust(file string) (*tls.Config, error) {
-	if file == "" {
-		return &tls.Config{}, nil
+// trust returns a configuration that trusts the authorities in a file, unless the name is empty or config has its own.
+func trust(config *tls.Config, file string) (*tls.Config, error) {
+	if config == nil {
+		config = &tls.Config{}
+	}
+	if file == "" || config.RootCAs != nil {
+		return config, nil
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -125,7 +128,9 @@ func trust(file string) (*tls.Config, error) {
 	if !authorities.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("expected certificates in PEM format in %s", file)
 	}
-	return &tls.Config{RootCAs: authorities}, nil
+	config = config.Clone()
+	config.RootCAs = authorities
+	return config, nil
 }
 
 // Publish publishes a message and waits until it is durable. A payload of type []byte or string is sent unchanged, and nil is

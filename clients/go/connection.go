@@ -129,10 +129,8 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	}
 	switch {
 	case isSecure:
-		if config == nil {
-			if config, err = trust(os.Getenv("VEZ_TLS_CA_CERT")); err != nil {
-				return nil, err
-			}
+		if config, err = trust(config, os.Getenv("VEZ_TLS_CA_CERT")); err != nil {
+			return nil, err
 		}
 		options = append(options, grpc.WithTransportCredentials(credentials.NewTLS(config)))
 	case config != nil:

@@ -196,8 +196,6 @@ func (c *consumer) finish(task *task, result report, stack string) {
 			result.failure, result.verdict = err.Error(), nil
 		} else if verdict.Duration > verdictTimeMax {
 			c.warn("the verdict for message %s is shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
-		} else if 0 < verdict.Duration && verdict.Duration < time.Millisecond {
-			c.warn("the verdict for message %s lasts only %s. Did you forget a unit such as time.Second?", task.id, verdict.Duration)
 		}
 	}
 	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {

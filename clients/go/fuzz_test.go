@@ -48,7 +48,7 @@ func FuzzMessages(f *testing.F) {
 		headers, due, life := map[string]string{header: value}, time.Duration(delay), time.Duration(ttl)
 		// The test neither waits for long delays, nor races with short lives.
 		if year := 365 * 24 * time.Hour; due > 0 && due < 11*year {
-			due %= time.Millisecond
+			due = time.Millisecond + due%time.Millisecond
 		}
 		if life > 0 && life < time.Hour {
 			life += time.Hour

@@ -88,16 +88,23 @@ func Name(name string) Option {
 }
 
 // Delay postpones the delivery by up to ten years. A negative delay counts as 0. By default, the queue decides.
+//
+// A positive delay below a millisecond, such as the bare number 5, is taken for a forgotten unit and is an error. So pass
+// a computed delay through Truncate(time.Millisecond), or use At.
 func Delay(delay time.Duration) Option {
 	return Option{func(m *proto.NewMessage) error {
 		m.DelayMs = pointer(millis(max(delay, 0)))
-		return checkDuration("Delay", max(delay, 0))
+		return firstError(checkDuration("Delay", max(delay, 0)), checkUnit("Delay", max(delay, 0)))
 	}}
 }
 
 // At postpones the delivery until a time on this machine's clock. A time in the past means now.
 func At(due time.Time) Option {
-	return Option{func(m *proto.NewMessage) error { return Delay(time.Until(due)).apply(m) }}
+	return Option{func(m *proto.NewMessage) error {
+		delay := max(time.Until(due), 0)
+		m.DelayMs = pointer(millis(delay))
+		return checkDuration("At", delay)
+	}}
 }
 
 // TTL removes the message if it has not been delivered this long after its delay has ended: 1ms to ten years, or 0 for

@@ -3,6 +3,7 @@ package vez
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -93,4 +94,12 @@ func TestErrorNamesTheCellThatHasNotAcceptedAMessage(t *testing.T) {
 	if _, err := client.Publish(context.Background(), "q", "x"); !strings.HasPrefix(fmt.Sprint(err), "Cell b: ") {
 		t.Errorf("Got %v", err)
 	}
+}
+
+func TestTheCAVariableAppliesUnlessTLSHasItsOwnAuthorities(t *testing.T) {
+	t.Setenv("VEZ_TLS_CA_CERT", "missing.pem")
+	if _, err := NewClient(Options{Address: "https://host", TLS: &tls.Config{ServerName: "broker"}}); err == nil {
+		t.Error("the variable was ignored")
+	}
+	cellsOf(t, Options{Address: "https://host", TLS: &tls.Config{RootCAs: x509.NewCertPool()}})
 }

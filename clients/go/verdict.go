@@ -3,13 +3,17 @@ package vez
 import (
 	"fmt"
 	"net/http"
-	"strconv"
+	"regexp"
+	"strings"
 	"time"
 
 	"example.com/vez/internal/proto"
 )
 
 const verdictTimeMax = 7 * 24 * time.Hour
+
+// A longer number is a Unix timestamp.
+var headerSeconds = regexp.MustCompile(`^\d{1,8}(\.\d+)?$`)
 
 // VerdictKind says what becomes of a message when its handler ends.
 type VerdictKind string
@@ -27,12 +31,16 @@ const (
 // Verdict is an error that says what a failure means. Create one with RetryAfter, Snooze, Permanent or Pause, and return it
 // from a handler, wrapped or not. The queue's on_failure script does not run then.
 //
-// A negative duration counts as 0. One of more than 7 days is logged, and counts as 7 days.
+// A negative duration counts as 0. One of more than 7 days is logged, and counts as 7 days. A positive one below a
+// millisecond, such as the bare number 60, is taken for a forgotten unit, and makes the failure an ordinary one.
 type Verdict struct {
 	Kind VerdictKind
 
 	// Duration of the delay or pause.
 	Duration time.Duration
+
+	// IsMinimum is whether the queue's backoff applies if it is longer, as for a Duration from a header.
+	IsMinimum bool
 
 	// Limit is the shared limit to pause; empty for the tenant.
 	Limit string
@@ -43,24 +51,24 @@ type Verdict struct {
 
 // RetryAfter retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
 func RetryAfter(delay time.Duration) error {
-	return &Verdict{Kind: KindRetryAfter, Duration: delay}
+	return timed(Verdict{Kind: KindRetryAfter, Duration: delay})
 }
 
-// RetryAfterHeader is RetryAfter for the value of the HTTP header Retry-After: seconds or a date. If the value is empty or
-// invalid, it returns an ordinary error, so that the job is retried with a backoff.
+// RetryAfterHeader is RetryAfter for the value of the HTTP header Retry-After: seconds or a date. The delay is a minimum: the
+// queue's backoff applies if it is longer. If the value is empty or invalid, it returns an ordinary error, so that the job is
+// retried with the backoff.
 func RetryAfterHeader(header string) error {
-	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
-		return RetryAfter(time.Duration(seconds) * time.Second)
-	}
-	if date, err := http.ParseTime(header); err == nil {
-		return RetryAfter(time.Until(date).Truncate(time.Millisecond))
-	}
-	return fmt.Errorf("Retry-After: expected seconds or a date, but got %.40q", header)
+	return fromHeader(Verdict{Kind: KindRetryAfter, IsMinimum: true}, header)
 }
 
 // Snooze delivers the message again after a delay of at least a second. The attempt does not count.
 func Snooze(delay time.Duration) error {
-	return &Verdict{Kind: KindSnooze, Duration: delay}
+	return timed(Verdict{Kind: KindSnooze, Duration: delay})
+}
+
+// SnoozeHeader is Snooze for the value of the HTTP header Retry-After. See RetryAfterHeader.
+func SnoozeHeader(header string) error {
+	return fromHeader(Verdict{Kind: KindSnooze}, header)
 }
 
 // Permanent makes the message a dead letter at once, with the text of the error.
@@ -71,7 +79,30 @@ func Permanent(err error) error {
 // Pause returns the message to its position, and pauses one of its shared limits for a second to ten minutes. The attempt
 // does not count. If limit is empty, it pauses the message's lane or else its tenant, and the attempt counts.
 func Pause(duration time.Duration, limit string) error {
-	return &Verdict{Kind: KindPause, Duration: duration, Limit: limit}
+	return timed(Verdict{Kind: KindPause, Duration: duration, Limit: limit})
+}
+
+// PauseHeader is Pause for the value of the HTTP header Retry-After. See RetryAfterHeader.
+func PauseHeader(header, limit string) error {
+	return fromHeader(Verdict{Kind: KindPause, Limit: limit, IsMinimum: true}, header)
+}
+
+// timed returns the verdict, or an ordinary error if it is invalid.
+func timed(verdict Verdict) error {
+	return firstError(verdict.check(), &verdict)
+}
+
+func fromHeader(verdict Verdict, header string) error {
+	header = strings.TrimSpace(header)
+	if headerSeconds.MatchString(header) {
+		verdict.Duration, _ = time.ParseDuration(header + "s")
+	} else if date, err := http.ParseTime(header); err == nil {
+		verdict.Duration = time.Until(date)
+	} else {
+		return fmt.Errorf("the Retry-After header must be a number of seconds or an HTTP date, not %.40q", header)
+	}
+	verdict.Duration = verdict.Duration.Round(time.Millisecond)
+	return timed(verdict)
 }
 
 // Error returns the text that is stored with the failed attempt.
@@ -92,22 +123,19 @@ func (v *Verdict) Unwrap() error {
 
 // check returns why a verdict cannot be sent.
 func (v *Verdict) check() error {
-	if v.Kind == KindRetryAfter && v.Duration > 0 {
-		return checkUnit("RetryAfter", v.Duration) // RetryAfter(60) would use up all attempts at once.
-	}
-	return checkText("Pause", v.Limit)
+	return firstError(checkUnit(string(v.Kind), max(v.Duration, 0)), checkText("Pause", v.Limit))
 }
 
 func (v *Verdict) addTo(nack *proto.Nack) {
 	ms := millis(min(max(v.Duration, 0), verdictTimeMax))
 	switch v.Kind {
 	case KindRetryAfter:
-		nack.Verdict = &proto.Nack_RetryAfter{RetryAfter: &proto.RetryAfter{DelayMs: ms}}
+		nack.Verdict = &proto.Nack_RetryAfter{RetryAfter: &proto.RetryAfter{DelayMs: ms, Minimum: v.IsMinimum}}
 	case KindSnooze:
 		nack.Verdict = &proto.Nack_Snooze{Snooze: &proto.Snooze{DelayMs: ms}}
 	case KindPermanent:
 		nack.Verdict = &proto.Nack_Permanent{Permanent: &proto.Permanent{}}
 	case KindPause:
-		nack.Verdict = &proto.Nack_Pause{Pause: &proto.Pause{DurationMs: ms, Limit: v.Limit}}
+		nack.Verdict = &proto.Nack_Pause{Pause: &proto.Pause{DurationMs: ms, Limit: v.Limit, Minimum: v.IsMinimum}}
 	}
 }

@@ -337,13 +337,21 @@ export interface Job<T = unknown> {
 export type Handler<T = unknown> = (job: Job<T>) => unknown;
 
 /**
- * A verdict: retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
+ * The duration of a verdict: amounts with their units, the Date at which it ends, or the text of the HTTP header
+ * `Retry-After`. Anything else, such as a bare number or a missing header, causes a TypeError, so that the job is
+ * retried with a backoff. A negative duration counts as 0, and one of more than 7 days as 7 days.
  *
- * The durations of all verdicts are milliseconds, or the Date at which they end; any other type causes a TypeError. A
- * negative one counts as 0, and one of more than 7 days as 7 days. With a verdict, the queue's `onFailure` does not run.
+ * If the attempt counts, a header's delay is a minimum: the queue's backoff applies if it is longer.
+ */
+export type Duration =
+  { days?: number; hours?: number; minutes?: number; seconds?: number; milliseconds?: number } | Date | string;
+
+/**
+ * A verdict: retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
+ * With any verdict, the queue's `onFailure` does not run.
  */
 export class RetryAfter extends Error {
-  constructor(delay: number | Date, options?: { cause?: unknown });
+  constructor(delay: Duration, options?: { cause?: unknown });
 
   /**
    * Returns the verdict for the value of the HTTP header `Retry-After`: seconds or a date. If the value is missing or
@@ -354,7 +362,10 @@ export class RetryAfter extends Error {
 
 /** A verdict: delivers the message again after a delay of at least a second. The attempt does not count. */
 export class Snooze extends Error {
-  constructor(delay: number | Date, options?: { cause?: unknown });
+  constructor(delay: Duration, options?: { cause?: unknown });
+
+  /** Like `RetryAfter.fromHeader`. */
+  static fromHeader(header: string | null | undefined): Error;
 }
 
 /** A verdict: makes the message a dead letter at once, with this text or error. */
@@ -367,7 +378,10 @@ export class Permanent extends Error {
  * attempt does not count. Without a limit, it pauses its lane or else its tenant, and the attempt counts.
  */
 export class Pause extends Error {
-  constructor(duration: number | Date, limit?: string, options?: { cause?: unknown });
+  constructor(duration: Duration, limit?: string, options?: { cause?: unknown });
+
+  /** Like `RetryAfter.fromHeader`. */
+  static fromHeader(header: string | null | undefined, limit?: string): Error;
 }
 
 /** A call that failed, or whose outcome is unknown. */

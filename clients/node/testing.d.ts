@@ -29,6 +29,9 @@ export interface Outcome {
   /** The shared limit of a `Pause`. */
   limit?: string;
 
+  /** True if the duration comes from a header, so that the backoff applies if it is longer. */
+  isMinimum?: boolean;
+
   /** What the handler has thrown. */
   error?: unknown;
 

@@ -14,7 +14,6 @@ import (
 	"log"
 	"net/http"
 	"os/signal"
-	"strconv"
 	"syscall"
 	"time"
 
@@ -48,28 +47,18 @@ func deliver(ctx context.Context, job *vez.Job, webhook Webhook) error {
 	io.CopyN(io.Discard, response.Body, 64*1024) // Lets the next request reuse the connection.
 
 	status, failure := response.StatusCode, fmt.Errorf("HTTP %s", response.Status)
-	delay, hasDelay := retryAfter(response.Header.Get("Retry-After"))
 	switch {
 	case status < 300:
 		log.Println("delivered", job.ID, "to", job.Tenant)
 		return nil
-	case status == http.StatusTooManyRequests && hasDelay:
+	case status == http.StatusTooManyRequests:
 		// vez.RetryAfter would delay only this webhook. A pause holds back the whole lane: all webhooks for this endpoint.
-		return fmt.Errorf("%v: %w", failure, vez.Pause(delay, ""))
-	case status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
+		return fmt.Errorf("%v: %w", failure, vez.PauseHeader(response.Header.Get("Retry-After"), ""))
+	case status >= 500 || status == http.StatusRequestTimeout:
 		return failure // Retried with a backoff.
 	default:
 		return vez.Permanent(failure) // The same request would fail again.
 	}
-}
-
-// retryAfter parses the header Retry-After, which contains seconds or a date.
-func retryAfter(header string) (time.Duration, bool) {
-	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second, true
-	}
-	date, err := http.ParseTime(header)
-	return time.Until(date), err == nil
 }
 
 func run() error {

@@ -167,6 +167,13 @@ func handle(ctx context.Context, job *vez.Job) error {
 			return ctx.Err()
 		}
 	}
+	if header, ok := job.Headers["retry_after"]; ok {
+		return map[string]error{
+			"retry_after": vez.RetryAfterHeader(header),
+			"snooze":      vez.SnoozeHeader(header),
+			"pause":       vez.PauseHeader(header, job.Headers["limit"]),
+		}[job.Headers["verdict"]]
+	}
 	switch duration := millis(job.Headers["verdict_ms"]); job.Headers["verdict"] {
 	case "retry_after":
 		return vez.RetryAfter(duration)

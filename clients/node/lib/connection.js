@@ -177,6 +177,10 @@ const pem = (field, value) => {
   } catch (cause) {
     throw new Error(`Cannot read ${field}: ${cause.message}`, { cause });
   }
+  if (!content.includes('-----BEGIN')) {
+    throw new TypeError(`${field} must be a PEM file, but ${value} has another format`);
+  }
+  return content;
 };
 
 const credentialsOf = (tls, isSecure) => {

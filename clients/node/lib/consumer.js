@@ -80,13 +80,13 @@ const handle = async (handler, job, effects) => {
 };
 
 /** Returns the field of a nack for a verdict. */
-const encodeVerdict = ({ verdict, durationMs = 0, limit } = {}) => {
+const encodeVerdict = ({ verdict, durationMs = 0, isMinimum: minimum, limit } = {}) => {
   const ms = Math.min(durationMs, VERDICT_MS_MAX);
   return {
-    retry_after: { retryAfter: { delayMs: ms } },
+    retry_after: { retryAfter: { delayMs: ms, minimum } },
     snooze: { snooze: { delayMs: ms } },
     permanent: { permanent: {} },
-    pause: { pause: { durationMs: ms, limit } },
+    pause: { pause: { durationMs: ms, limit, minimum } },
   }[verdict];
 };
 

@@ -1,10 +1,12 @@
 // What a handler gets, and how it says what a failure means.
 'use strict';
 
-const { inspect, types } = require('node:util');
+const { types } = require('node:util');
 const { finished } = require('./finished.js');
 const { inject } = require('./tracing.js');
 const validate = require('./validate.js');
+
+const { show } = validate;
 
 // Limits of the broker.
 const MESSAGES_MAX = 1_024;
@@ -16,40 +18,69 @@ const VERDICT = Symbol.for('vez-client.verdict');
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
-/** A wrong type fails the job like any other error of its handler, with a text that names the mistake. */
-const duration = (field, value) => {
-  const ms = types.isDate(value) ? value.getTime() - Date.now() : value;
-  if (!Number.isFinite(ms)) {
-    validate.fail(field, 'a number of milliseconds or a Date', value);
+const UNIT_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000, milliseconds: 1 };
+
+// The three date formats of RFC 9110. Date would accept almost any text.
+const HTTP_DATE = /^[a-z]+(, \d\d?[ -][a-z]{3}[ -]\d{2,4} [\d:]{8} GMT| [a-z]{3} [ \d]\d [\d:]{8} \d{4})$/i;
+
+/** Returns the milliseconds of the HTTP header Retry-After. A number with more than 8 digits is a Unix timestamp. */
+const parseHeader = (header) => {
+  const text = header.trim();
+  const date = HTTP_DATE.test(text) ? Date.parse(text.replace(/( GMT)?$/, ' GMT')) : NaN;
+  const ms = /^\d{1,8}(\.\d+)?$/.test(text) ? Math.round(text * 1_000) : date - Date.now();
+  if (Number.isNaN(ms)) {
+    throw new TypeError(`The Retry-After header must be a number of seconds or an HTTP date, not ${show(header)}`);
   }
-  return Math.max(0, Math.ceil(ms));
+  return ms;
 };
 
-class RetryAfter extends Error {
-  name = 'RetryAfter';
-
-  constructor(delay, options) {
-    const durationMs = duration('the delay of RetryAfter', delay);
-    super(`retry after ${durationMs} ms`, options);
-    this[VERDICT] = { verdict: 'retry_after', durationMs };
+const sumUnits = (name, value) => {
+  if (!validate.isObject(value) || Object.keys(value).length === 0) {
+    throw new TypeError(
+      `${name} takes a duration with a unit, such as { seconds: 60 }, a Date, or the text of a Retry-After header, ` +
+        `not ${show(value)}`,
+    );
   }
+  validate.options(`the duration of ${name}`, value, UNIT_MS);
+  const msOf = (unit) => (Number.isFinite(value[unit]) ? value[unit] * UNIT_MS[unit] : NaN);
+  return Object.keys(value).reduce((sum, unit) => sum + msOf(unit), 0);
+};
 
-  static fromHeader(header) {
-    if (/^\d{1,9}$/.test(header)) {
-      return new RetryAfter(header * 1_000);
+/** An invalid duration throws, so the job fails like after any other error, with a text that names the mistake. */
+const durationOf = (name, value) => {
+  const isHeader = typeof value === 'string';
+  const ms = isHeader ? parseHeader(value) : types.isDate(value) ? value - Date.now() : sumUnits(name, value);
+  if (!Number.isFinite(ms)) {
+    throw new TypeError(`The duration of ${name} must be finite, not ${show(value)}`);
+  }
+  return { durationMs: Math.max(0, Math.ceil(ms)), ...(isHeader && { isMinimum: true }) };
+};
+
+class TimedVerdict extends Error {
+  static fromHeader(header, ...rest) {
+    try {
+      return new this(String(header), ...rest);
+    } catch (invalid) {
+      return invalid;
     }
-    const date = new Date(/ GMT$/.test(header) ? header : NaN); // Date would accept almost any text.
-    return Number.isNaN(date.getTime())
-      ? new Error(`Expected the header Retry-After to be seconds or a date, but got ${inspect(header)}`)
-      : new RetryAfter(date);
   }
 }
 
-class Snooze extends Error {
+class RetryAfter extends TimedVerdict {
+  name = 'RetryAfter';
+
+  constructor(delay, options) {
+    const duration = durationOf('RetryAfter', delay);
+    super(`retry after ${duration.durationMs} ms`, options);
+    this[VERDICT] = { verdict: 'retry_after', ...duration };
+  }
+}
+
+class Snooze extends TimedVerdict {
   name = 'Snooze';
 
   constructor(delay, options) {
-    const durationMs = duration('the delay of Snooze', delay);
+    const { durationMs } = durationOf('Snooze', delay);
     super(`snooze for ${durationMs} ms`, options);
     this[VERDICT] = { verdict: 'snooze', durationMs };
   }
@@ -64,18 +95,18 @@ class Permanent extends Error {
   }
 }
 
-class Pause extends Error {
+class Pause extends TimedVerdict {
   name = 'Pause';
 
-  constructor(time, limit, options) {
-    const durationMs = duration('the duration of Pause', time);
-    const named = limit === undefined ? {} : { limit: validate.identifier('the limit of Pause', limit, 1_024) };
-    super(`pause ${limit ?? 'the tenant'} for ${durationMs} ms`, options);
-    this[VERDICT] = { verdict: 'pause', durationMs, ...named };
+  constructor(time, limit = '', options = undefined) {
+    const duration = durationOf('Pause', time);
+    const named = limit === '' ? {} : { limit: validate.identifier('the limit of Pause', limit, 1_024) };
+    super(`pause ${limit || 'the tenant'} for ${duration.durationMs} ms`, options);
+    this[VERDICT] = { verdict: 'pause', ...duration, ...named };
   }
 }
 
-/** Returns `{ verdict, durationMs, limit }` for a verdict, and undefined for any other thrown value. */
+/** Returns `{ verdict, durationMs, isMinimum, limit }` for a verdict, and undefined for any other thrown value. */
 const verdictOf = (thrown) => (types.isNativeError(thrown) ? thrown[VERDICT] : undefined);
 
 /** The reason of a job's stop signal. */

@@ -212,12 +212,15 @@ class Message {
   }
 }
 
-/** Returns a vez.v1.NewMessage for a payload or a Message. The options of a Message take precedence. */
+/** Returns a vez.v1.NewMessage for a payload or a Message. Its own options, headers and limits take precedence. */
 const encode = (value, shared) => {
   if (value instanceof Message) {
     message('', shared); // Spreading would hide a wrong type.
     message('', value.options);
-    return encode(value.payload, { ...shared, ...value.options });
+    const own = Object.fromEntries(Object.entries(value.options).filter(([, each]) => each !== undefined));
+    const headers = { ...shared?.headers, ...own.headers };
+    const limits = { ...shared?.limits, ...own.limits };
+    return encode(value.payload, { ...shared, ...own, headers, limits });
   }
   const encoded = message(value, shared);
   if (!encoded.name && (encoded.keepMs || encoded.repeat)) {
@@ -281,6 +284,7 @@ module.exports = {
   handler,
   identifier,
   integer,
+  isObject,
   json,
   message,
   noMore,
@@ -289,6 +293,7 @@ module.exports = {
   options,
   queue,
   record,
+  show,
   unicode,
   used,
   within,

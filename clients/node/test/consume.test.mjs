@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
-import { Pause, Permanent, RetryAfter } from 'vez-client';
+import { Pause, Permanent, RetryAfter, Snooze } from 'vez-client';
 import * as testing from 'vez-client/testing';
 import {
   call,
@@ -80,14 +80,14 @@ test('acks no job whose handler has not done it', async (t) => {
 test('treats an invalid verdict as an ordinary failure', async (t) => {
   const log = logOf(t);
   const handlers = {
-    header: () => Promise.reject(new RetryAfter('120')),
-    unknownLimit: () => Promise.reject(new Pause(1_000, 'unknown')),
-    invalidLimit: () => Promise.reject(new Pause(1_000, '\ud83d')),
-    tooLong: () => Promise.reject(new RetryAfter(1e20)),
+    noUnit: () => Promise.reject(new RetryAfter(60)),
+    unknownLimit: () => Promise.reject(new Pause({ seconds: 1 }, 'unknown')),
+    invalidLimit: () => Promise.reject(new Pause({ seconds: 1 }, '\ud83d')),
+    tooLong: () => Promise.reject(new RetryAfter({ days: 1e20 })),
   };
   const failures = await failuresOf(t, handlers);
   assert.deepEqual(Object.keys(failures), Object.keys(handlers));
-  assert.match(failures.header, /milliseconds.*'120'/);
+  assert.match(failures.noUnit, /with a unit.*not 60/);
   assert.match(log(), /is invalid[^]*7 days/);
 });
 
@@ -388,7 +388,19 @@ test('takes a delay from the header Retry-After, or else leaves it to the backof
   assert.equal((await outcomeOf('120')).durationMs, 120_000);
   const { durationMs } = await outcomeOf(new Date(Date.now() + 3_600_000).toUTCString());
   assert.ok(durationMs > 3_500_000 && durationMs <= 3_600_000);
-  for (const header of [null, undefined, '', '-1', '1.5', 'soon 1', 'soon GMT', '9'.repeat(30)]) {
+  for (const header of [null, undefined, '', '-1', '1 GMT', 'soon 1', 'soon GMT', '9'.repeat(30)]) {
     assert.equal((await outcomeOf(header)).verdict, 'retry', header);
+  }
+});
+
+test('takes the duration of any verdict with a unit, as a Date or as a header, but never as a bare number', async () => {
+  for (const Verdict of [RetryAfter, Snooze, Pause]) {
+    const durationOf = async (value) => (await testing.run(() => Promise.reject(new Verdict(value)), {})).durationMs;
+    assert.equal(await durationOf({ minutes: 1, seconds: 1.5 }), 61_500);
+    assert.equal(await durationOf('120'), 120_000);
+    assert.equal(await durationOf(new Date(0)), 0);
+    for (const value of [60, 0, null, true, {}, { second: 1 }, { seconds: '1' }, { seconds: NaN }, new Date(NaN)]) {
+      assert.throws(() => new Verdict(value), TypeError);
+    }
   }
 });

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { Client, Message } from 'vez-client';
+import { encode } from '../lib/validate.js';
 import {
   call,
   clientOf,
@@ -86,6 +87,7 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => new Client({ tls: { rejectUnauthorized: false } }), /rejectUnauthorized/],
     [() => new Client({ tls: { ca: 'ca.pem' } }), /https/],
     [() => new Client({ address: 'https://a', tls: { ca: 'missing.pem' } }), /tls\.ca.*missing\.pem/],
+    [() => new Client({ address: 'https://a', tls: { ca: 'package.json' } }), /tls\.ca must be a PEM file/],
     [() => client.publish(undefined, 'x'), /queue/],
     [() => client.publish('\ud83d', 'x'), /queue/],
     [() => client.publish('q', 'x', { delay: 5 }), /'delay'/],
@@ -403,4 +405,10 @@ test('says why a call waits', async (t) => {
   await Promise.all([assert.rejects(client.declareQueue('orders')), assert.rejects(client.publish('orders', ''))]);
   assert.equal(warnings.length, 2);
   assert.match(warnings[0], new RegExp(`No broker is available.*:${port}\\D{0,2}$`));
+});
+
+test('adds the options, headers and limits of a Message to the shared ones', () => {
+  const own = new Message('', { tenant: undefined, headers: { b: '2' }, limits: { b: 2 } });
+  const { tenant, headers, limits } = encode(own, { tenant: 't', headers: { a: '1', b: '1' }, limits: { a: 1 } });
+  assert.deepEqual([tenant, headers, limits], ['t', { a: '1', b: '2' }, { a: 1, b: 2 }]);
 });

@@ -6,10 +6,12 @@ import pickle
 import re
 from collections import namedtuple
 from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 
 import pytest
 
 import vez
+from vez import _message, testing
 
 
 async def coroutine(job, database=None):
@@ -45,7 +47,7 @@ CYCLE.append(CYCLE)
     cases(
         payload=[*NOT_JSON, *({"a": [each]} for each in NOT_JSON), [b"a"], CYCLE],
         tenant=[*NOT_TEXTS, None, "é" * 65],
-        limits=[["a"], {1: 1}, {"a": 0}, {"a": 1.5}, {"a": 2**32}],
+        limits=[["a"], {1: 1}, {"a": 0}, {"a": True}, {"a": float("nan")}, {"a": 2**32}],
         at=[5, "2030-01-01", datetime(2030, 1, 1), datetime(2999, 1, 1, tzinfo=timezone.utc)],
         headers=[[("a", "b")], "a", *({"a": each} for each in NOT_TEXTS), *({each: "a"} for each in NOT_TEXTS)],
         idempotency_key=[*NOT_TEXTS, None, "é" * 65],
@@ -89,7 +91,7 @@ def test_does_not_repeat_secrets(options):
     ("field", "value"),
     cases(
         queue=[*NOT_TEXTS, None, "", "q" * 256],
-        concurrency=[0, 1001, True, 2.0, "2"],
+        concurrency=[0, 1001, True, 2.5, "2"],
         handler=[None, lambda: None, lambda job, database: None],
     )
     + [
@@ -187,3 +189,27 @@ def test_uses_tls_variable_unless_address_says_http(address, monkeypatch):
 def test_unknown_option_lists_the_known_ones():
     with vez.Client() as client, pytest.raises(TypeError, match=r"^countdown: unknown option.* delay, at, ttl"):
         client.publish("orders", b"", countdown=5)
+
+
+def test_trusts_the_authorities_of_ssl_cert_file_unless_others_are_named(tmp_path, monkeypatch):
+    monkeypatch.delenv("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH", raising=False)
+    for variable in ("SSL_CERT_FILE", "VEZ_TLS_CA_CERT"):
+        (tmp_path / variable).write_text(f"-----BEGIN {variable}")
+        monkeypatch.setenv(variable, str(tmp_path / variable))
+        assert vez.Client("https://host")._cells.all[0].nodes._endpoints.tls.ca.endswith(variable.encode())
+
+
+@pytest.mark.parametrize(("given", "sent"), [(12.0, 12), (12.1, 13), (Decimal("12"), 12)])
+def test_amounts_may_be_any_number_and_are_rounded_up(given, sent):
+    assert testing.run(lambda job: job.used.update(tokens=given), b"").used == {"tokens": sent}
+    assert _message.encode(b"", {"limits": {"tokens": given}}).limits == {"tokens": sent}
+
+
+def test_counts_may_be_whole_floats(client, queue):
+    client.declare_queue(queue, max_attempts=3.0, per_tenant=vez.Limits(concurrency=2.0))
+    client.consume(queue, print, concurrency=2.0)
+
+
+def test_limits_of_a_message_add_to_the_shared_ones():
+    own = vez.Message(b"", limits={"b": 2})
+    assert _message.encode(own, {"limits": {"a": 1, "b": 1}}, are_shared=True).limits == {"a": 1, "b": 2}

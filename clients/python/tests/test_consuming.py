@@ -82,7 +82,7 @@ def test_fails_only_the_job(broker, client, queue, handler, error):
 
 @pytest.mark.parametrize(
     "used",
-    [None, {"a": 1.5}, {"a": -1}, {"\ud83d": 1}, {"": 1}, {"k" * 5_000_000: 1}, {str(each): 1 for each in range(101)}],
+    [None, {"a": "1"}, {"a": -1}, {"\ud83d": 1}, {"": 1}, {"k" * 5_000_000: 1}, {str(each): 1 for each in range(101)}],
 )
 def test_acks_a_finished_job_and_logs_its_invalid_report(broker, client, queue, caplog, used):
     client.publish(queue, b"")

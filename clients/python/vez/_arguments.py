@@ -6,7 +6,8 @@ import math
 import sys
 from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
-from numbers import Integral, Real
+from decimal import Decimal
+from numbers import Real
 from typing import Any
 
 # The broker's limits.
@@ -51,19 +52,27 @@ def boolean(field: str, value: object) -> bool:
 
 
 def number(field: str, value: Any) -> float:
-    if isinstance(value, bool) or not isinstance(value, (int, float, Real)):
+    if isinstance(value, bool) or not isinstance(value, (int, float, Real, Decimal)):
         raise wrong_type(field, "a number", value)
-    if not abs(value) <= sys.float_info.max:  # Also true for NaN.
+    if (isinstance(value, Decimal) and value.is_nan()) or not abs(value) <= sys.float_info.max:  # Also true for NaN.
         raise ValueError(f"{field}: expected a finite number, but got {value!r}")
     return float(value)
 
 
-def integer(field: str, value: object, least: int, most: int) -> int:
-    if isinstance(value, bool) or not isinstance(value, Integral):
-        raise wrong_type(field, "int", value)
+def integer(field: str, value: Any, least: int, most: int) -> int:
+    """Also accepts a whole number of another type, such as 12.0."""
+    if type(value) is not int and not number(field, value).is_integer():
+        raise ValueError(f"{field}: must be a whole number, not {value!r}")
     if not least <= int(value) <= most:
         raise ValueError(f"{field}: expected {least} to {most}, but got {value}")
     return int(value)
+
+
+def amount(field: str, value: object, least: int, most: int) -> int:
+    """Returns an amount of a shared limit. Rounds up, because estimates such as ``len(text) / 4`` have fractions."""
+    if not least <= (given := number(field, value)) <= most:
+        raise ValueError(f"{field}: must be from {least} to {most}, not {value}")
+    return math.ceil(given)
 
 
 def seconds(field: str, value: object, least: float = 0) -> float:

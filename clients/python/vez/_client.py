@@ -65,7 +65,8 @@ class Client:
             ``consume:a``. See docs/scaling.md.
         api_key: by default the environment variable ``VEZ_API_KEY``. If cells have different keys: ``a=KEY;b=KEY``.
         tls_ca: file with the CA certificates to trust, in PEM format; by default the environment variable
-            ``VEZ_TLS_CA_CERT``, or the authorities that gRPC trusts. An ``http://`` address ignores the variable.
+            ``VEZ_TLS_CA_CERT``, else ``SSL_CERT_FILE``, else the authorities that gRPC trusts. An ``http://`` address
+            ignores the variables.
         tls_cert: file with a client certificate, for brokers that require one.
         tls_key: file with its private key.
         timeout: how long a call may take, including connecting and retries.

@@ -162,10 +162,12 @@ class _Attempt:
             self._report["error"] = outcome._text or f"stopped ({self.stop_reason or 'interrupted'})"
             self._report["stack_trace"] = outcome._stack
             millis = outcome.duration // timedelta(milliseconds=1)
-            if outcome.verdict in ("retry_after", "snooze"):
-                self.verdict = {outcome.verdict: {"delay_ms": millis}}
+            if outcome.verdict == "retry_after":
+                self.verdict = {"retry_after": {"delay_ms": millis, "minimum": outcome.is_minimum}}
+            elif outcome.verdict == "snooze":
+                self.verdict = {"snooze": {"delay_ms": millis}}
             elif outcome.verdict == "pause":
-                self.verdict = {"pause": {"duration_ms": millis, "limit": outcome.limit}}
+                self.verdict = {"pause": {"duration_ms": millis, "limit": outcome.limit, "minimum": outcome.is_minimum}}
             elif outcome.verdict == "permanent":
                 self.verdict = {"permanent": service_pb2.Permanent()}
         self.size = 64 + len(f"{self._report}{self.verdict}".encode())  # An upper bound for the settlement.

@@ -51,6 +51,9 @@ class Endpoints:
             raise ValueError("tls_ca, tls_cert and tls_key: expected an address that begins with https://")
         if scheme != "http" and tls.ca is None:
             tls = tls._replace(ca=_read("VEZ_TLS_CA_CERT", os.environ.get("VEZ_TLS_CA_CERT") or None))
+        if tls.ca is None and (scheme == "https" or any(tls)) and "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH" not in os.environ:
+            # Python's ssl module reads this variable, but gRPC does not.
+            tls = tls._replace(ca=_read("SSL_CERT_FILE", os.environ.get("SSL_CERT_FILE") or None))
         self.tls = tls if scheme == "https" or any(tls) else None
 
         remote = [host for host, _ in self.nodes if not is_loopback(host)]
@@ -65,7 +68,7 @@ def is_loopback(host: str) -> bool:
     try:
         address = ipaddress.ip_address(host)
     except ValueError:
-        return host.rstrip(".") == "localhost"
+        return f".{host}".rstrip(".").endswith(".localhost")
     return (getattr(address, "ipv4_mapped", None) or address).is_loopback
 
 

@@ -8,6 +8,7 @@ import functools
 import inspect
 import logging
 import math
+import re
 import traceback
 from collections.abc import AsyncGenerator, Awaitable, Coroutine, Generator
 from concurrent.futures import Future
@@ -58,6 +59,7 @@ class Outcome:
         verdict: "ack" if it has returned, "retry" after an ordinary error, and otherwise the verdict that it raised.
         duration: the delay or pause of the verdict.
         limit: the shared limit to pause; empty for the tenant.
+        is_minimum: whether the duration comes from a header, so that the backoff applies if it is longer.
         error: what the handler has raised, or why its verdict is invalid.
         used: what the handler has reported in ``job.used``.
         result: what the handler has returned.
@@ -73,6 +75,7 @@ class Outcome:
     result: Any = None
     progress: Any = None
     published: list[Job] = field(default_factory=list)
+    is_minimum: bool = False
     # The error, and the fields of the ack, as the broker gets them.
     _text: str = field(default="", repr=False, compare=False)
     _stack: str = field(default="", repr=False, compare=False)
@@ -191,12 +194,14 @@ def _outcome_of(error: Any) -> Outcome:
     while issubclass(type(inner), _GROUP) and all(isinstance(each, Verdict) for each in inner.exceptions[1:]):
         inner = inner.exceptions[0]
     if isinstance(inner, RetryAfter):
-        return Outcome("retry_after", _duration("RetryAfter", inner.delay), error=inner)
+        duration = _duration("RetryAfter", inner.delay)
+        return Outcome("retry_after", duration, error=inner, is_minimum=isinstance(inner.delay, str))
     if isinstance(inner, Snooze):
         return Outcome("snooze", _duration("Snooze", inner.delay), error=inner)
     if isinstance(inner, Pause):
         limit = _arguments.text("limit of Pause", inner.limit, bytes_max=_LIMIT_BYTES_MAX)
-        return Outcome("pause", _duration("Pause", inner.duration), limit, inner)
+        duration = _duration("Pause", inner.duration)
+        return Outcome("pause", duration, limit, inner, is_minimum=isinstance(inner.duration, str))
     return Outcome("permanent", error=inner) if isinstance(inner, Permanent) else Outcome("retry", error=error)
 
 
@@ -209,9 +214,9 @@ def _duration(name: str, value: object) -> timedelta:
 
 
 def _parse_retry_after(name: str, header: str) -> float | datetime:
-    with suppress(ValueError):
+    if re.fullmatch(r"[0-9]{1,8}(\.[0-9]+)?", header.strip()):  # A longer number is a Unix timestamp.
         return float(header)
-    with suppress(TypeError, ValueError):
+    with suppress(TypeError, ValueError, OverflowError):
         time = parsedate_to_datetime(header)
         return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
     raise ValueError(f"{name}: expected a number of seconds or an HTTP date, but got {header!r:.100}")
@@ -273,5 +278,5 @@ def _used(job: Job) -> dict[str, int]:
     _arguments.text("all keys in job.used", "".join(used), bytes_max=_USED_BYTES_MAX)
     for key, amount in used.items():
         _arguments.text("key in job.used", key, required=True)
-        used[key] = _arguments.integer(f"job.used[{key!r}]", amount, 0, AMOUNT_MAX)
+        used[key] = _arguments.amount(f"job.used[{key!r}]", amount, 0, AMOUNT_MAX)
     return used

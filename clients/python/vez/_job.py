@@ -101,8 +101,8 @@ class Job:
         is_last_attempt: whether the message becomes a dead letter if this attempt fails.
         published_at: when the broker accepted the message.
         used: amounts that the work has used, by shared limit, such as the tokens of a language model: at most 100
-            integers from 0 to 1,000,000,000. Set them before the handler ends. The broker then corrects its limits by
-            the difference to the estimated amounts. An invalid report is logged and not sent.
+            numbers from 0 to 1,000,000,000, which are rounded up. Set them before the handler ends. The broker then
+            corrects its limits by the difference to the estimated amounts. An invalid report is logged and not sent.
     """
 
     __slots__ = (
@@ -133,7 +133,7 @@ class Job:
     attempts: int
     is_last_attempt: bool
     published_at: datetime
-    used: dict[str, int]
+    used: dict[str, float]
     _signal: StopSignal
     _effects: Effects
 
@@ -272,6 +272,8 @@ class Verdict(Exception):
     A duration is a number of seconds, a ``timedelta``, a ``datetime`` with a time zone, or the text of the HTTP header
     ``Retry-After``. A negative one counts as 0. One of more than 7 days is logged, and counts as 7 days. A verdict with
     an invalid argument, such as None or a Unix timestamp, is logged and counts as an ordinary failure.
+
+    If the attempt counts, a header's delay is a minimum: the queue's backoff applies if it is longer.
     """
 
 

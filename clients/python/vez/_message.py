@@ -27,7 +27,7 @@ class MessageOptions(TypedDict, total=False):
     """The keyword arguments of ``publish`` and ``send``. `Message` describes them."""
 
     tenant: str
-    limits: Mapping[str, int] | None
+    limits: Mapping[str, float] | None
     headers: Mapping[str, str] | None
     idempotency_key: str
     delay: float | timedelta | None
@@ -53,7 +53,7 @@ class Message:
             None. Other values are errors, because the worker would not get them back.
         tenant: whose message it is, at most 128 bytes; empty for none. Tenants take turns, and can have limits.
         limits: how much the message takes from shared limits that its queue lists, by name: at most 16 amounts from 1
-            to 1,000,000,000.
+            to 1,000,000,000, which are rounded up.
         headers: strings that the worker gets with the payload.
         idempotency_key: at most 128 bytes; empty for none. If the tenant has published a message with the same key
             within the last 10 minutes, or it is still in the queue, the broker returns its ID and drops this one.
@@ -79,7 +79,7 @@ class Message:
         payload: object,
         *,
         tenant: str = "",
-        limits: Mapping[str, int] | None = None,
+        limits: Mapping[str, float] | None = None,
         headers: Mapping[str, str] | None = None,
         idempotency_key: str = "",
         delay: float | timedelta | None = None,
@@ -105,7 +105,7 @@ class Message:
                 self._fields[field + "_ms"] = _arguments.millis(field, duration, least)
         if limits is not None:
             self._fields["limits"] = {
-                key: _arguments.integer(f"limits[{key!r}]", amount, 1, AMOUNT_MAX)
+                key: _arguments.amount(f"limits[{key!r}]", amount, 1, AMOUNT_MAX)
                 for key, amount in _arguments.mapping("limits", limits).items()
             }
             _arguments.integer("number of limits", len(limits), 0, _LIMITS_MAX)
@@ -153,7 +153,11 @@ def encode(payload: object, options: MessageOptions, *, are_shared: bool = False
     fields: dict[str, Any] = {}
     for each in layers:
         headers.update(each._headers)
+        earlier_limits = fields.get("limits")
         fields.update(each._fields)
+        if earlier_limits:
+            fields["limits"] = {**earlier_limits, **fields["limits"]}
+            _arguments.integer("number of limits", len(fields["limits"]), 0, _LIMITS_MAX)
         if each._at:
             fields["delay_ms"] = _arguments.millis("at", _arguments.until("at", each._at))
     _tracing.inject(headers)

@@ -300,6 +300,14 @@ final class JavaDriver {
   }
 
   private static void fail(Map<String, String> headers) {
+    String header = headers.get("retry_after");
+    if (header != null) {
+      throw switch (headers.getOrDefault("verdict", "")) {
+        case "snooze" -> Snooze.fromHeader(header);
+        case "pause" -> Pause.fromHeader(header, headers.getOrDefault("limit", ""));
+        default -> RetryAfter.fromHeader(header);
+      };
+    }
     Duration duration = millis(headers, "verdict_ms", 0);
     switch (headers.getOrDefault("verdict", "")) {
       case "retry_after" -> throw new RetryAfter(duration);

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Job {
 
-  private static final int USED_LIMITS_MAX = 50;
+  private static final int USED_LIMITS_MAX = 100;
+
+  /** Keeps the settlement small enough for any broker. */
+  private static final int USED_CHARS_MAX = 12_800;
 
   private final dev.vez.protos.vez.v1.Message message;
   private final MessageMetadata metadata;
@@ -137,7 +140,7 @@ public final class Job {
    *
    * <p>An invalid report is logged and not sent, because an exception would repeat finished work.
    *
-   * @param amount 0 to 1,000,000,000, for each of at most 50 limits
+   * @param amount 0 to 1,000,000,000, for each of at most 100 limits
    */
   public synchronized void used(String limit, long amount) {
     try {
@@ -148,6 +151,8 @@ public final class Job {
       Map<String, Long> changed = new HashMap<>(used);
       changed.put(limit, amount);
       Arguments.range("number of limits", changed.size(), 1, USED_LIMITS_MAX);
+      int chars = changed.keySet().stream().mapToInt(String::length).sum();
+      Arguments.range("length of all names", chars, 1, USED_CHARS_MAX);
       used = Map.copyOf(changed);
     } catch (IllegalArgumentException | NullPointerException invalid) {
       Warnings.log(

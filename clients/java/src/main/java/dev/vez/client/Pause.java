@@ -2,6 +2,7 @@ package dev.vez.client;
 
 import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the message to its position, and pauses its lane, its tenant or one of its shared limits.
@@ -12,6 +13,7 @@ public final class Pause extends Verdict {
 
   private final Duration duration;
   private final String limit;
+  private final boolean isMinimum;
 
   /** Pauses the job's lane, or else its tenant, for one second to 7 days. The attempt counts. */
   public Pause(Duration duration) {
@@ -23,9 +25,24 @@ public final class Pause extends Verdict {
    * does not apply to the message, the attempt fails as without a verdict.
    */
   public Pause(Duration duration, String limit) {
+    this(duration, limit, false);
+  }
+
+  private Pause(Duration duration, String limit, boolean isMinimum) {
     super("pause " + ("".equals(limit) ? "the tenant" : limit) + " for " + duration, null);
     this.duration = bounded("duration", duration);
     this.limit = Arguments.limitName("limit", limit);
+    this.isMinimum = isMinimum;
+  }
+
+  /** Like {@link RetryAfter#fromHeader}, but pauses the job's lane, or else its tenant. */
+  public static RuntimeException fromHeader(@Nullable String header) {
+    return fromHeader(header, "");
+  }
+
+  /** Like {@link RetryAfter#fromHeader}, but pauses a shared limit for the header's delay. */
+  public static RuntimeException fromHeader(@Nullable String header, String limit) {
+    return RetryAfterHeader.toVerdict(header, duration -> new Pause(duration, limit, true));
   }
 
   /** Returns how long the pause lasts. */
@@ -40,6 +57,9 @@ public final class Pause extends Verdict {
 
   @Override
   void addTo(Nack.Builder nack) {
-    nack.getPauseBuilder().setDurationMs(Arguments.millis(duration)).setLimit(limit);
+    nack.getPauseBuilder()
+        .setDurationMs(Arguments.millis(duration))
+        .setLimit(limit)
+        .setMinimum(isMinimum);
   }
 }

@@ -2,9 +2,6 @@ package dev.vez.client;
 
 import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 
 /** Retries the job after a delay. The attempt counts, so the last one makes a dead letter. */
@@ -13,30 +10,26 @@ public final class RetryAfter extends Verdict {
   private static final long serialVersionUID = 1L;
 
   private final Duration delay;
+  private final boolean isMinimum;
 
   /** Creates the verdict, with a delay of up to 7 days. */
   public RetryAfter(Duration delay) {
+    this(delay, false);
+  }
+
+  private RetryAfter(Duration delay, boolean isMinimum) {
     super("retry after " + delay, null);
     this.delay = bounded("delay", delay);
+    this.isMinimum = isMinimum;
   }
 
   /**
-   * Returns the verdict for the value of the HTTP header {@code Retry-After}: seconds or a date. If
-   * the value is null or invalid, returns an ordinary exception, so that the job is retried with a
-   * backoff.
+   * Returns the verdict for the value of the HTTP header {@code Retry-After}: seconds or a date.
+   * The delay is a minimum: the queue's backoff applies if it is longer. If the value is null or
+   * invalid, returns an ordinary exception, so that the job is retried with the backoff.
    */
   public static RuntimeException fromHeader(@Nullable String header) {
-    String text = String.valueOf(header);
-    if (text.matches("\\d{1,9}")) {
-      return new RetryAfter(Duration.ofSeconds(Long.parseLong(text)));
-    }
-    try {
-      Instant date = DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
-      return new RetryAfter(Duration.between(Instant.now(), date));
-    } catch (DateTimeParseException invalid) {
-      return new IllegalArgumentException(
-          "Retry-After: expected seconds or a date, but got " + text);
-    }
+    return RetryAfterHeader.toVerdict(header, delay -> new RetryAfter(delay, true));
   }
 
   /** Returns how long the message waits. */
@@ -46,6 +39,6 @@ public final class RetryAfter extends Verdict {
 
   @Override
   void addTo(Nack.Builder nack) {
-    nack.getRetryAfterBuilder().setDelayMs(Arguments.millis(delay));
+    nack.getRetryAfterBuilder().setDelayMs(Arguments.millis(delay)).setMinimum(isMinimum);
   }
 }

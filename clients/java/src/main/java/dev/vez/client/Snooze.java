@@ -2,6 +2,7 @@ package dev.vez.client;
 
 import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the job again after a delay. The attempt does not count. */
 public final class Snooze extends Verdict {
@@ -14,6 +15,11 @@ public final class Snooze extends Verdict {
   public Snooze(Duration delay) {
     super("snooze for " + delay, null);
     this.delay = bounded("delay", delay);
+  }
+
+  /** Like {@link RetryAfter#fromHeader}, but snoozes the job for the header's delay. */
+  public static RuntimeException fromHeader(@Nullable String header) {
+    return RetryAfterHeader.toVerdict(header, Snooze::new);
   }
 
   /** Returns how long the message waits. */

@@ -186,8 +186,9 @@ public final class VezClient implements Publisher, AutoCloseable {
     ClientOptions all =
         options.apiKey().isEmpty() ? options.withApiKey(variable("VEZ_API_KEY", "")) : options;
     String authorities = variable("VEZ_TLS_CA_CERT", "");
-    if (all.tls() == null && cells.hasTls() && !authorities.isEmpty()) {
-      all = all.withTls(new TlsOptions(Path.of(authorities), null, null));
+    TlsOptions tls = Objects.requireNonNullElse(all.tls(), TlsOptions.DEFAULT);
+    if (tls.caCertificates() == null && cells.hasTls() && !authorities.isEmpty()) {
+      all = all.withTls(new TlsOptions(Path.of(authorities), tls.certificate(), tls.key()));
     }
     return of(cells, all);
   }

@@ -163,13 +163,26 @@ final class HandlerTesterTest {
   }
 
   @Test
+  void shouldReportTheUsageOfAsManyLimitsAsTheBrokerAccepts() {
+    Job job = tester.run(_ -> {}, Message.of("a")).job();
+
+    for (int i = 0; i <= 100; i++) {
+      job.used("limit-" + i, 1);
+    }
+
+    assertThat(job.used()).hasSize(100);
+  }
+
+  @Test
   void shouldTakeADelayFromTheHeaderRetryAfter() {
     assertThat(((RetryAfter) RetryAfter.fromHeader("120")).delay()).hasMinutes(2);
     assertThat(((RetryAfter) RetryAfter.fromHeader("Wed, 21 Oct 2015 07:28:00 GMT")).delay())
         .isZero();
     assertThat(((RetryAfter) RetryAfter.fromHeader("Fri, 31 Dec 9999 23:59:59 GMT")).delay())
         .hasDays(7);
-    assertThat(Stream.of(null, "", "-1", "1.5", "soon", "9".repeat(30)).map(RetryAfter::fromHeader))
+    assertThat(
+            Stream.of(null, "", "-1", "1800000000", "soon", "9".repeat(30))
+                .map(RetryAfter::fromHeader))
         .hasOnlyElementsOfType(IllegalArgumentException.class);
   }
 

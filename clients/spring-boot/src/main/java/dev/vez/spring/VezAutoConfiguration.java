@@ -1,7 +1,7 @@
 package dev.vez.spring;
 
-import dev.vez.client.Cells;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.JsonCodec;
 import dev.vez.client.TemporaryBroker;
@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -33,6 +34,11 @@ import tools.jackson.databind.json.JsonMapper;
 public final class VezAutoConfiguration {
 
   VezAutoConfiguration() {}
+
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor vezStrictNumbers(Environment environment) {
+    return parent -> new StrictNumbers(parent, environment);
+  }
 
   @Bean
   @ConditionalOnMissingBean
@@ -67,7 +73,8 @@ public final class VezAutoConfiguration {
   private static boolean hasTlsProperties(VezProperties properties, Environment environment) {
     return properties.tlsCert() != null
         || properties.tlsKey() != null
-        || (properties.tlsCaCert() != null && environment.getProperty("VEZ_TLS_CA_CERT", "").isEmpty());
+        || (properties.tlsCaCert() != null
+            && environment.getProperty("VEZ_TLS_CA_CERT", "").isEmpty());
   }
 
   @Bean
@@ -134,7 +141,10 @@ public final class VezAutoConfiguration {
     @Bean
     HealthIndicator vezHealthIndicator(VezLifecycle vez) {
       return () ->
-          vez.problem().map(it -> Health.down().withDetail("error", it)).orElse(Health.up()).build();
+          vez.problem()
+              .map(it -> Health.down().withDetail("error", it))
+              .orElse(Health.up())
+              .build();
     }
   }
 

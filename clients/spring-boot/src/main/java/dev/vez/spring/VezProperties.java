@@ -5,18 +5,16 @@ import dev.vez.client.Limits;
 import dev.vez.client.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.convert.DurationUnit;
 
 /**
- * The properties under {@code vez}. An unknown property is an error. A duration without a unit is a
- * number of seconds.
+ * The properties under {@code vez}. An unknown property is an error, and so is a duration without a
+ * unit.
  *
  * @param addr Address of the broker, or of several nodes, such as https://node1:5555,node2:5555, or
  *     named cells, such as a=https://a1,a2;b=https://b1,b2.
@@ -41,11 +39,11 @@ public record VezProperties(
     @Nullable Path tlsCaCert,
     @Nullable Path tlsCert,
     @Nullable Path tlsKey,
-    @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration timeout,
+    @DefaultValue("30s") Duration timeout,
     @DefaultValue("true") boolean idempotent,
     @DefaultValue("") String workerName,
     @DefaultValue("true") boolean listenersEnabled,
-    @DefaultValue("20s") @DurationUnit(ChronoUnit.SECONDS) Duration shutdownTimeout,
+    @DefaultValue("20s") Duration shutdownTimeout,
     @DefaultValue Map<String, Queue> queues,
     @DefaultValue Map<String, SharedLimit> limits) {
 
@@ -61,12 +59,12 @@ public record VezProperties(
       @Nullable PerLane perLane,
       @Nullable Boolean requireTenant,
       @Nullable List<String> sharedLimits,
-      @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration timeout,
-      @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration visibilityTimeout,
+      @Nullable Duration timeout,
+      @Nullable Duration visibilityTimeout,
       @Nullable Integer maxAttempts,
-      @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxRetryDelay,
-      @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration delay,
-      @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
+      @Nullable Duration maxRetryDelay,
+      @Nullable Duration delay,
+      @Nullable Duration ttl,
       Settings.@Nullable FairBy fairBy,
       @Nullable Boolean keepOrder,
       @Nullable String deadLetterQueue) {
@@ -76,7 +74,8 @@ public record VezProperties(
       all = with(all, perTenant, (each, limits) -> each.perTenant(limits.limits()));
       all = with(all, perLane, (each, limits) -> each.perLane(limits.limits()));
       all = with(all, requireTenant, Settings::requireTenant);
-      all = with(all, sharedLimits, (each, names) -> each.sharedLimits(names.toArray(String[]::new)));
+      all =
+          with(all, sharedLimits, (each, names) -> each.sharedLimits(names.toArray(String[]::new)));
       all = with(all, timeout, Settings::timeout);
       all = with(all, visibilityTimeout, Settings::visibilityTimeout);
       all = with(all, maxAttempts, Settings::maxAttempts);

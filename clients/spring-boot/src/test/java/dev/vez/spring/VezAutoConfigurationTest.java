@@ -2,7 +2,6 @@ package dev.vez.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.Job;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,10 +29,13 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.scheduling.annotation.Async;
 
-/** Needs no broker. {@code examples/check} runs an application with both versions of Spring Boot. */
+/**
+ * Needs no broker. {@code examples/check} runs an application with both versions of Spring Boot.
+ */
 final class VezAutoConfigurationTest {
 
   private final ApplicationContextRunner runner =
@@ -53,6 +56,22 @@ final class VezAutoConfigurationTest {
           ? CompletableFuture.failedFuture(new IllegalStateException("later"))
           : CompletableFuture.completedFuture(job.tenant());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vez.timeout=5000", "vez.queues.q.visibility-timeout=${missing:30}"})
+  void shouldRejectADurationWithoutAUnit(String property) {
+    runner
+        .withPropertyValues(property)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("needs a unit"));
+  }
+
+  @Test
+  void shouldRejectAFractionThatYamlBindingWouldTruncate() {
+    var yaml = new MapPropertySource("yaml", Map.of("vez.limits.api.concurrency", 0.5));
+    runner
+        .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(yaml))
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("whole number"));
   }
 
   @Test
@@ -137,7 +156,7 @@ final class VezAutoConfigurationTest {
   void shouldStartWithoutABrokerAndReportIt() {
     runner
         .withInitializer(TestPropertyValues.of(Map.of("vez.limits[llm:tokens].rate", "5"))::applyTo)
-        .withPropertyValues("vez.queues.send_Mail.timeout=60")
+        .withPropertyValues("vez.queues.send_Mail.timeout=60s")
         .run(
             context -> {
               VezProperties properties = context.getBean(VezProperties.class);
@@ -185,8 +204,7 @@ final class VezAutoConfigurationTest {
       runner
           .withBean(Reports.class)
           .withPropertyValues(
-              "queue=reports",
-              "vez.addr=down=%s;up=%s".formatted(down.address(), up.address()))
+              "queue=reports", "vez.addr=down=%s;up=%s".formatted(down.address(), up.address()))
           .run(
               context -> {
                 assertThat(up.declared.poll(1, TimeUnit.MINUTES)).isEqualTo("reports");
@@ -222,7 +240,9 @@ final class VezAutoConfigurationTest {
   @Test
   void shouldDescribeItsPropertiesForIdes() throws Exception {
     assertThat(
-            new ClassPathResource("META-INF/spring-configuration-metadata.json", VezProperties.class.getClassLoader())
+            new ClassPathResource(
+                    "META-INF/spring-configuration-metadata.json",
+                    VezProperties.class.getClassLoader())
                 .getContentAsString(StandardCharsets.UTF_8))
         .contains("vez.shutdown-timeout", "How long running jobs may continue");
   }
