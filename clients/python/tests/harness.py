@@ -116,6 +116,8 @@ class Program:
     """A process whose standard output and error go to a file."""
 
     def __init__(self, command, folder, environment):
+        # Background jobs ignore SIGINT, which children would inherit. A preexec_fn would fork while gRPC is running.
+        signal.signal(signal.SIGINT, signal.default_int_handler)
         self._log = folder / f"{uuid.uuid4().hex}.log"
         with self._log.open("w") as log:
             self.process = subprocess.Popen(
@@ -125,7 +127,6 @@ class Program:
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # Background jobs ignore it.
             )
 
     @property

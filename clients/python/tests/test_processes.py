@@ -2,6 +2,7 @@
 
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from harness import free_port, http
@@ -93,7 +94,8 @@ def test_handler_may_use_a_forking_pool(python, broker, client, queue):
     assert (broker.depth(queue), broker.depth(queue + ".dlq")) == (0, 0)
 
 
-def test_gunicorn_with_preload(python, broker, queue):
+@pytest.mark.parametrize("options", [["--preload"], ["-k", "gevent"], ["--preload", "-k", "gevent"]], ids=" ".join)
+def test_gunicorn(python, broker, queue, options):
     port = free_port()
     app = """
         def app(environment, respond):
@@ -101,12 +103,62 @@ def test_gunicorn_with_preload(python, broker, queue):
             respond('200 OK', [])
             return [client.publish(queue, b'').id.encode()]
         """
-    server = python(app, "-m", "gunicorn", "--preload", "--workers=2", f"--bind=127.0.0.1:{port}", "app:app")
+    server = python(app, "-m", "gunicorn", *options, "--workers=2", f"--bind=127.0.0.1:{port}", "app:app")
     server.await_output("Booting worker")
-    assert len({http(f"http://127.0.0.1:{port}/") for _ in range(10)}) == 10
+    with ThreadPoolExecutor(10) as pool:
+        assert len(set(pool.map(http, [f"http://127.0.0.1:{port}/"] * 10))) == 10
     server.process.terminate()
     server.finish()
     assert broker.depth(queue) == 20
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "monkey.patch_all(); import vez; client = vez.Client()",
+        "import vez; client = vez.Client(); monkey.patch_all()",
+        "monkey.patch_all(thread=False); import vez; client = vez.Client()",
+    ],
+)
+def test_gevent(python, broker, queue, start):
+    program = python(
+        f"""
+        import gevent
+        from gevent import monkey
+        {start}
+        client.declare_queue({queue!r})
+        calls = [gevent.spawn(client.publish, {queue!r}, each, keep=60) for each in range(30)]
+        names = [each.get().name for each in calls]
+        def handle(job):
+            job.stop.wait(0.01)
+            return job.json()
+        client.consume({queue!r}, handle, concurrency=5)
+        calls = [gevent.spawn(client.lookup, {queue!r}, each, wait=20) for each in names]
+        print("sum", sum(each.get().result for each in calls))
+        client.run()
+        """,
+        prelude=False,
+    )
+    program.await_output("sum 435")
+    program.process.terminate()
+    assert "Traceback" not in program.finish()
+    assert broker.depth(queue) == 0
+
+
+def test_gevent_sends_the_last_messages_at_exit(python, broker, queue):
+    python("from gevent import monkey; monkey.patch_all()\n" + SEND + "send()").finish()
+    assert broker.depth(queue) == 1000
+
+
+@pytest.mark.parametrize(
+    ("code", "advice"),
+    [
+        ("import eventlet; eventlet.monkey_patch()", "does not support eventlet"),
+        ("client.lookup(queue, 'n'); from gevent import monkey; monkey.patch_all()", "before the first call"),
+    ],
+)
+def test_green_threads_that_cannot_work_fail_instead_of_hanging(python, code, advice):
+    assert advice in python(code + "; client.publish(queue, b'')").finish(1)
 
 
 WORKER = """

@@ -62,6 +62,12 @@ class Cells:
                 found[name] = Endpoints(nodes_text, keys[name], *((None, None, None) if is_plain else tls))
         else:
             found, pins, consumed = {"": Endpoints(address, api_key, *tls)}, {}, []
+        self._configuration = found, pins, consumed, timeout, is_idempotent
+        self.renew()
+
+    def renew(self) -> None:
+        """Creates the cells. Repeat it after gevent has patched the process, because locks must know greenlets."""
+        found, pins, consumed, timeout, is_idempotent = self._configuration
         threads = threading.local()
         by_name = {}
         for name, each in found.items():

@@ -94,10 +94,18 @@ class Client:
         self._timeout = _arguments.seconds("timeout", timeout, least=0.001)
         self._shutdown_timeout = _arguments.seconds("shutdown_timeout", shutdown_timeout)
         tls = (tls_ca, tls_cert, tls_key)
-        self._cells = Cells(address, api_key, tls, self._timeout, _arguments.boolean("idempotent", idempotent))
+        self._own_cells = Cells(address, api_key, tls, self._timeout, _arguments.boolean("idempotent", idempotent))
         self._lock = threading.RLock()  # Reentrant, because a signal handler may call close().
+        self._is_green = _process.is_green()
         self._consumers: list[Consumer] = []
         self._is_closing = False
+
+    @property
+    def _cells(self) -> Cells:
+        if not self._is_green and _process.is_green():  # As with gunicorn --preload -k gevent.
+            self._is_green, self._lock = True, threading.RLock()
+            self._own_cells.renew()
+        return self._own_cells
 
     def declare_queue(self, queue: str, **settings: Unpack[QueueSettings]) -> None:
         """Creates a queue and its dead-letter queue if they are missing, and declares the queue's `QueueSettings`.

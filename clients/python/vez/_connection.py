@@ -11,7 +11,7 @@ from typing import Any, Callable, Generic, TypeVar
 
 import grpc
 
-from . import _errors
+from . import _errors, _process
 from ._endpoints import Endpoints, is_loopback
 from ._errors import VezError
 from ._proto import service_pb2
@@ -157,7 +157,12 @@ class Nodes:
             node, channel = self._connect()
             call = channel.unary_unary("/vez.v1." + method, type(request).SerializeToString, response.FromString)
             try:
-                return call(request, timeout=max(0, deadline - time.monotonic()), metadata=self._metadata)
+                options = {"timeout": max(0, deadline - time.monotonic()), "metadata": self._metadata}
+                # With gevent, each blocking call would occupy one of the ten threads on which all calls depend.
+                answer = call.future(request, **options).result() if _process.is_green() else call(request, **options)
+                if answer is None:
+                    raise _errors.invalid_response("no message")
+                return answer
             except grpc.RpcError as failure:
                 error = _errors.of_call(failure)
             delay = backoff.after(error)

@@ -1,13 +1,16 @@
-"""What happens to clients when their process forks or ends."""
+"""What happens to clients when their process forks, ends, or replaces its threads by greenlets."""
 
 from __future__ import annotations
 
 import atexit
+import importlib
 import multiprocessing.util
 import os
+import sys
 import threading
 from concurrent.futures import Future
-from typing import Callable, TypeVar
+from queue import SimpleQueue
+from typing import Any, Callable, TypeVar
 
 _T = TypeVar("_T")
 
@@ -19,6 +22,23 @@ report_failures: set[Callable[[], None]] = set()
 
 # The process in which a client has first connected. Its children inherit the state of gRPC, but not its threads.
 _owner: int | None = None
+
+# Whether gevent had patched the threads at that time.
+_was_green = False
+
+
+def is_green() -> bool:
+    """Whether gevent has replaced threads by greenlets."""
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey is not None and bool(monkey.is_module_patched("threading"))
+
+
+def new_queue() -> Any:
+    """Returns a queue for threads or for greenlets. gevent patches SimpleQueue even if it leaves threads alone."""
+    if is_green():
+        return importlib.import_module("gevent.queue").Queue()
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey.get_original("queue", "SimpleQueue")() if monkey else SimpleQueue()
 
 
 def is_forked() -> bool:
@@ -38,12 +58,26 @@ def reject_fork() -> None:
 
 def claim() -> None:
     """Must precede each use of gRPC."""
-    global _owner
+    global _owner, _was_green
     reject_fork()
     if _owner is None:
-        _owner = os.getpid()
+        if (patcher := sys.modules.get("eventlet.patcher")) and patcher.is_monkey_patched("thread"):
+            raise RuntimeError(
+                "gRPC does not support eventlet's green threads, so every call to Vez would hang. Use gevent or real "
+                "threads, or call eventlet.monkey_patch(thread=False)."
+            )
+        if is_green():
+            from grpc.experimental.gevent import init_gevent
+
+            init_gevent()
+        _owner, _was_green = os.getpid(), is_green()
         if multiprocessing.parent_process():  # Children of multiprocessing skip the functions of atexit.
             multiprocessing.util.Finalize(None, _finish, exitpriority=0)
+    elif is_green() != _was_green:
+        raise RuntimeError(
+            "gevent has patched this process after it had connected to Vez, so calls would hang. "
+            "Call monkey.patch_all() before the first call of a client."
+        )
 
 
 def in_thread(call: Callable[[], _T]) -> Future[_T]:

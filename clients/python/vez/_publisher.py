@@ -275,7 +275,7 @@ class _Outbox:
         self.arrival = threading.Condition(publisher.lock)
         self._publisher = publisher
         self._queue = queue
-        self._requests: SimpleQueue[service_pb2.PublishRequest | None] = SimpleQueue()
+        self._requests: SimpleQueue[service_pb2.PublishRequest | None] = _process.new_queue()
         self._stream: Stream[service_pb2.PublishResponse] | None = None
         self._obstacle: VezError | None = None  # Why the last attempt must be repeated.
         self._backoff = Backoff()
@@ -412,7 +412,7 @@ class _Outbox:
 
     def _close_stream(self) -> None:
         self._requests.put(None)  # Also ends the thread in which gRPC waits for requests.
-        self._requests = SimpleQueue()
+        self._requests = _process.new_queue()
         self._stream = None
 
 

@@ -9,7 +9,7 @@ from contextlib import suppress
 from queue import SimpleQueue
 from typing import Callable
 
-from . import _handler
+from . import _handler, _process
 from ._handler import Handler, Outcome
 from ._job import Job
 
@@ -46,7 +46,7 @@ class Threads(Runner):
     def __init__(self, handler: Handler) -> None:
         _handler.validate(handler, is_async=False)
         self._handler = handler
-        self._jobs: SimpleQueue[tuple[Job, Admit, Done] | None] = SimpleQueue()
+        self._jobs: SimpleQueue[tuple[Job, Admit, Done] | None] = _process.new_queue()
         self._count = 0
 
     def open(self, name: str, concurrency: int) -> None:
