@@ -266,6 +266,9 @@ func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (Cancel
 	if err := c.call(ctx, c.cells.of(queue, tenant), "VezService/Cancel", request, response, isHarmless); err != nil {
 		return "", err
 	}
+	if len(response.Results) == 0 || !isKnown(response.Results[0]) {
+		return "", invalidResponse(fmt.Sprint("unknown result ", response.Results))
+	}
 	return CancelResult(strings.TrimPrefix(response.Results[0].String(), "CANCEL_RESULT_")), nil
 }
 

@@ -35,6 +35,12 @@ const (
 	firstDelay = 20 * time.Millisecond
 	lastDelay  = time.Second
 
+	// The range in which the client follows the broker's advice on when to retry.
+	adviceMin = 10 * time.Millisecond
+	adviceMax = 10 * time.Second
+
+	defaultMessageBytes = 4 * 1024 * 1024
+
 	// Without a failure for this time, the next delay is short again.
 	calmTime = 10 * time.Second
 )
@@ -70,15 +76,21 @@ type stream struct {
 	messageBytesMax int // Only known for publishing.
 }
 
-// headers waits for the response headers, which the broker sends as soon as the stream is open. It returns none if the
-// stream has ended.
-func (s *stream) headers() metadata.MD {
+// bytesMax waits for the broker's size limit, which it sends as soon as the stream is open. It returns the broker's default
+// if it states no plausible one, and 0 if the stream has ended.
+func (s *stream) bytesMax() int {
 	defer s.timer.Stop()
 	var headers metadata.MD
 	if s.err == nil {
 		headers, s.err = s.call.Header()
 	}
-	return headers
+	if len(headers) == 0 {
+		return 0
+	}
+	if stated, err := strconv.Atoi(strings.Join(headers.Get("vez-max-message-bytes"), ",")); err == nil && stated >= 1_000 {
+		return stated
+	}
+	return defaultMessageBytes
 }
 
 // receive waits for the next response. It returns an error if the stream has ended.
@@ -165,8 +177,7 @@ func areLoopback(targets []string) bool {
 // publish opens a stream, and waits for the answer of the broker. The error is retryable unless the API key is invalid.
 func (n *nodes) publish() (*stream, *Error) {
 	opened := n.open("Publish")
-	if limit := opened.headers().Get("vez-max-message-bytes"); len(limit) > 0 {
-		opened.messageBytesMax, _ = strconv.Atoi(limit[0])
+	if opened.messageBytesMax = opened.bytesMax(); opened.messageBytesMax > 0 {
 		return opened, nil
 	}
 	err := opened.receive(&proto.PublishResponse{})
@@ -211,7 +222,7 @@ func (n *nodes) call(
 // delayAfter returns the delay before a call is repeated. It warns once if no broker is available for a second or two.
 func (n *nodes) delayAfter(failure *Error, retry *delays) time.Duration {
 	if failure.RetryAfter > 0 {
-		return failure.RetryAfter
+		return min(max(failure.RetryAfter, adviceMin), adviceMax)
 	}
 	delay := retry.next()
 	if retry.hasPeaked && failure.Code == codes.Unavailable {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
-	"strconv"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,6 +26,12 @@ const (
 
 	// More messages than this are rarely late at the same time.
 	ackedMax = 1_000
+
+	// A consumer takes no more jobs while this many more settlements than it has handlers are unconfirmed.
+	unconfirmedMax = 1_000
+
+	// A stream is replaced if the broker confirms nothing within the client's timeout, but never sooner than this.
+	stalledTimeMin = 5 * time.Second
 
 	concurrencyMax = 100_000
 
@@ -116,6 +122,7 @@ type consumer struct {
 	settled    []*task                // To ack or nack with the next request.
 	failed     []*task                // To ack or nack again soon.
 	unanswered [][]settlement         // For each request.
+	stalled    time.Duration          // Counted in looks, so that a frozen process does not count.
 	isStopping bool
 	ignoring   int       // Handlers that still run although their messages are settled. They keep their slots.
 	endAt      time.Time // When settlements that are not answered are given up; zero while handlers run.
@@ -380,7 +387,8 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 		c.started = nil
 	}
 	// Credit comes last, or the broker could deliver messages that later requests settle.
-	if free := c.concurrency - len(c.running) - c.ignoring - c.credit; free > 0 && !c.isStopping && size < requestBytes {
+	free := c.concurrency - len(c.running) - c.ignoring - c.credit
+	if free > 0 && !c.isStopping && size < requestBytes && c.unconfirmed() < unconfirmedMax+2*c.concurrency {
 		request.Credit = uint64(free)
 		c.credit += free
 	}
@@ -390,20 +398,68 @@ func (c *consumer) nextRequest() *proto.SubscribeRequest {
 	return request
 }
 
-func (c *consumer) receive(response *proto.SubscribeResponse) {
+// unconfirmed returns the number of settlements that the broker has not confirmed.
+func (c *consumer) unconfirmed() int {
+	count := len(c.settled) + len(c.failed)
+	for _, request := range c.unanswered {
+		count += len(request)
+	}
+	return count
+}
+
+// check returns an error if a response breaks the protocol.
+func (c *consumer) check(response *proto.SubscribeResponse) *Error {
+	isUnknown := func(status proto.SettleStatus) bool {
+		return proto.SettleStatus_name[int32(status)] == "" || status == 0
+	}
+	for i, settled := range response.Settled {
+		if i >= len(c.unanswered) ||
+			settled.Failure == nil && (len(settled.Results) < len(c.unanswered[i]) || slices.ContainsFunc(settled.Results, isUnknown)) {
+			return invalidResponse("results that do not match the settlements")
+		}
+	}
+	if len(response.Deliveries) > c.credit {
+		return invalidResponse("more deliveries than requested")
+	}
+	for _, delivery := range response.Deliveries {
+		if len(delivery.LeaseId) == 0 || delivery.Message.GetId() == "" {
+			return invalidResponse("an incomplete delivery")
+		}
+	}
+	return nil
+}
+
+func (c *consumer) reconnect(why string) {
+	c.warn("reconnecting, because %s", why)
+	if c.stalled = 0; c.stream != nil {
+		c.stream.cancel()
+	}
+}
+
+// receive handles a response. If it is invalid, receive ends the stream and returns why.
+func (c *consumer) receive(response *proto.SubscribeResponse) *Error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	if err := c.check(response); err != nil {
+		c.reconnect(err.message)
+		return err
+	}
+	failedBefore := len(c.failed)
 	for _, settled := range response.Settled {
 		for i, sent := range c.unanswered[0] {
 			c.answered(sent, i, settled)
 		}
 		c.unanswered = c.unanswered[1:]
 	}
+	if len(response.Settled) > 0 && len(c.failed) == failedBefore {
+		c.stalled = 0
+	}
 	for _, delivery := range response.Deliveries {
 		c.credit--
 		c.deliver(delivery)
 	}
 	c.news.Broadcast()
+	return nil
 }
 
 func (c *consumer) deliver(delivery *proto.Delivery) {
@@ -524,6 +580,11 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 			}
 		case now := <-ticker.C:
 			c.mutex.Lock()
+			if len(c.unanswered)+len(c.failed) == 0 {
+				c.stalled = 0
+			} else if c.stalled += lookTime; c.stalled >= max(c.client.options.Timeout, stalledTimeMin) {
+				c.reconnect("the broker has not confirmed any result for " + c.stalled.String())
+			}
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil
 			for _, task := range c.running {
@@ -570,21 +631,18 @@ func (c *consumer) consume() error {
 		if stream.err == nil {
 			go c.sendAll(stream)
 		}
-		headers := stream.headers()
-		if len(headers) > 0 {
+		if limit := stream.bytesMax(); limit > 0 {
 			isQueueMissing = false
-		}
-		if limit := headers.Get("vez-max-message-bytes"); len(limit) > 0 {
 			c.mutex.Lock()
-			c.bytesMax, _ = strconv.Atoi(limit[0])
+			c.bytesMax = limit
 			c.mutex.Unlock()
 		}
-		response := &proto.SubscribeResponse{}
-		err := stream.receive(response)
+		var err *Error
 		for err == nil {
-			c.receive(response)
-			response = &proto.SubscribeResponse{}
-			err = stream.receive(response)
+			response := &proto.SubscribeResponse{}
+			if err = stream.receive(response); err == nil {
+				err = c.receive(response)
+			}
 		}
 		switch {
 		case c.leaveStream():

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"example.com/vez/internal/proto"
 )
@@ -102,13 +103,31 @@ func unknown(why string) *Error {
 	}
 }
 
+// invalidResponse returns the error for a response that breaks the protocol.
+func invalidResponse(what string) *Error {
+	return &Error{
+		Code:    codes.Internal,
+		message: "the broker sent an invalid response (" + what + "). Check its version",
+	}
+}
+
+// isKnown returns whether a value of the protocol's enums has a name and a meaning.
+func isKnown(value protoreflect.Enum) bool {
+	return value.Number() != 0 && value.Descriptor().Values().ByNumber(value.Number()) != nil
+}
+
+// durationOf converts milliseconds from the broker, without an overflow.
+func durationOf(millis uint64) time.Duration {
+	return time.Duration(min(millis, uint64(tenYears/time.Millisecond))) * time.Millisecond
+}
+
 // errorOfFailure converts the failure of one message.
 func errorOfFailure(failure *proto.Failure) *Error {
 	return &Error{
-		Code:       codes.Code(failure.Code),
-		Reason:     failure.Reason,
-		RetryAfter: time.Duration(failure.RetryAfterMs) * time.Millisecond,
-		message:    failure.Message,
+		Code:       codes.Code(failure.GetCode()),
+		Reason:     failure.GetReason(),
+		RetryAfter: durationOf(failure.GetRetryAfterMs()),
+		message:    failure.GetMessage(),
 	}
 }
 
@@ -121,7 +140,7 @@ func errorOfCall(err error) *Error {
 		case *errdetails.ErrorInfo:
 			converted.Reason = known.Reason
 		case *errdetails.RetryInfo:
-			converted.RetryAfter = known.RetryDelay.AsDuration()
+			converted.RetryAfter = max(known.RetryDelay.AsDuration(), 0)
 		}
 	}
 	switch converted.Code {

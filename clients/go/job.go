@@ -240,7 +240,7 @@ func newTask(delivery *proto.Delivery) *task {
 	created := &task{id: delivery.Message.Id, startedAt: time.Now()}
 	created.progress = string(delivery.Progress)
 	created.effects = &effects{keepsResult: delivery.KeepsResult, batch: delivery.Batch, progress: created.progress}
-	created.timeout = time.Duration(delivery.TimeoutMs) * time.Millisecond
+	created.timeout = durationOf(delivery.TimeoutMs)
 	created.signal = newStopSignal(created.timeout)
 	created.continueUnder(delivery)
 	return created

@@ -2,6 +2,7 @@ package vez
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -398,8 +399,12 @@ func (o *outbox) send(batch []*Result) map[*Result]outcome {
 	if response.Failure != nil {
 		return same(sent, errorOfFailure(response.Failure))
 	}
-	if len(response.Results) != len(sent) {
-		return same(sent, unknown("the answer is incomplete"))
+	isEmpty := func(result *proto.PublishResult) bool {
+		return result.GetMessageId() == "" && result.GetFailure() == nil
+	}
+	if len(response.Results) != len(sent) || slices.ContainsFunc(response.Results, isEmpty) {
+		o.leave()
+		return same(sent, unknown(invalidResponse("no result for each message").message))
 	}
 	outcomes := make(map[*Result]outcome, len(sent))
 	for i, each := range response.Results {
@@ -504,7 +509,7 @@ func (o *outbox) pause(failure *Error, since time.Time) {
 	if o.stream != nil && (failure.Reason == "NOT_LEADER" || failure.Reason == "DRAINING") {
 		o.leave()
 	}
-	delay := o.publisher.nodes.delayAfter(failure, &o.delays)
+	delay := min(o.publisher.nodes.delayAfter(failure, &o.delays), o.publisher.timeout)
 	if failure.Reason != "" && time.Since(since)+delay >= stallTime {
 		o.publisher.failures.stalled(o.queue, failure)
 	}

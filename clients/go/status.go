@@ -79,10 +79,15 @@ func (c *Client) Lookup(ctx context.Context, queue, tenant, name string, wait ti
 		if cancel(); err != nil {
 			return Status{}, cell.publisher.inCell(err)
 		}
+		if !isKnown(response.State) {
+			return Status{}, cell.publisher.inCell(invalidResponse("unknown result " + response.State.String()))
+		}
 		status := statusOf(response)
 		switch status.State {
 		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch:
-			if wait = time.Until(deadline); wait > 0 {
+			if time.Until(deadline) > 0 {
+				time.Sleep(firstDelay) // Keeps the loop from spinning if the broker does not wait.
+				wait = max(time.Until(deadline), 0)
 				continue
 			}
 		}
@@ -96,12 +101,12 @@ func statusOf(response *proto.LookupResponse) Status {
 		ID:          response.MessageId,
 		Attempts:    int(response.Attempts),
 		Error:       response.Error,
-		DueIn:       time.Duration(response.DueInMs) * time.Millisecond,
+		DueIn:       durationOf(response.DueInMs),
 		Progress:    response.Progress,
 		Result:      response.Result,
 		Counts:      countsOf(response.Counts),
 		IsClosed:    response.Closed,
-		Every:       time.Duration(response.Repeat.GetEveryMs()) * time.Millisecond,
+		Every:       durationOf(response.Repeat.GetEveryMs()),
 		Cron:        response.Repeat.GetCron(),
 		Zone:        response.Repeat.GetZone(),
 		NextRun:     timeOf(response.NextRunMs),

@@ -2,12 +2,13 @@
 
 const { hostname } = require('node:os');
 const { Writable } = require('node:stream');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { version } = require('../package.json');
 const { runBatch } = require('./batch.js');
 const { Cells } = require('./cells.js');
 const { Nodes } = require('./connection.js');
 const { Consumer, combine, unlessCalledByJob } = require('./consumer.js');
-const { OUTCOME_UNKNOWN, VezError, isHarmless, warnerOf } = require('./errors.js');
+const { OUTCOME_UNKNOWN, VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
 const { Publisher } = require('./publisher.js');
 const settingsOf = require('./settings.js');
@@ -29,13 +30,24 @@ const ECHO_MS = 500;
 // The broker waits at most this long for a job to end.
 const WAIT_MS_MAX = 20_000;
 
+// Keeps a lookup from spinning if the broker does not wait.
+const LOOKUP_PAUSE_MS = 20;
+
 // Waiting cannot change these states.
 const FINAL = ['SUCCEEDED', 'DEAD', 'CANCELLED', 'EXPIRED', 'UNKNOWN', 'RECURRING'];
 
 const { encode } = validate;
 
+/** Returns the name of an enum's value without its prefix. protobuf.js leaves an unknown value a number. */
+const nameOf = (value, prefix) => {
+  if (typeof value !== 'string' || value.endsWith('_UNSPECIFIED')) {
+    throw invalidResponse(`unknown result ${value}`);
+  }
+  return value.replace(prefix, '');
+};
+
 const statusOf = (response) => ({
-  state: response.state.replace('JOB_STATE_', ''),
+  state: nameOf(response.state, 'JOB_STATE_'),
   id: response.messageId,
   attempts: response.attempts,
   dueInMs: response.dueInMs,
@@ -221,6 +233,8 @@ class Client {
       if (FINAL.includes(status.state) || leftMs <= 0) {
         return status;
       }
+      await sleep(LOOKUP_PAUSE_MS);
+      leftMs = Math.max(0, deadline - performance.now());
     }
   }
 
@@ -229,7 +243,7 @@ class Client {
     const tenant = validate.optional('tenant', validate.options('options', options, { tenant: undefined }).tenant);
     const request = { queue: validate.queue(queue), names: [validate.identifier('name', name)], tenant };
     const { results } = await this.#cells.of(queue, tenant).publisher.call('VezService/Cancel', request, isHarmless);
-    return results[0].replace('CANCEL_RESULT_', '');
+    return nameOf(results[0], 'CANCEL_RESULT_');
   }
 
   async cancelAll(queue, tenant, ...rest) {

@@ -14,6 +14,8 @@ const REJECTED = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'UNIMPLEMENTED'];
 /** Any broker accepts a message or a request of this size. */
 const SAFE_REQUEST_BYTES = 32 * 1024;
 
+const DEFAULT_MESSAGE_BYTES = 4 * 1024 * 1024;
+
 const BATCH_ITEMS = 512;
 
 const DEFAULT_PORT = 5555;
@@ -23,6 +25,10 @@ const OPEN_MS = 5_000;
 
 // gRPC has no timeout for connecting, so a channel that has been without a connection for this time is replaced.
 const CONNECT_MS = 10_000;
+
+// The range in which the client follows the broker's advice on when to retry.
+const ADVICE_MS_MIN = 10;
+const ADVICE_MS_MAX = 10_000;
 
 // Enough for gRPC to write a request.
 const CANCEL_MS = 200;
@@ -110,6 +116,13 @@ class Stream {
     });
   }
 
+  /** Waits for the broker's size limit. Returns its default if it states no plausible one, and 0 if it has ended. */
+  async bytesMax() {
+    const headers = await this.headers;
+    const stated = headers?.get('vez-max-message-bytes')[0];
+    return headers ? Number(/^[1-9]\d{3,8}$/.test(stated) ? stated : DEFAULT_MESSAGE_BYTES) : 0;
+  }
+
   /** Sends a request, unless the stream has ended. */
   send(request) {
     if (this.#call.writable) {
@@ -172,8 +185,9 @@ const pem = (field, value) => {
   if (typeof value !== 'string' || value === '') {
     throw new TypeError(`Expected ${field} to be the path or the content of a PEM file`);
   }
+  let content;
   try {
-    return value.includes('-----BEGIN') ? Buffer.from(value) : readFileSync(value);
+    content = value.includes('-----BEGIN') ? Buffer.from(value) : readFileSync(value);
   } catch (cause) {
     throw new Error(`Cannot read ${field}: ${cause.message}`, { cause });
   }
@@ -301,7 +315,7 @@ class Nodes {
   /** Returns the delay before a call is repeated. Warns once if no broker is available for about a second. */
   delayAfter(error, backoff) {
     if (error.retryAfterMs !== undefined) {
-      return error.retryAfterMs;
+      return Math.min(Math.max(error.retryAfterMs, ADVICE_MS_MIN), ADVICE_MS_MAX);
     }
     const delay = backoff.next();
     if (backoff.hasPeaked && error.code === 'UNAVAILABLE') {

@@ -5,7 +5,7 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { types } = require('node:util');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
-const { describe, isHarmless, ofFailure } = require('./errors.js');
+const { describe, invalidResponse, isHarmless, ofFailure } = require('./errors.js');
 const { finished } = require('./finished.js');
 const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
 const { root } = require('./protocol.js');
@@ -42,6 +42,12 @@ const EXTENSION_BYTES = 12 * 1024;
 
 // More messages than this are rarely late at the same time.
 const ACKED_MAX = 1_000;
+
+// A consumer takes no more jobs while this many more settlements than it has handlers are unconfirmed.
+const UNCONFIRMED_MAX = 1_000;
+
+// A stream is replaced if the broker confirms nothing within the client's timeout, but never sooner than this.
+const STALL_MS_MIN = 5_000;
 
 // Of a handler's error, for the broker and for the log.
 const ERROR_CHARS = 1_000;
@@ -242,6 +248,7 @@ class Consumer {
   #failed = []; // To ack or nack again soon.
   #unwanted = []; // Leases to release, because they arrived during the shutdown.
   #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
+  #stalledMs = 0; // Counted in looks, so that a blocked event loop does not count.
   #isSending = false;
   #stopAt = Infinity; // When running handlers are told to stop.
   #endAt = Infinity; // When settlements that are not answered are given up.
@@ -521,7 +528,11 @@ class Consumer {
       this.#started = undefined;
     }
     const free = this.#concurrency - this.#running.size - this.#strays - this.#credit;
-    if (free > 0 && !this.#isStopping) {
+    const unconfirmed = this.#unanswered.reduce(
+      (sum, { length }) => sum + length,
+      this.#failed.length + this.#settled.length,
+    );
+    if (free > 0 && !this.#isStopping && unconfirmed < UNCONFIRMED_MAX + 2 * this.#concurrency) {
       request.credit = free;
       this.#credit += free;
     }
@@ -530,7 +541,25 @@ class Consumer {
 
   // Responses
 
+  /** Returns how a response breaks the protocol, or undefined. */
+  #violation({ settled, deliveries }) {
+    const isKnown = (status) => typeof status === 'string' && status !== 'SETTLE_STATUS_UNSPECIFIED';
+    const fits = ({ failure, results }, index) =>
+      index < this.#unanswered.length &&
+      (failure || (results.length >= this.#unanswered[index].length && results.every(isKnown)));
+    if (!settled.every(fits)) {
+      return 'results that do not match the settlements';
+    }
+    if (deliveries.length > this.#credit) {
+      return 'more deliveries than requested';
+    }
+    const isComplete = ({ leaseId, message }) =>
+      leaseId.length > 0 && message?.id && message.metadata && message.timestamps?.publishedAt;
+    return deliveries.every(isComplete) ? undefined : 'an incomplete delivery';
+  }
+
   #receive({ settled, deliveries }) {
+    const failedBefore = this.#failed.length;
     for (const { results, failure, failures } of settled) {
       for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
         const isRefused = ['SETTLE_STATUS_LEASE_LOST', 'SETTLE_STATUS_NOT_FOUND'].includes(results[index]);
@@ -547,6 +576,9 @@ class Consumer {
         }
         this.#resume(work);
       }
+    }
+    if (settled.length > 0 && this.#failed.length === failedBefore) {
+      this.#stalledMs = 0;
     }
     for (const delivery of deliveries) {
       this.#credit--;
@@ -620,11 +652,21 @@ class Consumer {
     if (this.#isStopping && this.#endAt === Infinity && this.#unfinished.length === 0) {
       this.#endAt = now + END_MS;
     }
+    this.#stalledMs = this.#unanswered.length + this.#failed.length > 0 ? this.#stalledMs + LOOK_MS : 0;
+    if (this.#stalledMs >= Math.max(this.#cell.publisher.timeoutMs, STALL_MS_MIN)) {
+      this.#reconnect(`the broker has not confirmed any result for ${this.#stalledMs} ms`);
+    }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();
     if (this.#endAt <= now) {
       this.#stream?.cancel();
     }
+  }
+
+  #reconnect(why) {
+    this.#warn(`reconnecting, because ${why}`);
+    this.#stream?.cancel();
+    this.#leaveStream();
   }
 
   async #consume() {
@@ -674,9 +716,17 @@ class Consumer {
     stream.send({ open: { queue: this.#queue, worker: this.#worker } });
     this.#stream = stream;
     this.#sendNow();
-    this.#requestBytesMax = Number((await stream.headers)?.get('vez-max-message-bytes')[0] ?? this.#requestBytesMax);
+    this.#requestBytesMax = (await stream.bytesMax()) || this.#requestBytesMax;
     for (let response = await stream.receive(); response; response = await stream.receive()) {
-      this.#receive(response);
+      if (this.#stream !== stream) {
+        continue; // The stream is cancelled.
+      }
+      const violation = this.#violation(response);
+      if (violation) {
+        this.#reconnect(invalidResponse(violation).message);
+      } else {
+        this.#receive(response);
+      }
     }
     this.#leaveStream();
     const error = await stream.error;
@@ -690,6 +740,7 @@ class Consumer {
   #leaveStream() {
     this.#stream = undefined;
     this.#credit = 0;
+    this.#stalledMs = 0;
     this.#settled = this.#unconfirmed;
     this.#settled.forEach((work) => (work.isRepeated = true));
     this.#failed = [];

@@ -28,6 +28,10 @@ const isHarmless = (error) => error.isRetryable || error.reason === OUTCOME_UNKN
 
 const noAnswer = () => new VezError('UNAVAILABLE', 'the node does not answer');
 
+/** Returns the error for a response that breaks the protocol. */
+const invalidResponse = (what) =>
+  new VezError('INTERNAL', `the broker sent an invalid response (${what}). Check its version`);
+
 /** Converts the failure of one message. */
 const ofFailure = ({ code, message, reason, retryAfterMs }) =>
   new VezError(grpc.status[code] ?? 'UNKNOWN', message, reason, retryAfterMs || undefined);
@@ -37,15 +41,17 @@ const ofStatus = ({ code, details, metadata }) => {
   let reason;
   let retryAfterMs;
   const read = (type, bytes) => root.lookupType(`vez.client.${type}`).decode(bytes);
-  for (const value of metadata.get('grpc-status-details-bin')) {
-    for (const detail of read('Status', value).details) {
+  try {
+    for (const detail of metadata.get('grpc-status-details-bin').flatMap((value) => read('Status', value).details)) {
       if (detail.type_url.endsWith('/google.rpc.ErrorInfo')) {
         reason = read('ErrorInfo', detail.value).reason;
       } else if (detail.type_url.endsWith('/google.rpc.RetryInfo')) {
         const { seconds, nanos } = read('RetryInfo', detail.value).retryDelay;
-        retryAfterMs = Number(seconds) * 1_000 + nanos / 1e6;
+        retryAfterMs = Math.max(0, Number(seconds) * 1_000 + nanos / 1e6) || undefined;
       }
     }
+  } catch {
+    // The details are malformed. The code and the text are still usable.
   }
   if (code === grpc.status.CANCELLED) {
     return noAnswer(); // So this client has cancelled the call.
@@ -78,4 +84,14 @@ const warnerOf = (logger) => (text) => {
   }
 };
 
-module.exports = { OUTCOME_UNKNOWN, VezError, describe, isHarmless, noAnswer, ofFailure, ofStatus, warnerOf };
+module.exports = {
+  OUTCOME_UNKNOWN,
+  VezError,
+  describe,
+  invalidResponse,
+  isHarmless,
+  noAnswer,
+  ofFailure,
+  ofStatus,
+  warnerOf,
+};

@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
-const { OUTCOME_UNKNOWN, VezError, ofFailure } = require('./errors.js');
+const { OUTCOME_UNKNOWN, VezError, invalidResponse, ofFailure } = require('./errors.js');
 const { root } = require('./protocol.js');
 const { inject } = require('./tracing.js');
 
@@ -176,7 +176,7 @@ class Outbox {
       if (this.#stream && ['NOT_LEADER', 'DRAINING'].includes(this.#lastError.reason)) {
         this.#leave();
       }
-      const delay = this.#nodes.delayAfter(this.#lastError, this.#backoff);
+      const delay = Math.min(this.#nodes.delayAfter(this.#lastError, this.#backoff), this.#timeoutMs);
       if (this.#lastError.reason && performance.now() - again[0].createdAt + delay >= STALL_MS) {
         this.#onStall(this.#lastError);
       }
@@ -193,7 +193,7 @@ class Outbox {
     }
     this.#stream?.end();
     const stream = (this.#stream = this.#nodes.open('Publish'));
-    stream.messageBytesMax = Number((await stream.headers)?.get('vez-max-message-bytes')[0] ?? 0);
+    stream.messageBytesMax = await stream.bytesMax();
     if (stream.messageBytesMax > 0) {
       this.#batchBytes = Math.min(BATCH_BYTES, stream.messageBytesMax);
       return undefined;
@@ -226,11 +226,20 @@ class Outbox {
       const isCertain = REJECTED.includes(error.code) || (error.reason && error.isRetryable);
       return isCertain ? error : unknown(error.message);
     }
+    const { failure, results } = response;
+    if (
+      !failure &&
+      (results.length !== this.#batch.length || results.some((each) => !each.messageId && !each.failure))
+    ) {
+      stream.cancel();
+      this.#leave();
+      return unknown(invalidResponse('no result for each message').message);
+    }
     this.#answeredAt = Date.now();
-    return response.failure
-      ? ofFailure(response.failure)
-      : response.results.map(({ messageId: id, duplicate, failure }) =>
-          failure ? ofFailure(failure) : { id, duplicate },
+    return failure
+      ? ofFailure(failure)
+      : results.map((each) =>
+          each.failure ? ofFailure(each.failure) : { id: each.messageId, duplicate: each.duplicate },
         );
   }
 
@@ -273,6 +282,10 @@ class Publisher {
     this.#nodes = nodes;
     this.#timeoutMs = timeoutMs;
     this.#isIdempotent = isIdempotent;
+  }
+
+  get timeoutMs() {
+    return this.#timeoutMs;
   }
 
   publish(queue, message) {

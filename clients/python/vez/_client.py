@@ -26,7 +26,7 @@ from ._message import BATCH_TIMEOUT, NAME_BYTES_MAX, MessageOptions, Published
 from ._proto import service_pb2, settings_pb2
 from ._runners import Runner, Threads
 from ._settings import LimitSettings, QueueSettings, TenantSettings
-from ._status import FINAL, Status, status_of
+from ._status import FINAL, Status, name_of, status_of
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -41,6 +41,9 @@ _CONCURRENCY_MAX = 1_000
 
 # The broker waits at most this long for a job to end.
 WAIT_SECONDS_MAX = 20
+
+# Keeps a lookup from spinning if the broker does not wait.
+_LOOKUP_PAUSE_SECONDS = 0.02
 
 # How often run() checks whether it should return.
 RUN_SECONDS = 0.1
@@ -218,6 +221,8 @@ class Client:
             status, left = status_of(response), deadline - time.monotonic()
             if status.state in FINAL or left <= 0:
                 return status
+            time.sleep(_LOOKUP_PAUSE_SECONDS)
+            left = max(0, deadline - time.monotonic())
 
     def cancel(self, queue: str, name: str, *, tenant: str = "") -> CancelResult:
         """Cancels the message that was published with this name and tenant. It is never delivered again.
@@ -232,8 +237,8 @@ class Client:
             tenant=_arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
         )
         cell = self._cells.of(queue, tenant)
-        (result,) = self._call(cell, "VezService/Cancel", request, service_pb2.CancelResponse).results
-        return cast(CancelResult, service_pb2.CancelResult.Name(result).removeprefix("CANCEL_RESULT_"))
+        results = self._call(cell, "VezService/Cancel", request, service_pb2.CancelResponse).results
+        return cast(CancelResult, name_of(service_pb2.CancelResult, next(iter(results), 0), "CANCEL_RESULT_"))
 
     def cancel_all(self, queue: str, tenant: str) -> int:
         """Cancels all messages that a tenant has in a queue, and tells its running jobs to stop.

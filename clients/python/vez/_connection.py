@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import logging
 import random
+import re
 import threading
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any, Callable, Generic, TypeVar
 
 import grpc
@@ -23,6 +25,12 @@ REJECTED = {"UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED"}
 
 # A node that has not opened a stream after this time is replaced by another.
 _OPEN_SECONDS = 5
+
+# The range in which the client follows the broker's advice on when to retry.
+_ADVICE_SECONDS_MIN = 0.01
+_ADVICE_SECONDS_MAX = 10
+
+_DEFAULT_MESSAGE_BYTES = 4 * 1024 * 1024
 
 _OPTIONS = [
     ("grpc.max_receive_message_length", -1),  # The broker has a limit. That of gRPC, 4 MiB, may be lower.
@@ -66,7 +74,7 @@ class Backoff:
     def after(self, error: VezError) -> float:
         """Returns the delay before a call is repeated. Warns once if no broker is available for about a second."""
         if error.retry_after:
-            return error.retry_after
+            return min(max(error.retry_after, _ADVICE_SECONDS_MIN), _ADVICE_SECONDS_MAX)
         delay = self.next()
         if self.has_peaked and error.code == "UNAVAILABLE":
             _LOG.warning("No broker is available, trying again: %s", error)
@@ -88,18 +96,25 @@ class Stream(Generic[Response]):
     def cancel(self) -> None:
         self._call.cancel()
 
-    def headers(self) -> dict[str, str]:
-        """Waits for the response headers, which the broker sends as soon as the stream is open.
+    def bytes_max(self) -> int:
+        """Waits for the broker's size limit, which it sends as soon as the stream is open.
 
-        Ends the stream if the node does not answer in time.
+        Returns its default if it states no plausible one, and 0 if the stream has ended. Ends the stream if the node
+        does not answer in time.
         """
         timer = threading.Timer(_OPEN_SECONDS, self._call.cancel)
         timer.daemon = True
         timer.start()
         try:
-            return dict(self._call.initial_metadata() or ())
+            stated = dict(self._call.initial_metadata() or ()).get("vez-max-message-bytes")
         finally:
             timer.cancel()
+        if stated is None:  # A rejected call has no headers either, and its status follows at once.
+            with suppress(grpc.FutureTimeoutError):
+                with suppress(grpc.FutureCancelledError):
+                    self._call.exception(timeout=1)
+                return 0
+        return int(stated) if stated and re.fullmatch("[1-9][0-9]{3,8}", stated) else _DEFAULT_MESSAGE_BYTES
 
     def receive(self) -> Response | None:
         """Waits for the next response. Returns None if the stream has ended, see `error`."""
@@ -134,7 +149,7 @@ class Nodes:
         Raises VezError if this fails. It is retryable unless the API key is invalid.
         """
         stream = self._open("Publish", requests, service_pb2.PublishRequest, service_pb2.PublishResponse)
-        stream.message_bytes_max = int(stream.headers().get("vez-max-message-bytes", 0))
+        stream.message_bytes_max = stream.bytes_max()
         if stream.message_bytes_max:
             return stream
         self.leave(stream.node)

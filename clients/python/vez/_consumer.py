@@ -61,6 +61,17 @@ _REMIND_SECONDS = 60
 # Acks and nacks in one request, and also extensions. Any broker accepts both together. A larger ack is sent alone.
 _SETTLE_BYTES = 24 * 1024
 
+# A consumer takes no more jobs while this many more settlements than it has handlers are unconfirmed.
+_UNCONFIRMED_MAX = 1_000
+
+# A stream is replaced if the broker confirms nothing within the client's timeout, but never sooner than this.
+_STALL_SECONDS_MIN = 5
+
+# The start of the year 9999, in seconds since 1970. A datetime cannot be much later.
+_TIME_MAX = 253_370_764_800
+
+_STATUSES = set(service_pb2.SettleStatus.values()) - {service_pb2.SETTLE_STATUS_UNSPECIFIED}
+
 # More messages than this are rarely late at the same time.
 _ACKED_MAX = 1_000
 
@@ -212,6 +223,7 @@ class Consumer:
         # All fields below are guarded by the lock.
         self._stream: Stream[service_pb2.SubscribeResponse] | None = None
         self._stream_number = 0
+        self._stalled_seconds = 0.0  # Counted in looks, so that a frozen process does not count.
         self._credit = 0  # Messages that the broker may still send over the stream.
         self._running: dict[str, _Attempt] = {}  # By message ID, until it is acked, or the broker confirms its return.
         self._started: _Attempt | None = None  # The last one, until the broker knows.
@@ -454,14 +466,31 @@ class Consumer:
             # If the process now crashes, only the messages that were started count as failed attempts.
             request.started = self._started.lease_id
             self._started = None
-        if not self._is_stopping:
+        unconfirmed = sum(map(len, self._unanswered)) + len(self._failed) + len(self._settled)
+        if not self._is_stopping and unconfirmed < _UNCONFIRMED_MAX + 2 * self._concurrency:
             request.credit = max(0, self._concurrency - len(self._running) - self._ignoring - self._credit)
             self._credit += request.credit
         return request
 
     # Responses
 
+    def _violation(self, response: service_pb2.SubscribeResponse) -> str | None:
+        """Returns how a response breaks the protocol."""
+        if len(response.settled) > len(self._unanswered) or not all(
+            each.HasField("failure") or (len(each.results) >= len(sent) and _STATUSES.issuperset(each.results))
+            for each, sent in zip(response.settled, self._unanswered)
+        ):
+            return "results that do not match the settlements"
+        if len(response.deliveries) > self._credit:
+            return "more deliveries than requested"
+        for each in response.deliveries:
+            at = each.message.timestamps.published_at
+            if not (each.lease_id and each.message.id and 0 <= at.seconds < _TIME_MAX and 0 <= at.nanos < 1e9):
+                return "an incomplete delivery"
+        return None
+
     def _receive(self, response: service_pb2.SubscribeResponse) -> None:
+        failed_before = len(self._failed)
         for settled in response.settled:
             for index, (attempt, extended) in enumerate(self._unanswered.popleft()):
                 status = service_pb2.SETTLE_STATUS_FAILED if settled.HasField("failure") else settled.results[index]
@@ -470,6 +499,8 @@ class Consumer:
                     self._answered(attempt, status, failure)
                 elif extended[0] == attempt.lease_id and not attempt.settlement:
                     self._extension_answered(attempt, status, sent_ms=extended[1])
+        if response.settled and len(self._failed) == failed_before:
+            self._stalled_seconds = 0
         for delivery in response.deliveries:
             self._credit -= 1
             self._deliver(delivery)
@@ -561,6 +592,9 @@ class Consumer:
         while not self._ended.done():
             time.sleep(_LOOK_SECONDS)
             with self._lock:
+                self._stalled_seconds = self._stalled_seconds + _LOOK_SECONDS if self._unanswered or self._failed else 0
+                if self._stalled_seconds >= max(self._cell.publisher.timeout, _STALL_SECONDS_MIN):
+                    self._reconnect(f"the broker has not confirmed any result for {self._stalled_seconds:.0f} s")
                 self._settled += self._failed
                 self._failed = []
                 if self._runner.has_ended:
@@ -575,6 +609,12 @@ class Consumer:
                 if self._stream and self._end_at <= now:
                     self._stream.cancel()
                 self._news.notify_all()
+
+    def _reconnect(self, why: object) -> None:
+        _LOG.warning("Queue %s: reconnecting, because %s", self._subject, why)
+        self._stalled_seconds = 0
+        if self._stream:
+            self._stream.cancel()
 
     def _unconfirmed(self) -> list[_Attempt]:
         """Returns the attempts whose settlement the broker has not confirmed."""
@@ -611,10 +651,13 @@ class Consumer:
         while not self._is_over():
             with self._lock:
                 stream = self._stream = self._nodes.subscribe(self._requests(self._stream_number))
-            self._request_bytes_max = int(stream.headers().get("vez-max-message-bytes", self._request_bytes_max))
+            self._request_bytes_max = stream.bytes_max() or self._request_bytes_max
             while response := stream.receive():
                 remind_at = 0
                 with self._lock:
+                    if violation := self._violation(response):
+                        self._reconnect(_errors.invalid_response(violation))
+                        break
                     self._receive(response)
             error = stream.error()
             with self._lock:

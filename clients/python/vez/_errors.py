@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 import grpc
+from google.protobuf.message import DecodeError
 
 from ._proto import details_pb2, service_pb2
 
@@ -50,6 +53,11 @@ def is_refused_for_now(error: VezError) -> bool:
     return error.reason in _RETRYABLE
 
 
+def invalid_response(what: object) -> VezError:
+    """Returns the error for a response that breaks the protocol."""
+    return VezError("INTERNAL", f"the broker sent an invalid response ({what}). Check its version")
+
+
 def of_failure(failure: service_pb2.Failure) -> VezError:
     """Converts the failure of one message."""
     return VezError(
@@ -64,14 +72,14 @@ def of_call(call: grpc.Call) -> VezError:
     """Converts the status with which a call has ended."""
     reason = ""
     retry_after = None
-    for key, value in call.trailing_metadata() or ():
-        if key == "grpc-status-details-bin":
-            for detail in details_pb2.Status.FromString(value).details:
-                if detail.type_url.endswith("/google.rpc.ErrorInfo"):
-                    reason = details_pb2.ErrorInfo.FromString(detail.value).reason
-                elif detail.type_url.endswith("/google.rpc.RetryInfo"):
-                    delay = details_pb2.RetryInfo.FromString(detail.value).retry_delay
-                    retry_after = delay.seconds + delay.nanos / 1e9
+    with suppress(DecodeError):  # The code and the text are still usable.
+        encoded = dict(call.trailing_metadata() or ()).get("grpc-status-details-bin", b"")
+        for detail in details_pb2.Status.FromString(encoded).details:
+            if detail.type_url.endswith("/google.rpc.ErrorInfo"):
+                reason = details_pb2.ErrorInfo.FromString(detail.value).reason
+            elif detail.type_url.endswith("/google.rpc.RetryInfo"):
+                delay = details_pb2.RetryInfo.FromString(detail.value).retry_delay
+                retry_after = max(0, delay.seconds + delay.nanos / 1e9) or None
     code = call.code().name
     if code == "CANCELLED":  # By this client, because the node did not answer.
         return VezError("UNAVAILABLE", "the node does not answer")

@@ -293,7 +293,7 @@ class _Outbox:
         self._close_stream()
 
     def _pause(self, obstacle: VezError) -> None:
-        delay = self._backoff.after(obstacle)
+        delay = min(self._backoff.after(obstacle), self._publisher.timeout)
         with self._publisher.lock:
             oldest = next(iter(self.messages), None)
         if oldest and obstacle.reason:
@@ -371,9 +371,14 @@ class _Outbox:
             return [error if is_certain else _unknown(str(error))] * len(batch)
         if response.HasField("failure"):
             return [_errors.of_failure(response.failure)] * len(batch)
+        results = response.results
+        if len(results) != len(batch) or not all(each.message_id or each.HasField("failure") for each in results):
+            stream.cancel()
+            self._publisher.nodes.leave(stream.node)
+            return [_unknown(str(_errors.invalid_response("no result for each message")))] * len(batch)
         return [
             _errors.of_failure(each.failure) if each.HasField("failure") else outgoing.published(each)
-            for outgoing, each in zip(batch, response.results)
+            for outgoing, each in zip(batch, results)
         ]
 
     def _identify(self, batch: list[_Outgoing]) -> service_pb2.RetryKey:

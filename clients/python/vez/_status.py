@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from ._errors import invalid_response
 from ._message import from_json
 from ._proto import service_pb2
 
@@ -63,9 +64,23 @@ def counts_of(source: service_pb2.Delivery | service_pb2.LookupResponse) -> Coun
     return Counts(counts.unfinished, counts.succeeded, counts.failed, counts.dropped) if known else None
 
 
+def name_of(enum: Any, value: int, prefix: str) -> str:
+    """Returns the name of an enum's value without its prefix. Raises VezError if it is unknown or unspecified."""
+    if not value or value not in enum.values():
+        raise invalid_response(f"unknown result {value}")
+    return str(enum.Name(value)).removeprefix(prefix)
+
+
 def status_of(response: service_pb2.LookupResponse) -> Status:
+    try:
+        return _convert(response)
+    except (OverflowError, ValueError, OSError) as error:  # A time is out of range.
+        raise invalid_response(error) from None
+
+
+def _convert(response: service_pb2.LookupResponse) -> Status:
     return Status(
-        state=service_pb2.JobState.Name(response.state).removeprefix("JOB_STATE_"),
+        state=name_of(service_pb2.JobState, response.state, "JOB_STATE_"),
         id=response.message_id,
         attempts=response.attempts,
         due_in=timedelta(milliseconds=response.due_in_ms),

@@ -423,24 +423,21 @@ final class CellProducer {
   /**
    * Notes that a stream has ended.
    *
-   * @param failure null if the server has ended it without an error
    * @param isFinal whether another stream would fail for the same reason
    */
-  void ended(PublishStream over, @Nullable VezException failure, boolean isFinal) {
+  void ended(PublishStream over, VezException failure, boolean isFinal) {
     if (stream == over) {
       stream = null;
     }
-    if (failure != null) {
-      lastFailure = failure;
-      if (over.hasAnswered()) {
-        backoff.reset();
-      }
-      connectNanos = System.nanoTime() + backoff.next();
-      if (isFinal) {
-        unsent.takeAll().forEach(each -> fail(each, failure));
-      } else if (backoff.hasPeaked()) {
-        Warnings.unavailable(failure);
-      }
+    lastFailure = failure;
+    if (over.hasAnswered()) {
+      backoff.reset();
+    }
+    connectNanos = System.nanoTime() + backoff.next();
+    if (isFinal) {
+      unsent.takeAll().forEach(each -> fail(each, failure));
+    } else if (backoff.hasPeaked()) {
+      Warnings.unavailable(failure);
     }
   }
 

@@ -12,6 +12,7 @@ import io.grpc.protobuf.ProtoUtils;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -59,26 +60,31 @@ final class Failures {
 
   /** Converts the status with which a call has ended. */
   static VezException of(Status status, @Nullable Metadata trailers) {
+    if (status.getCause() instanceof VezException thrownByListener) {
+      return thrownByListener;
+    }
     String reason = "";
     Optional<Duration> retryAfter = Optional.empty();
-    com.google.rpc.Status details = trailers == null ? null : trailers.get(DETAILS);
-    if (details != null) {
-      try {
-        for (Any detail : details.getDetailsList()) {
-          if (detail.is(ErrorInfo.class)) {
-            reason = detail.unpack(ErrorInfo.class).getReason();
-          } else if (detail.is(RetryInfo.class)) {
-            var delay = detail.unpack(RetryInfo.class).getRetryDelay();
-            retryAfter =
-                Optional.of(Duration.ofSeconds(delay.getSeconds()).plusNanos(delay.getNanos()));
-          }
+    try {
+      com.google.rpc.Status details = trailers == null ? null : trailers.get(DETAILS);
+      for (Any detail : details == null ? List.<Any>of() : details.getDetailsList()) {
+        if (detail.is(ErrorInfo.class)) {
+          reason = detail.unpack(ErrorInfo.class).getReason();
+        } else if (detail.is(RetryInfo.class)) {
+          var delay = detail.unpack(RetryInfo.class).getRetryDelay();
+          retryAfter =
+              Optional.of(Duration.ofSeconds(delay.getSeconds(), delay.getNanos()))
+                  .filter(advice -> advice.compareTo(Duration.ZERO) > 0);
         }
-      } catch (InvalidProtocolBufferException notWellFormed) {
-        // The status code and text are still usable.
       }
+    } catch (InvalidProtocolBufferException
+        | IllegalArgumentException
+        | ArithmeticException malformed) {
+      // The status code and text are still usable.
     }
-    Status.Code code = isBroken(status) ? Status.Code.UNAVAILABLE : status.getCode();
-    String description = status.getDescription();
+    Status.Code code =
+        status.isOk() || isBroken(status) ? Status.Code.UNAVAILABLE : status.getCode();
+    String description = status.isOk() ? "the node has ended the stream" : status.getDescription();
     if (description != null
         && status.getCause() instanceof IOException cause
         && cause.getMessage() != null) {
@@ -151,6 +157,15 @@ final class Failures {
         failure.reason(),
         failure.retryAfter(),
         failure);
+  }
+
+  /**
+   * Returns the failure for a response that breaks the protocol. If the listener of a stream throws
+   * it, gRPC cancels the stream, and {@link #of(Status, Metadata)} returns it.
+   */
+  static VezException invalidResponse(String what) {
+    String text = "the broker sent an invalid response (%s). Check its version";
+    return of(Status.Code.INTERNAL, text.formatted(what), "", null);
   }
 
   /** Returns the failure of a message that the broker cannot accept. */

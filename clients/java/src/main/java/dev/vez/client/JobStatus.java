@@ -37,18 +37,22 @@ public final class JobStatus {
 
   private final LookupResponse fields;
   private final JsonCodec codec;
+  private final State state;
 
   JobStatus(LookupResponse fields, JsonCodec codec) {
     this.fields = fields;
     this.codec = codec;
+    this.state =
+        Arrays.stream(State.values())
+            .filter(each -> fields.getState().name().equals("JOB_STATE_" + each.name()))
+            .findAny()
+            .orElseThrow(
+                () -> Failures.invalidResponse("unknown result " + fields.getStateValue()));
   }
 
   /** Returns the state. */
   public State state() {
-    return Arrays.stream(State.values())
-        .filter(each -> fields.getState().name().equals("JOB_STATE_" + each.name()))
-        .findAny()
-        .orElse(State.UNKNOWN);
+    return state;
   }
 
   /** Whether waiting can change the state. */

@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call of a {@link Producer}, and the batches sent over it. Decides for each message
@@ -40,6 +39,11 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
    */
   private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
+  /** The client follows the broker's advice on when to retry up to this delay. */
+  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(10);
+
+  private static final int DEFAULT_MESSAGE_BYTES = 4 << 20;
+
   /** A node that has looked for a leader for this time may be cut off from the others. */
   private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -57,6 +61,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   /** Numbers of the messages in these batches that have timed out, so their answers are ignored. */
   private final Set<Long> timedOut = new HashSet<>();
 
+  private final long createdNanos = System.nanoTime();
   private long messageBytesMax;
   private boolean hasAnswered;
 
@@ -64,6 +69,14 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     this.producer = producer;
     this.channel = channel;
     this.call = channel.newCall(VezServiceGrpc.getPublishMethod(), CallOptions.DEFAULT);
+  }
+
+  /** Returns the broker's size limit, or its default if it states no plausible one. */
+  static int bytesMax(Metadata headers) {
+    String stated = headers.get(MESSAGE_BYTES_MAX);
+    return stated != null && stated.matches("[1-9]\\d{3,8}")
+        ? Integer.parseInt(stated)
+        : DEFAULT_MESSAGE_BYTES;
   }
 
   /** Opens the stream. If this fails at once, the producer is told before the method returns. */
@@ -108,10 +121,12 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     return hasAnswered;
   }
 
-  /** Whether the server has not answered a batch that was sent before this time. */
+  /** Whether the server has not answered the call, or a batch, that was sent before this time. */
   boolean isSilentSince(long nanos) {
     Batch oldest = awaiting.peek();
-    return oldest != null && oldest.sentNanos() - nanos < 0;
+    return messageBytesMax == 0
+        ? createdNanos - nanos < 0
+        : oldest != null && oldest.sentNanos() - nanos < 0;
   }
 
   /** Returns the messages that were sent and have timed out since the last call. */
@@ -133,7 +148,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   /** The server sends its headers first, before it reads any request. */
   @Override
   public void onHeaders(Metadata headers) {
-    producer.locked(() -> messageBytesMax = Long.parseLong(headers.get(MESSAGE_BYTES_MAX)));
+    producer.locked(() -> messageBytesMax = bytesMax(headers));
   }
 
   @Override
@@ -141,11 +156,24 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     producer.locked(() -> read(response));
   }
 
+  private boolean isComplete(PublishResponse response) {
+    Batch batch = awaiting.peek();
+    if (batch == null || response.hasFailure()) {
+      return batch != null;
+    }
+    return response.getResultsCount() == batch.messages().size()
+        && response.getResultsList().stream()
+            .allMatch(each -> each.hasFailure() || !each.getMessageId().isEmpty());
+  }
+
   private void read(PublishResponse response) {
+    if (!isComplete(response)) {
+      throw Failures.invalidResponse("no result for each message");
+    }
     Batch batch = awaiting.remove();
     hasAnswered = true;
     List<Outgoing> again = new ArrayList<>();
-    Duration delay = Duration.ZERO;
+    Duration delay = RETRY_DELAY;
     VezException last = null;
     for (int i = 0; i < batch.messages().size(); i++) {
       Outgoing message = batch.messages().get(i);
@@ -180,7 +208,8 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
         producer.fail(message, failure);
       }
     }
-    producer.answered(batch, again, delay, last);
+    delay = delay.compareTo(RETRY_DELAY_MAX) < 0 ? delay : RETRY_DELAY_MAX;
+    producer.answered(batch, again, again.isEmpty() ? Duration.ZERO : delay, last);
     if (last != null
         && last.reason().equals(Failures.NOT_LEADER)
         && System.nanoTime() - batch.sentNanos() >= LEADERLESS_NANOS) {
@@ -202,8 +231,8 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     VezException told =
         isCertain
             ? failure
-            : Failures.unknown("the stream ended with " + status.getCode(), failure);
-    @Nullable VezException last = status.isOk() ? null : failure;
+            : Failures.unknown(
+                "the stream ended with " + failure.code() + ": " + failure.getMessage(), failure);
     for (Batch batch : awaiting) {
       List<Outgoing> again = new ArrayList<>();
       for (Outgoing message : batch.messages()) {
@@ -216,9 +245,9 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
           again.add(isCertain ? message : message.unknown());
         }
       }
-      producer.answered(batch, again, Duration.ZERO, last);
+      producer.answered(batch, again, Duration.ZERO, failure);
     }
     awaiting.clear();
-    producer.ended(this, last, isFinal);
+    producer.ended(this, failure, isFinal);
   }
 }

@@ -17,6 +17,7 @@ import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
   private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
 
   private long credit;
+  private boolean isOpen;
   private boolean isHalfClosed;
 
   SubscribeStream(Subscriber subscriber, ManagedChannel channel) {
@@ -113,6 +115,15 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
     call.cancel("closed by the consumer", null);
   }
 
+  boolean isHalfClosed() {
+    return isHalfClosed;
+  }
+
+  /** Whether the broker has yet to open the subscription, or to answer a settlement. */
+  boolean awaitsAnswer() {
+    return !isOpen || !unanswered.isEmpty();
+  }
+
   /** Returns the settlements that the broker has not answered. */
   List<Settling> unanswered() {
     return unanswered.stream().flatMap(sent -> sent.settlings().stream()).toList();
@@ -121,8 +132,11 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
   /** The broker sends its headers once the subscription is open. */
   @Override
   public void onHeaders(Metadata headers) {
-    String limit = headers.get(PublishStream.MESSAGE_BYTES_MAX);
-    subscriber.locked(() -> subscriber.opened(limit));
+    subscriber.locked(
+        () -> {
+          isOpen = true;
+          subscriber.opened(PublishStream.bytesMax(headers));
+        });
   }
 
   @Override
@@ -136,7 +150,38 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
     call.request(1);
   }
 
+  /** Returns how a response breaks the protocol, or null. */
+  private @Nullable String violation(SubscribeResponse response) {
+    Iterator<Sent> sent = unanswered.iterator();
+    for (SettleResponse settled : response.getSettledList()) {
+      if (!sent.hasNext() || !fits(settled, sent.next())) {
+        return "results that do not match the settlements";
+      }
+    }
+    if (response.getDeliveriesCount() > credit) {
+      return "more deliveries than requested";
+    }
+    for (var delivery : response.getDeliveriesList()) {
+      if (delivery.getLeaseId().isEmpty() || delivery.getMessage().getId().isEmpty()) {
+        return "an incomplete delivery";
+      }
+    }
+    return null;
+  }
+
+  private static boolean fits(SettleResponse settled, Sent sent) {
+    List<SettleStatus> results = settled.getResultsList();
+    return settled.hasFailure()
+        || (results.size() >= sent.settlings().size()
+            && !results.contains(SettleStatus.SETTLE_STATUS_UNSPECIFIED)
+            && !results.contains(SettleStatus.UNRECOGNIZED));
+  }
+
   private void read(SubscribeResponse response) {
+    String violation = violation(response);
+    if (violation != null) {
+      throw Failures.invalidResponse(violation);
+    }
     long now = System.nanoTime();
     credit -= response.getDeliveriesCount();
     response.getDeliveriesList().forEach(delivery -> subscriber.receive(delivery, now));

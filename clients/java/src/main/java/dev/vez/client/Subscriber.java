@@ -72,7 +72,13 @@ final class Subscriber implements Consumer {
   private static final int FAILURES_TO_WARN = 7;
 
   /** Failures that are further apart than this are not in a row. */
-  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The consumer takes no more jobs while this many acks beyond its prefetch are unconfirmed. */
+  private static final int UNCONFIRMED_MAX = 1_000;
+
+  /** A stream is replaced if the broker confirms nothing within the timeout, but never sooner. */
+  private static final long STALL_MILLIS_MIN = 5_000;
 
   private static final long GATHER_MILLIS = 2;
   private static final long LOOK_MILLIS = 200;
@@ -97,6 +103,7 @@ final class Subscriber implements Consumer {
   private final JobHandler handler;
   private final ExecutorService handlers;
   private final JsonCodec codec;
+  private final long stallMillisMax;
   private final PrefetchWindow prefetch;
   private final ScheduledExecutorService timer;
   private final ScheduledFuture<?> looking;
@@ -162,6 +169,9 @@ final class Subscriber implements Consumer {
   /** The broker's limit for a request. */
   private int requestBytesMax = REQUEST_BYTES;
 
+  /** Counted in looks, so that a frozen process does not count. */
+  private long stalledMillis;
+
   private int failuresInARow;
   private long failedNanos = System.nanoTime();
   private boolean isQueueMissing;
@@ -182,7 +192,7 @@ final class Subscriber implements Consumer {
       WorkerInfo worker,
       ConsumeOptions options,
       JobHandler handler,
-      JsonCodec codec,
+      ClientOptions client,
       ExecutorService handlers,
       ScheduledExecutorService timer) {
     this.channel = channel;
@@ -191,7 +201,8 @@ final class Subscriber implements Consumer {
     this.options = options;
     this.handler = handler;
     this.handlers = handlers;
-    this.codec = codec;
+    this.codec = client.json();
+    this.stallMillisMax = Math.max(Arguments.millis(client.timeout()), STALL_MILLIS_MIN);
     this.prefetch = new PrefetchWindow(options);
     this.timer = timer;
     this.looking =
@@ -676,6 +687,9 @@ final class Subscriber implements Consumer {
 
   /** How much more credit the consumer may grant now, given its prefetch and its limit. */
   private long wanted() {
+    if (acked.size() >= UNCONFIRMED_MAX + 2 * Math.max(options.concurrency(), options.prefetch())) {
+      return 0;
+    }
     long ahead = waiting.size() + (stream == null ? 0 : stream.credit());
     long room = prefetch.room(ahead, begun.size() - acked.size(), handling.size());
     return options.maxJobs() == 0
@@ -686,6 +700,7 @@ final class Subscriber implements Consumer {
   private void look() {
     long now = System.nanoTime();
     stopOverdueJobs(now);
+    replaceStalledStream();
     if (!handling.isEmpty() && latest != reported) {
       toReport = latest; // This handler may take longer than others before.
     }
@@ -706,6 +721,23 @@ final class Subscriber implements Consumer {
   private void releaseWaiting() {
     waiting.values().forEach(each -> settlings.add(new Settling(each, Settling.Kind.RELEASE, 0)));
     waiting.clear();
+  }
+
+  private void replaceStalledStream() {
+    SubscribeStream current = stream;
+    if (current == null || (!current.awaitsAnswer() && retries.isEmpty())) {
+      stalledMillis = 0;
+      return;
+    }
+    stalledMillis += LOOK_MILLIS;
+    if (stalledMillis >= stallMillisMax) {
+      warn(
+          "reconnecting, because the broker has not confirmed any request for "
+              + stalledMillis
+              + " ms");
+      stalledMillis = 0;
+      current.cancel();
+    }
   }
 
   private void takeRetries() {
@@ -737,8 +769,9 @@ final class Subscriber implements Consumer {
   // Called by the stream
 
   /** Notes that the broker has accepted the subscription, and its limit for a request. */
-  void opened(@Nullable String bytesMax) {
-    requestBytesMax = bytesMax == null ? requestBytesMax : Integer.parseInt(bytesMax);
+  void opened(int bytesMax) {
+    requestBytesMax = bytesMax;
+    stalledMillis = 0;
     isQueueMissing = false;
   }
 
@@ -748,7 +781,6 @@ final class Subscriber implements Consumer {
   }
 
   void receive(dev.vez.protos.vez.v1.Delivery delivery, long now) {
-    backoff.reset();
     String id = delivery.getMessage().getId();
     Delivery before = begun.get(id);
     if (before != null && !before.isReturned()) {
@@ -785,6 +817,7 @@ final class Subscriber implements Consumer {
    * @param sentMillis when it was sent, by the wall clock
    */
   void settled(Settling settling, long sentMillis) {
+    stalledMillis = 0;
     settling.delivery().confirmed(System.nanoTime());
     if (settling.kind() != Settling.Kind.EXTEND) {
       over(settling.delivery());
@@ -920,7 +953,7 @@ final class Subscriber implements Consumer {
     if (stream != over) {
       return;
     }
-    boolean isComplete = status.isOk() && retries.isEmpty();
+    boolean isComplete = status.isOk() && over.isHalfClosed() && retries.isEmpty();
     leave(over);
     VezException failure = Failures.of(status, trailers);
     boolean isFinal = FINAL.contains(status.getCode());
@@ -940,7 +973,11 @@ final class Subscriber implements Consumer {
   /** Warns once per outage. */
   private void warnOfRetry(VezException failure) {
     long now = System.nanoTime();
-    failuresInARow = now - failedNanos > CALM_NANOS ? 1 : failuresInARow + 1;
+    if (now - failedNanos > CALM_NANOS) {
+      failuresInARow = 0;
+      backoff.reset();
+    }
+    failuresInARow++;
     failedNanos = now;
     if (failure.code() == VezException.Code.NOT_FOUND) {
       if (!isQueueMissing) {
@@ -948,6 +985,8 @@ final class Subscriber implements Consumer {
       }
       isQueueMissing = true;
       failuresInARow = 0;
+    } else if (failure.code() == VezException.Code.INTERNAL) {
+      warn("reconnecting, because " + failure.getMessage());
     } else if (failuresInARow == FAILURES_TO_WARN) {
       warn("cannot receive messages, trying again: " + failure.getMessage());
     }

@@ -42,6 +42,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,9 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   /** The broker waits at most this long for a job to end. */
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+
+  /** Keeps a lookup from spinning if the broker does not wait. */
+  private static final long LOOKUP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * Time without traffic after which the client pings the node. Otherwise, consumers would never
@@ -588,6 +592,8 @@ public final class VezClient implements Publisher, AutoCloseable {
       if (!status.isUnfinished() || left <= 0) {
         return status;
       }
+      LockSupport.parkNanos(LOOKUP_PAUSE_NANOS);
+      left = Math.max(0, deadline - System.nanoTime());
     }
   }
 
@@ -611,11 +617,16 @@ public final class VezClient implements Publisher, AutoCloseable {
             .addNames(Arguments.text("name", name))
             .build();
     Calls calls = cellOf(queue, tenant).calls();
-    return switch (calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResults(0)) {
+    var results = calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResultsList();
+    if (results.isEmpty()) {
+      throw Failures.invalidResponse("no result");
+    }
+    return switch (results.get(0)) {
       case CANCEL_RESULT_CANCELLED -> CancelResult.CANCELLED;
       case CANCEL_RESULT_RUNNING -> CancelResult.RUNNING;
-      case CANCEL_RESULT_NOT_FOUND, CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED ->
-          CancelResult.NOT_FOUND;
+      case CANCEL_RESULT_NOT_FOUND -> CancelResult.NOT_FOUND;
+      case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED ->
+          throw Failures.invalidResponse("unknown result");
     };
   }
 
@@ -722,14 +733,7 @@ public final class VezClient implements Publisher, AutoCloseable {
             .build();
     Subscriber subscriber =
         new Subscriber(
-            cell.channel(),
-            queue,
-            worker,
-            consumeOptions,
-            handler,
-            options.json(),
-            handlers,
-            timer);
+            cell.channel(), queue, worker, consumeOptions, handler, options, handlers, timer);
     subscribers.add(subscriber);
     var unused =
         subscriber
