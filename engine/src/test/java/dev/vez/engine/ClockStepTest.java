@@ -101,6 +101,22 @@ class ClockStepTest {
   }
 
   @Test
+  void shouldNotCountTheCorrectionOfAClockThatWasBehindAtTheStart() {
+    node.process().jumpWallClock(stepMillis);
+    publishTimedMessages();
+    node.stop();
+    node.replaceProcess();
+    node.process().jumpWallClock(stepMillis - 24 * HOUR);
+    node.start();
+    node.scheduler.advanceMillis(2_000);
+
+    node.stop();
+    restartAfterAnHour(stepMillis);
+
+    assertBothAreDueInAnHour();
+  }
+
+  @Test
   void shouldShowTheNextRunOfAnIntervalByTheWallClock() {
     long unset = RequestedTiming.UNSET;
     publish(new RequestedTiming(unset, unset, "hourly", 0).with(0, Recurrence.every(HOUR)));

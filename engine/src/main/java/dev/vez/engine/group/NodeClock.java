@@ -26,6 +26,9 @@ final class NodeClock {
   /** Smaller steps are not logged. */
   private static final long LOGGED_STEP_MILLIS_MIN = 1_000;
 
+  /** A clock that has lost this much while the node was down is taken to be wrong. */
+  private static final long BEHIND_MILLIS_MIN = 60_000;
+
   private final Clock clock;
   private final ClockOffsetStore store;
   private final LogTimeEstimate estimate;
@@ -33,6 +36,7 @@ final class NodeClock {
   private final LogThrottle saveWarnings = new LogThrottle();
   private OptionalLong saved = OptionalLong.empty();
   private boolean isSaveFailing;
+  private boolean hasStepped;
 
   /** The wall clock minus the monotonic clock. Only a step changes it. */
   private long originMillis;
@@ -105,6 +109,7 @@ final class NodeClock {
     // Read again: this thread may have been paused between the two clocks.
     stepMillis = readOriginMillis() - originMillis;
     originMillis += stepMillis;
+    hasStepped = true;
     if (Math.abs(stepMillis) >= LOGGED_STEP_MILLIS_MIN) {
       warnOfStep(Duration.ofMillis(stepMillis));
     }
@@ -127,6 +132,11 @@ final class NodeClock {
     long offset = offsetMillis();
     if (!estimate.isKnown()
         || (saved.isPresent() && Math.abs(offset - saved.getAsLong()) < PRECISION_MILLIS)) {
+      return;
+    }
+    // The node has started with a clock that is behind. If it saved that offset, correcting the
+    // clock before the next start would count as downtime.
+    if (!hasStepped && saved.isPresent() && saved.getAsLong() - offset >= BEHIND_MILLIS_MIN) {
       return;
     }
     try {
