@@ -23,6 +23,7 @@ import dev.vez.protos.vez.v1.ExplainRequest;
 import dev.vez.protos.vez.v1.LaneStatus;
 import dev.vez.protos.vez.v1.ListLanesRequest;
 import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.TenantStatus;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.WaitReason;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code vez store}: checks a damaged data folder and saves what is left of it. */
 @Timeout(180)
 @Tag("long")
+@Tag("rotation-0")
 final class SalvageIT {
 
   @TempDir private Path folder;
@@ -110,6 +112,27 @@ final class SalvageIT {
     withBroker(
         folder.resolve("new"),
         client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isTrue());
+  }
+
+  @Test
+  void shouldNotReviveTheIdempotencyKeysOfAResetQueue() {
+    Message keyed = Message.of("once").idempotencyKey("key");
+    withBroker(
+        data,
+        client -> {
+          client.vez().declareQueue("keys");
+          client.vez().publish("keys", keyed);
+          join(
+              client.call(
+                  VezAdminGrpc.getPurgeMessagesMethod(),
+                  PurgeMessagesRequest.newBuilder().setQueue("keys").setReset(true).build()));
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isFalse());
   }
 
   @Test

@@ -14,11 +14,6 @@ import dev.vez.domain.id.QueueId;
 public record IdempotencyKeyDeadlineRecord(
     QueueId queue, long nextCheckMicros, MessagePosition validFrom) implements StateRecord {
 
-  /** Creates the record of a queue that has not been reset. */
-  public IdempotencyKeyDeadlineRecord(QueueId queue, long nextCheckMicros) {
-    this(queue, nextCheckMicros, MessagePosition.NONE);
-  }
-
   @Override
   public RecordKey key() {
     return new RecordKey.OfKeyDeadline(queue);

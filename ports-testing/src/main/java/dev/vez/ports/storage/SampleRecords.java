@@ -114,7 +114,7 @@ public final class SampleRecords {
         failure(queue, new MessagePosition(20, 1)),
         idempotencyKey(queue),
         new IdempotencyKeyCheckRecord(idempotencyKey(queue), true),
-        new IdempotencyKeyDeadlineRecord(queue, 98),
+        new IdempotencyKeyDeadlineRecord(queue, 98, MessagePosition.NONE),
         new KeySettingsRecord(
             queue, "tenant-5", new KeySettings(99, 100, 101, true), new RingPosition(102, 103)),
         new UnkeyedMessageRecord(
@@ -378,7 +378,7 @@ public final class SampleRecords {
             new IdempotencyKeyRecord(
                 last, "k".repeat(128), new MessageId(0, 0), MessagePosition.NONE, 0, 0, List.of()),
             false),
-        new IdempotencyKeyDeadlineRecord(last, Long.MAX_VALUE),
+        new IdempotencyKeyDeadlineRecord(last, Long.MAX_VALUE, MessagePosition.NONE),
         new KeySettingsRecord(last, "", KeySettings.NONE, RingPosition.NONE),
         new KeySettingsRecord(
             last,

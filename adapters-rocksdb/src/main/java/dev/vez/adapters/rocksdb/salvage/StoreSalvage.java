@@ -429,7 +429,19 @@ public final class StoreSalvage {
             firstChecks.merge(key.queue(), key.checkMicros(), Math::min);
           }
         });
-    firstChecks.forEach((queue, micros) -> write(new IdempotencyKeyDeadlineRecord(queue, micros)));
+    // Keys from before a reset of their queue must stay invalid.
+    var resets = new TreeMap<QueueId, MessagePosition>();
+    reader.scan(
+        RecordKey.Type.KEY_DEADLINE,
+        record -> {
+          var deadline = (IdempotencyKeyDeadlineRecord) record;
+          resets.put(deadline.queue(), deadline.validFrom());
+        });
+    firstChecks.forEach(
+        (queue, micros) ->
+            write(
+                new IdempotencyKeyDeadlineRecord(
+                    queue, micros, resets.getOrDefault(queue, MessagePosition.NONE))));
   }
 
   /**
