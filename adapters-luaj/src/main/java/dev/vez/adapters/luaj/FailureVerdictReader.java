@@ -9,11 +9,11 @@ import dev.vez.lua.vm.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the result of an {@code on_failure} script to a verdict. A retry without a delay gets
- * the backoff. A delay that is negative or not a number counts as 0, and one above the maximum as
- * the maximum. An unknown action is an error: otherwise a misspelled {@code "dlq"} would silently
- * retry the message forever. So is a {@code limit} that cannot be a throttle key: the fairness key
- * would be paused instead.
+ * Converts the result of an {@code on_failure} script to a verdict. A retry without a numeric delay
+ * gets the backoff. Otherwise, a delay that is negative or not a number counts as 0, and one above
+ * the maximum as the maximum. An unknown action is an error: otherwise a misspelled {@code "dlq"}
+ * would silently retry the message forever. So is a {@code limit} that cannot be a throttle key:
+ * the fairness key would be paused instead.
  */
 final class FailureVerdictReader {
 
@@ -40,16 +40,17 @@ final class FailureVerdictReader {
     }
     if (action instanceof NilValue || execution.rawEquals(action, RETRY)) {
       Value delay = result.get(DELAY_MS);
-      return delay instanceof NilValue
+      double millis = delay instanceof NilValue ? Double.NaN : result.number(DELAY_MS, delay);
+      return Double.isNaN(millis)
           ? new NackVerdict.Backoff()
-          : new NackVerdict.Retry(delayMillis(result, delay));
+          : new NackVerdict.Retry(clamp(millis));
     }
     if (execution.rawEquals(action, DLQ)) {
       return new NackVerdict.DeadLetter();
     }
     if (execution.rawEquals(action, PAUSE)) {
       return new NackVerdict.Pause(
-          delayMillis(result, result.get(DELAY_MS)),
+          clamp(result.number(DELAY_MS, result.get(DELAY_MS))),
           throttleKey(execution, limits, limit, result.get(limit)));
     }
     throw ScriptException.of(
@@ -75,8 +76,7 @@ final class FailureVerdictReader {
     return key;
   }
 
-  private static long delayMillis(ResultTable result, Value value) {
-    double delay = result.number(DELAY_MS, value);
+  private static long clamp(double delay) {
     // NaN is not > 0
     return delay > 0 ? (long) Math.min(delay, NackVerdict.Retry.DELAY_MILLIS_MAX) : 0;
   }

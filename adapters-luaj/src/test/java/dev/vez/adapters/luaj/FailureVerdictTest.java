@@ -84,9 +84,6 @@ class FailureVerdictTest {
         "{ delay_ms = 1.9 }                          | 1",
         "{ delay_ms = 0.5 }                          | 0",
         "{ delay_ms = -1 }                           | 0",
-        "{ delay_ms = 0/0 }                          | 0",
-        "{ delay_ms = 'soon' }                       | 0",
-        "{ delay_ms = {} }                           | 0",
         "{ delay_ms = 604800000 }                    | 604800000",
         "{ delay_ms = 604800001 }                    | 604800000",
         "{ delay_ms = 1/0 }                          | 604800000",
@@ -97,7 +94,15 @@ class FailureVerdictTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{}", "{ action = 'retry' }", "{ action = 'retry', delay_ms = nil }"})
+  @ValueSource(
+      strings = {
+        "{}",
+        "{ action = 'retry' }",
+        "{ action = 'retry', delay_ms = nil }",
+        "{ delay_ms = '30s' }",
+        "{ delay_ms = 0/0 }",
+        "{ delay_ms = {} }"
+      })
   void shouldBackOffWithoutADelay(String result) {
     assertThat(run(result)).isEqualTo(new Decided<>(new Backoff()));
   }

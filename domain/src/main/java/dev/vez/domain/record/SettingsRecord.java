@@ -104,7 +104,7 @@ public record SettingsRecord(
 
   private Settings merged(SettingsChange change) {
     Settings kept = declared.values.only(each -> !change.clear().contains(each));
-    Settings all = kept.withAll(change.settings());
+    Settings all = kept.overriddenBy(change.settings());
     Settings result = all.only(each -> !each.isMap());
     for (Setting map : all.only(Setting::isMap).present()) {
       SortedMap<String, String> entries = new TreeMap<>(kept.map(map));

@@ -79,6 +79,19 @@ class RateOverrideTest {
   }
 
   @Test
+  void shouldDiscardTheBurstWhenADeclarationMergesARate() {
+    node.accepted(node.change(SettingsChange.declare(LIMIT, fast(LIMIT))));
+
+    View merged =
+        node.accepted(
+            node.change(
+                SettingsChange.of(
+                    LIMIT, SettingsChange.Mode.MERGE, Settings.of(Setting.RATE, MICROS))));
+
+    assertThat(merged.effective().number(Setting.BURST)).isEqualTo(MICROS);
+  }
+
+  @Test
   void shouldDiscardTheBurstOfFilasConfiguration() {
     node.accepted(node.engine().config().setConfig("throttle.llm:tokens", "100,200"));
 

@@ -146,6 +146,10 @@ final class SettingOptions {
     if (!parts.matches() || (parts.group(2) != null && !isRate(setting))) {
       return null;
     }
+    if (parts.group(2) == null && isRate(setting) && Double.parseDouble(parts.group(1)) != 0) {
+      throw new TypeConversionException(
+          "a rate needs a unit, as in " + text + "/s or " + text + "/m");
+    }
     String period = "1" + (parts.group(2) == null ? "s" : parts.group(2));
     return SettingsCodec.micros(
         Double.parseDouble(parts.group(1)) / new DurationConverter().convert(period).toSeconds());
