@@ -208,7 +208,7 @@ final class DamagedBackupIT {
   }
 
   @Test
-  void shouldWarnIfRestoreWouldPreferAnOlderBackup() throws Exception {
+  void shouldNotRestoreAnOlderBackupThatIsDatedInTheFuture() throws Exception {
     String future = "2999" + older.substring(4);
     Path manifest = backups.resolve(future + ".manifest");
     Files.move(backups.resolve(older + ".manifest"), manifest);
@@ -217,7 +217,9 @@ final class DamagedBackupIT {
     Invocation created = createBackup(server, backups);
 
     assertThat(created.code()).isZero();
-    assertThat(created.err()).contains("takes " + future + " for the latest backup", "clock");
+    assertThat(created.err()).contains(future + " is dated later", "clock");
+    assertThat(errorOf(vez("backup", "restore", backups, "--data-dir", data)))
+        .contains(future + " has the latest date", "--backup");
   }
 
   private static Change edit(UnaryOperator<String> edit) {

@@ -157,7 +157,7 @@ final class BackupCreateCommand extends BrokerCommand {
                 err()
                     .printf(
                         """
-                        Warning: "vez backup restore" takes %s for the latest backup, although this one is newer.
+                        Warning: the older backup %s is dated later than this one, so "vez backup restore" will need --backup.
                         The broker's clock is or was wrong. Correct it, or delete the backups that are dated in the future.
                         """,
                         later));

@@ -40,7 +40,7 @@ final class BackupRestoreCommand extends BackupSubcommand {
     // First, so that no failure leaves a folder with which an empty broker would start.
     try (RestoredFolder folder = RestoredFolder.begin(dataFolder)) {
       Backups backups = readBackups();
-      String chosen = id.isEmpty() ? backups.requireAny().last() : id;
+      String chosen = id.isEmpty() ? backups.latest() : id;
       try {
         restore(backups, backups.find(chosen), folder);
       } catch (IOException | StoreException e) {

@@ -119,6 +119,26 @@ final class Backups {
   }
 
   /**
+   * Returns the name of the latest backup.
+   *
+   * @throws CommandFailure if there is none, or if a wrong clock has put the names out of order
+   */
+  String latest() {
+    String id = requireAny().last();
+    Backup last = readable.get(id);
+    for (Backup other : readable.reversed().values()) {
+      if (last != null
+          && other.broker().equals(last.broker())
+          && other.logIndex() > last.logIndex()) {
+        throw new CommandFailure(
+            "backup %s has the latest date, but %s has newer data. The broker's clock was wrong; choose one with --backup"
+                .formatted(id, other.id()));
+      }
+    }
+    return id;
+  }
+
+  /**
    * Returns a backup.
    *
    * @throws CommandFailure if it does not exist
