@@ -87,8 +87,8 @@ final class ConsumerProgress {
   End leaseEnded(LeaseId lease, long nowMicros) {
     InFlight ended = next.remove(lease);
     if (ended == null) {
-      overtaken.remove(lease);
-      return End.SETTLED;
+      // A withdrawn lease is in neither map, and says nothing about the consumer's speed.
+      return overtaken.remove(lease) == null ? End.RETURNED : End.SETTLED;
     }
     if (ended.hasExpired) {
       if (!lease.equals(stuck)) {
