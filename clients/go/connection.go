@@ -77,7 +77,7 @@ type stream struct {
 }
 
 // bytesMax waits for the broker's size limit, which it sends as soon as the stream is open. It returns the broker's default
-// if it states no plausible one, and 0 if the stream has ended.
+// if the header is invalid, and 0 if the stream has ended.
 func (s *stream) bytesMax() int {
 	defer s.timer.Stop()
 	var headers metadata.MD

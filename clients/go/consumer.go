@@ -122,7 +122,7 @@ type consumer struct {
 	settled    []*task                // To ack or nack with the next request.
 	failed     []*task                // To ack or nack again soon.
 	unanswered [][]settlement         // For each request.
-	stalled    time.Duration          // Counted in looks, so that a frozen process does not count.
+	stalled    time.Duration          // Counted in timer ticks, so that a frozen process does not count.
 	isStopping bool
 	ignoring   int       // Handlers that still run although their messages are settled. They keep their slots.
 	endAt      time.Time // When settlements that are not answered are given up; zero while handlers run.
@@ -583,7 +583,7 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 			if len(c.unanswered)+len(c.failed) == 0 {
 				c.stalled = 0
 			} else if c.stalled += lookTime; c.stalled >= max(c.client.options.Timeout, stalledTimeMin) {
-				c.reconnect("the broker has not confirmed any result for " + c.stalled.String())
+				c.reconnect("the broker has answered no ack or extension for " + c.stalled.String())
 			}
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil

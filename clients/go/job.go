@@ -276,7 +276,8 @@ func (t *task) continueUnder(lease *proto.Delivery) {
 	if untilDeadline := lease.ClientDeadlineMs - uint64(now.UnixMilli()); untilDeadline <= uint64(fullMs) {
 		leftMs = int64(min(untilDeadline, lease.LeaseMs))
 	}
-	t.startByMs = now.UnixMilli() + leftMs - fullMs/2
+	// If the connection breaks, the broker takes an unstarted message back before its deadline.
+	t.startByMs = now.UnixMilli() + leftMs - max(fullMs/2, fullMs-extendTime.Milliseconds())
 	age := time.Duration(min(fullMs-leftMs, fullMs/2)) * time.Millisecond
 	t.confirmedAt = now.Add(-age)
 	t.extended()

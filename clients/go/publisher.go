@@ -404,7 +404,7 @@ func (o *outbox) send(batch []*Result) map[*Result]outcome {
 	}
 	if len(response.Results) != len(sent) || slices.ContainsFunc(response.Results, isEmpty) {
 		o.leave()
-		return same(sent, unknown(invalidResponse("no result for each message").message))
+		return same(sent, unknown(invalidResponse("wrong number of results").message))
 	}
 	outcomes := make(map[*Result]outcome, len(sent))
 	for i, each := range response.Results {

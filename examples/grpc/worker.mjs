@@ -28,7 +28,7 @@ const holdsLease = async (delivery) => {
   const now = Date.now();
   const left = delivery.client_deadline_ms - now;
   const full = delivery.visibility_timeout_ms;
-  if (left >= full / 2 && left <= full) {
+  if (left >= Math.max(full / 2, full - 5_000) && left <= full) {
     return true;
   }
   return (await extendLease(delivery)) === 'SETTLE_STATUS_SETTLED' && Date.now() - now < full;

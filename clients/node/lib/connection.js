@@ -116,7 +116,7 @@ class Stream {
     });
   }
 
-  /** Waits for the broker's size limit. Returns its default if it states no plausible one, and 0 if it has ended. */
+  /** Waits for the broker's size limit. Returns its default if the header is invalid, and 0 if it has ended. */
   async bytesMax() {
     const headers = await this.headers;
     const stated = headers?.get('vez-max-message-bytes')[0];

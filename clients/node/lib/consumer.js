@@ -137,7 +137,8 @@ class Work {
     const now = Date.now(); // Unlike the monotonic clock, it advances while the machine is suspended.
     const isPlausible = clientDeadlineMs - now <= this.visibilityMs;
     const leftMs = isPlausible ? Math.min(clientDeadlineMs - now, leaseMs) : 0;
-    this.startBy = now + leftMs - this.visibilityMs / 2;
+    // If the connection breaks, the broker takes an unstarted message back before its deadline.
+    this.startBy = now + leftMs - Math.max(this.visibilityMs / 2, this.visibilityMs - EXTEND_MS);
     const ageMs = Math.min(this.visibilityMs - leftMs, this.visibilityMs / 2);
     this.extended(ageMs);
     this.confirmed(ageMs);
@@ -248,7 +249,7 @@ class Consumer {
   #failed = []; // To ack or nack again soon.
   #unwanted = []; // Leases to release, because they arrived during the shutdown.
   #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
-  #stalledMs = 0; // Counted in looks, so that a blocked event loop does not count.
+  #stalledMs = 0; // Counted in timer ticks, so that a blocked event loop does not count.
   #isSending = false;
   #stopAt = Infinity; // When running handlers are told to stop.
   #endAt = Infinity; // When settlements that are not answered are given up.
@@ -654,7 +655,7 @@ class Consumer {
     }
     this.#stalledMs = this.#unanswered.length + this.#failed.length > 0 ? this.#stalledMs + LOOK_MS : 0;
     if (this.#stalledMs >= Math.max(this.#cell.publisher.timeoutMs, STALL_MS_MIN)) {
-      this.#reconnect(`the broker has not confirmed any result for ${this.#stalledMs} ms`);
+      this.#reconnect(`the broker has answered no ack or extension for ${this.#stalledMs} ms`);
     }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();

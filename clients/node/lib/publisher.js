@@ -233,7 +233,7 @@ class Outbox {
     ) {
       stream.cancel();
       this.#leave();
-      return unknown(invalidResponse('no result for each message').message);
+      return unknown(invalidResponse('wrong number of results').message);
     }
     this.#answeredAt = Date.now();
     return failure

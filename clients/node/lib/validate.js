@@ -188,7 +188,9 @@ const message = (payload, messageOptions = {}) => {
         : Buffer.from(unicode('payload', payload)),
     headers,
     tenant: optional('tenant', given.tenant),
-    limits: record('limits', given.limits, LIMITS_MAX, (field, amount) => number(field, amount, 1, USED_MAX)),
+    limits: record('limits', given.limits, LIMITS_MAX, (field, amount) =>
+      number(field, Number.isFinite(amount) ? Math.ceil(amount) : amount, 1, USED_MAX),
+    ),
     idempotencyKey: optional('idempotencyKey', given.idempotencyKey),
     delayMs: delay(given),
     ttlMs: given.ttlMs === undefined ? undefined : number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),

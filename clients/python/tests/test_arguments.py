@@ -199,6 +199,13 @@ def test_trusts_the_authorities_of_ssl_cert_file_unless_others_are_named(tmp_pat
         assert vez.Client("https://host")._cells.all[0].nodes._endpoints.tls.ca.endswith(variable.encode())
 
 
+def test_warns_if_ssl_cert_file_is_missing(tmp_path, monkeypatch, caplog):
+    monkeypatch.delenv("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH", raising=False)
+    monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "deleted"))
+    vez.Client("https://host").close()
+    assert "Ignoring SSL_CERT_FILE" in caplog.text
+
+
 @pytest.mark.parametrize(("given", "sent"), [(12.0, 12), (12.1, 13), (Decimal("12"), 12)])
 def test_amounts_may_be_any_number_and_are_rounded_up(given, sent):
     assert testing.run(lambda job: job.used.update(tokens=given), b"").used == {"tokens": sent}

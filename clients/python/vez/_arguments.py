@@ -70,7 +70,7 @@ def integer(field: str, value: Any, least: int, most: int) -> int:
 
 def amount(field: str, value: object, least: int, most: int) -> int:
     """Returns an amount of a shared limit. Rounds up, because estimates such as ``len(text) / 4`` have fractions."""
-    if not least <= (given := number(field, value)) <= most:
+    if not least - 1 < (given := number(field, value)) <= most or given < 0:
         raise ValueError(f"{field}: must be from {least} to {most}, not {value}")
     return math.ceil(given)
 

@@ -99,7 +99,7 @@ class Stream(Generic[Response]):
     def bytes_max(self) -> int:
         """Waits for the broker's size limit, which it sends as soon as the stream is open.
 
-        Returns its default if it states no plausible one, and 0 if the stream has ended. Ends the stream if the node
+        Returns its default if the header is invalid, and 0 if the stream has ended. Ends the stream if the node
         does not answer in time.
         """
         timer = threading.Timer(_OPEN_SECONDS, self._call.cancel)

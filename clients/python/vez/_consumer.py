@@ -117,7 +117,8 @@ class _Attempt:
         now_ms = _wall_ms()
         left_ms = delivery.client_deadline_ms - now_ms
         left_ms = min(left_ms, delivery.lease_ms) if left_ms <= self.visibility_ms else 0
-        self.start_by_ms = now_ms + left_ms - self.visibility_ms // 2
+        # If the connection breaks, the broker takes an unstarted message back before its deadline.
+        self.start_by_ms = now_ms + left_ms - max(self.visibility_ms // 2, self.visibility_ms - _EXTEND_SECONDS * 1000)
         age_ms = min(self.visibility_ms - left_ms, self.visibility_ms // 2)
         self.confirmed(age_ms)
         self.extended(age_ms)
@@ -223,7 +224,7 @@ class Consumer:
         # All fields below are guarded by the lock.
         self._stream: Stream[service_pb2.SubscribeResponse] | None = None
         self._stream_number = 0
-        self._stalled_seconds = 0.0  # Counted in looks, so that a frozen process does not count.
+        self._stalled_seconds = 0.0  # Counted in timer ticks, so that a frozen process does not count.
         self._credit = 0  # Messages that the broker may still send over the stream.
         self._running: dict[str, _Attempt] = {}  # By message ID, until it is acked, or the broker confirms its return.
         self._started: _Attempt | None = None  # The last one, until the broker knows.
@@ -594,7 +595,7 @@ class Consumer:
             with self._lock:
                 self._stalled_seconds = self._stalled_seconds + _LOOK_SECONDS if self._unanswered or self._failed else 0
                 if self._stalled_seconds >= max(self._cell.publisher.timeout, _STALL_SECONDS_MIN):
-                    self._reconnect(f"the broker has not confirmed any result for {self._stalled_seconds:.0f} s")
+                    self._reconnect(f"the broker has answered no ack or extension for {self._stalled_seconds:.0f} s")
                 self._settled += self._failed
                 self._failed = []
                 if self._runner.has_ended:

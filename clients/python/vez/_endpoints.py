@@ -52,8 +52,12 @@ class Endpoints:
         if scheme != "http" and tls.ca is None:
             tls = tls._replace(ca=_read("VEZ_TLS_CA_CERT", os.environ.get("VEZ_TLS_CA_CERT") or None))
         if tls.ca is None and (scheme == "https" or any(tls)) and "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH" not in os.environ:
-            # Python's ssl module reads this variable, but gRPC does not.
-            tls = tls._replace(ca=_read("SSL_CERT_FILE", os.environ.get("SSL_CERT_FILE") or None))
+            # Python's ssl module reads this variable, but gRPC does not. Like that module, tolerate a missing file.
+            file = os.environ.get("SSL_CERT_FILE", "")
+            if os.path.isfile(file):
+                tls = tls._replace(ca=_read("SSL_CERT_FILE", file))
+            elif file:
+                _LOG.warning("Ignoring SSL_CERT_FILE, because the file %s does not exist", file)
         self.tls = tls if scheme == "https" or any(tls) else None
 
         remote = [host for host, _ in self.nodes if not is_loopback(host)]

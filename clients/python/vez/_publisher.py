@@ -375,7 +375,7 @@ class _Outbox:
         if len(results) != len(batch) or not all(each.message_id or each.HasField("failure") for each in results):
             stream.cancel()
             self._publisher.nodes.leave(stream.node)
-            return [_unknown(str(_errors.invalid_response("no result for each message")))] * len(batch)
+            return [_unknown(str(_errors.invalid_response("wrong number of results")))] * len(batch)
         return [
             _errors.of_failure(each.failure) if each.HasField("failure") else outgoing.published(each)
             for outgoing, each in zip(batch, results)

@@ -2213,9 +2213,10 @@ type Delivery struct {
 	// the two clocks need not agree.
 	//
 	// A delivery can wait unread for any length of time, for example while the client is frozen. So compute the
-	// time left immediately before starting the job, and start it only if that is between half of
-	// `visibility_timeout_ms` and all of it. Otherwise, extend the lease first. Start the job if the answer is
-	// SETTLE_STATUS_SETTLED and arrives within the visibility timeout, and release the message if not.
+	// time left immediately before starting the job, and start it only if that is at most
+	// `visibility_timeout_ms`, at least half of it, and less than 5 seconds short of it. Otherwise, extend
+	// the lease first. Start the job if the answer is SETTLE_STATUS_SETTLED and arrives within the
+	// visibility timeout, and release the message if not.
 	ClientDeadlineMs uint64 `protobuf:"varint,14,opt,name=client_deadline_ms,json=clientDeadlineMs,proto3" json:"client_deadline_ms,omitempty"`
 	// When the lease expires by the server's clock, in milliseconds since 1970. Only for display.
 	DeadlineMs uint64 `protobuf:"varint,4,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`

@@ -399,7 +399,13 @@ final class ClientFailuresIT extends SharedBroker {
       driver.await("finished", "nearly over");
       assertThat(scripted.extensions("nearly over")).containsOnly(full);
 
+      // The broker may have dropped the connection and taken this one back, long before its
+      // deadline.
+      long hour = Duration.ofHours(1).toMillis();
       scripted.answerExtensions(SettleStatus.SETTLE_STATUS_LEASE_LOST);
+      scripted.deliver("unread", hour, hour, scripted.awaitCredit() + hour - 60_000);
+      Conditions.await(() -> scripted.isReleased("unread"));
+
       scripted.deliver("delayed", full, full, scripted.awaitCredit() - 1);
       scripted.deliver("clock set back", full, full, scripted.awaitCredit() + 3 * full);
       Conditions.await(

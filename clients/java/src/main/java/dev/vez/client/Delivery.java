@@ -172,7 +172,12 @@ final class Delivery {
     long untilDeadline = delivery.getClientDeadlineMs() - wallMillis;
     boolean isPlausible = untilDeadline >= 0 && untilDeadline <= visibilityMillis;
     long leftMillis = isPlausible ? Math.min(Math.max(0, delivery.getLeaseMs()), untilDeadline) : 0;
-    startByMillis = wallMillis + leftMillis - visibilityMillis / 2;
+    // If the connection breaks, the broker takes an unstarted message back before its deadline.
+    startByMillis =
+        wallMillis
+            + leftMillis
+            - visibilityMillis
+            + TimeUnit.NANOSECONDS.toMillis(extensionIntervalNanos());
     long ageMillis = Math.min(visibilityMillis - leftMillis, visibilityMillis / 2);
     receivedNanos = now;
     confirmedNanos = now - TimeUnit.MILLISECONDS.toNanos(ageMillis);
@@ -243,10 +248,6 @@ final class Delivery {
   /** Notes that the broker has extended the lease. */
   void confirmed(long now) {
     confirmedNanos = now;
-  }
-
-  boolean isConfirmedSince(long nanos) {
-    return confirmedNanos - nanos > 0;
   }
 
   /** Whether the lease has expired by this clock. The broker may still keep it. */

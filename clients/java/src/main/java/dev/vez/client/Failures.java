@@ -164,8 +164,8 @@ final class Failures {
    * it, gRPC cancels the stream, and {@link #of(Status, Metadata)} returns it.
    */
   static VezException invalidResponse(String what) {
-    String text = "the broker sent an invalid response (%s). Check its version";
-    return of(Status.Code.INTERNAL, text.formatted(what), "", null);
+    String text = "the broker sent an invalid response (" + what + "). Check its version";
+    return of(Status.Code.INTERNAL, text, "", null);
   }
 
   /** Returns the failure of a message that the broker cannot accept. */

@@ -71,7 +71,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     this.call = channel.newCall(VezServiceGrpc.getPublishMethod(), CallOptions.DEFAULT);
   }
 
-  /** Returns the broker's size limit, or its default if it states no plausible one. */
+  /** Returns the broker's size limit, or its default if the header is invalid. */
   static int bytesMax(Metadata headers) {
     String stated = headers.get(MESSAGE_BYTES_MAX);
     return stated != null && stated.matches("[1-9]\\d{3,8}")
@@ -168,7 +168,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
 
   private void read(PublishResponse response) {
     if (!isComplete(response)) {
-      throw Failures.invalidResponse("no result for each message");
+      throw Failures.invalidResponse("wrong number of results");
     }
     Batch batch = awaiting.remove();
     hasAnswered = true;

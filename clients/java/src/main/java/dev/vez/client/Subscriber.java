@@ -93,9 +93,6 @@ final class Subscriber implements Consumer {
   /** Maximum time for which a handler waits until the report of its start is sent. */
   private static final long REPORT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Maximum time for which a handler waits to learn whether its next job is cancelled. */
-  private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-
   private final ManagedChannel channel;
   private final String queue;
   private final WorkerInfo worker;
@@ -169,7 +166,7 @@ final class Subscriber implements Consumer {
   /** The broker's limit for a request. */
   private int requestBytesMax = REQUEST_BYTES;
 
-  /** Counted in looks, so that a frozen process does not count. */
+  /** Counted in timer ticks, so that a frozen process does not count. */
   private long stalledMillis;
 
   private int failuresInARow;
@@ -385,15 +382,13 @@ final class Subscriber implements Consumer {
   private void run(Delivery delivery, long now) {
     begun.put(delivery.id(), delivery);
     handling.put(delivery, Thread.currentThread());
-    if (delivery.isExtensionDue(now) && delivery.mayStart()) {
-      awaitExtension(delivery, now);
-    }
     reportStart(delivery);
     boolean mayStart = delivery.mayStart() || confirmLease(delivery);
     if (delivery.isStale(now) && System.nanoTime() - now > prefetch.handlingNanos()) {
       // The messages behind this one would each need a round trip too, and meanwhile new ones would
       // grow as old. The consumer would never regain its speed.
       releaseWaiting();
+      flush();
     }
     if (!mayStart) {
       skip(delivery);
@@ -431,19 +426,6 @@ final class Subscriber implements Consumer {
       settle(delivery.settle(failure));
     }
     grantMore();
-  }
-
-  /** Extends the lease of a message that has waited long. The answer may stop its job. */
-  private void awaitExtension(Delivery delivery, long now) {
-    extend(delivery, now);
-    flush();
-    try {
-      for (long nanos = CHECK_NANOS_MAX; nanos > 0 && !delivery.isConfirmedSince(now); ) {
-        nanos = extended.awaitNanos(nanos);
-      }
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /**
@@ -732,7 +714,7 @@ final class Subscriber implements Consumer {
     stalledMillis += LOOK_MILLIS;
     if (stalledMillis >= stallMillisMax) {
       warn(
-          "reconnecting, because the broker has not confirmed any request for "
+          "reconnecting, because the broker has answered no ack or extension for "
               + stalledMillis
               + " ms");
       stalledMillis = 0;

@@ -249,7 +249,8 @@ public final class ConsumeCommand extends BrokerCommand {
     long timeoutMillis = Math.clamp(delivery.getVisibilityTimeoutMs(), 1_000, 43_200_000);
     long nowMillis = System.currentTimeMillis();
     long leftMillis = delivery.getClientDeadlineMs() - nowMillis;
-    if (leftMillis >= timeoutMillis / 2 && leftMillis <= timeoutMillis) {
+    if (leftMillis >= Math.max(timeoutMillis / 2, timeoutMillis - 5_000)
+        && leftMillis <= timeoutMillis) {
       return true;
     }
     SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(queue);
