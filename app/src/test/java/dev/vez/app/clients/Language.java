@@ -72,6 +72,7 @@ enum Language {
   /** What a machine without the language lacks. */
   private final String requirement;
 
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
   private final BooleanSupplier isInstalled;
 
   Language(String requirement, BooleanSupplier isInstalled) {

@@ -17,6 +17,7 @@ import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.ProgramVersion;
+import dev.vez.ports.runtime.Conditions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -147,9 +149,11 @@ final class ClusterBootstrapTest {
           .isInstanceOf(StartFailure.class)
           .hasMessageContainingAll(
               "rejected this node", "vez 9.9.9", ThisProgram.VERSION.describe());
-      assertThat(Invocation.of("--addr", "127.0.0.1:" + server.port(), "cluster", "status").out())
-          .contains(address)
-          .doesNotContain("n1:5556");
+      Supplier<String> status =
+          () -> Invocation.of("--addr", "127.0.0.1:" + server.port(), "cluster", "status").out();
+      // The founder adds itself to the members only after its start.
+      Conditions.await(() -> status.get().contains(address));
+      assertThat(status.get()).doesNotContain("n1:5556");
     }
   }
 

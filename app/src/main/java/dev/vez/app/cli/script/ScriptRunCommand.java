@@ -142,18 +142,18 @@ final class ScriptRunCommand extends ScriptSubcommand {
 
   private <V> int show(ScriptTrial.Report<V> report, Function<V, Map<String, Object>> members) {
     report.printed().forEach(line -> out().println("print: " + TerminalText.ofLine(line)));
-    switch (report.result()) {
+    return switch (report.result()) {
       case HookResult.Decided<V>(var verdict) -> {
         members.apply(verdict).forEach(this::line);
         line("steps", report.steps() + " of " + report.stepsMax());
         line("memory", report.bytes() + " of " + report.bytesMax() + " bytes");
-        return report(report.warnings());
+        yield report(report.warnings());
       }
       case HookResult.Failed<V>(_, var reason) -> {
         var _ = report(report.warnings());
         throw new CommandFailure(fileName() + ": " + reason);
       }
-    }
+    };
   }
 
   private void line(String label, Object value) {
