@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * would only start more slowly.
  */
 @Tag("long")
+@Tag("rotation-3")
 final class StartUpTrainingIT {
 
   @TempDir private Path folder;

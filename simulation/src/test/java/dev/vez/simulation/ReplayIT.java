@@ -2,6 +2,7 @@ package dev.vez.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.ports.runtime.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** A failed run is shortened to a beginning that still fails. */
 @Tag("long")
+@Tag("rotation-2")
 class ShrinkingTest {
 
   private static final int SEEDS_MAX = 50;

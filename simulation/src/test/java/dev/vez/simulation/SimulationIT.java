@@ -2,6 +2,7 @@ package dev.vez.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.ports.runtime.Rotation;
 import dev.vez.simulation.workload.Feature;
 import dev.vez.simulation.world.FaultKind;
 import java.time.LocalDate;

@@ -3,8 +3,8 @@ package dev.vez.app.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.harness.Clients;
-import dev.vez.app.harness.Rotation;
 import dev.vez.app.harness.WorkFolder;
+import dev.vez.ports.runtime.Rotation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the scenarios with a cluster. While nodes restart, these clients work at the same time. */
 @Tag("long")
+@Tag("rotation-1")
 final class OtherLanguagesClusterIT extends ClusterClientsIT {
 
   @Override

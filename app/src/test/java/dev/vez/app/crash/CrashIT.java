@@ -3,8 +3,8 @@ package dev.vez.app.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.app.harness.Clients;
-import dev.vez.app.harness.Rotation;
 import dev.vez.app.harness.WorkFolder;
+import dev.vez.ports.runtime.Rotation;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("long")
+@Tag("rotation-0")
 final class IncidentDrillIT {
 
   private static final Path OPERATIONS = Path.of("..", "docs", "operations.md");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
+@Tag("rotation-1")
 class WireAttackClusterIT {
 
   private static final Duration START_MAX = Duration.ofMinutes(4);

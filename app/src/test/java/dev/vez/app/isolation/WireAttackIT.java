@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the next test.
  */
 @Tag("long")
+@Tag("rotation-2")
 class WireAttackIT {
 
   private static final Duration START_MAX = Duration.ofMinutes(2);

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(300)
 @Tag("long")
+@Tag("rotation-2")
 final class FailOverStateIT extends ClusterProcesses {
 
   /**

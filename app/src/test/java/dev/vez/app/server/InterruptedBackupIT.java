@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * synced everything when they report success. strace sends the signals, and records the calls.
  */
 @Tag("long")
+@Tag("rotation-0")
 final class InterruptedBackupIT {
 
   private static final int JOBS = 10;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 /** Ordered lanes in a cluster. The system property {@code vez.lanes} lowers their number. */
 @Tag("cluster")
 @Tag("long")
+@Tag("rotation-3")
 @Timeout(900)
 final class LanesIT extends ClusterProcesses {
   private static final int LANES = Integer.getInteger("vez.lanes", 100_000);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The last node of a cluster becomes a standalone broker, but only on explicit request. */
 @Tag("long")
+@Tag("rotation-3")
 final class LostClusterIT extends ClusterProcesses {
 
   private static final int JOBS = 20;

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 @Timeout(300)
 @Tag("long")
+@Tag("rotation-1")
 final class RevocationIT {
 
   private static final String ROOT = "a-bootstrap-key-of-more-than-32-characters";

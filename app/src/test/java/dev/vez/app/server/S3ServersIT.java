@@ -43,6 +43,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Backups with default settings in S3 servers that differ from Amazon's. */
 @Tag("long")
+@Tag("rotation-1")
 final class S3ServersIT {
 
   private static final String TARGET = "s3://backups/brokers/vez";

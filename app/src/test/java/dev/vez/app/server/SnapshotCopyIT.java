@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator sees while a new node copies a snapshot. */
 @Tag("long")
+@Tag("rotation-1")
 @Timeout(600)
 final class SnapshotCopyIT {
 

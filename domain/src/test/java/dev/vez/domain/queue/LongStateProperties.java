@@ -5,5 +5,6 @@ import net.jqwik.api.Tag;
 
 /** The same properties with more sequences of entries. */
 @Tag("long")
+@Tag("rotation-0")
 @PropertyDefaults(tries = 60)
 final class LongStateProperties extends StateProperties {}

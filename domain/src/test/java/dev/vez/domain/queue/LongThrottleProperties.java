@@ -5,5 +5,6 @@ import net.jqwik.api.Tag;
 
 /** The same properties with more sequences of entries. */
 @Tag("long")
+@Tag("rotation-1")
 @PropertyDefaults(tries = 60)
 final class LongThrottleProperties extends ThrottleProperties {}

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The simulation runs the fast path of a standalone node, and detects more with it. */
 @Tag("simulation")
 @Tag("long")
+@Tag("rotation-3")
 class FastPathIT {
 
   private static final int SEEDS_MAX = 100;

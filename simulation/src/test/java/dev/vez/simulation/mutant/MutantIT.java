@@ -2,7 +2,7 @@ package dev.vez.simulation.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.simulation.Rotation;
+import dev.vez.ports.runtime.Rotation;
 import dev.vez.simulation.RunPlan;
 import dev.vez.simulation.Simulation;
 import dev.vez.simulation.audit.Violation;

@@ -6,7 +6,7 @@ import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.simulation.Rotation;
+import dev.vez.ports.runtime.Rotation;
 import dev.vez.simulation.scheduling.SchedulingModel.KeyState;
 import dev.vez.simulation.scheduling.SchedulingModel.Message;
 import java.util.ArrayList;

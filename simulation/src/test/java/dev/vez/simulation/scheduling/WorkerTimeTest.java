@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
-import dev.vez.simulation.Rotation;
+import dev.vez.ports.runtime.Rotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

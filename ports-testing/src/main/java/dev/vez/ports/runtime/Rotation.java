@@ -1,20 +1,23 @@
-package dev.vez.simulation;
+package dev.vez.ports.runtime;
 
-import dev.vez.engine.BuildVersion;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
  * Selects the part of a slow test's cases that runs with the tag {@code long}; all of them run with
- * the tag {@code soak}. The commit decides, so a repeated build runs the same cases. {@code
- * -Dvez.rotation=N} selects another part.
+ * the tag {@code soak}. {@code -Dvez.rotation=N} selects the part. CI derives N from the commit, so
+ * a repeated build runs the same cases.
  */
 public final class Rotation {
 
-  private static final int NUMBER =
-      Integer.getInteger("vez.rotation", Math.floorMod(BuildVersion.text().hashCode(), 3_600));
+  private static final int NUMBER = Integer.getInteger("vez.rotation", 0);
 
   private Rotation() {}
+
+  /** Returns and prints one of the variants, which must not be empty. */
+  public static <T> T choose(List<T> variants) {
+    return part("variants", variants, variants.size()).getFirst();
+  }
 
   /**
    * Returns and prints one of several parts of the cases.
