@@ -292,7 +292,8 @@ class JobCheckerTest {
   private void assertBroken(Rule... expected) {
     List<Findings> findings = JobChecker.check(events);
     assertThat(Rule.values())
-        .filteredOn(rule -> !findings.get(List.of(Rule.values()).indexOf(rule)).violations().isEmpty())
+        .filteredOn(
+            rule -> !findings.get(List.of(Rule.values()).indexOf(rule)).violations().isEmpty())
         .as("%s", findings)
         .containsExactly(expected);
   }
