@@ -75,7 +75,7 @@ final class ClockAudit {
       case Event.ClockJumped(var node, var millis) -> stepped(clockOf(node), millis, nowMicros);
       case Event.StoreFailed(var node, _) -> stopped(clockOf(node), nowMicros);
       case Event.NodeLost(var node, _) -> stopped(clockOf(node), nowMicros);
-      case Event.Restored() -> restored();
+      case Event.Restored() -> restored(nowMicros);
       case Event.EntryWritten written -> written(written, nowMicros);
       default -> {}
     }
@@ -120,10 +120,14 @@ final class ClockAudit {
     clock.isRunning = false;
   }
 
-  /** The new machines have correct clocks, which differ from that of the old leader. */
-  private void restored() {
-    aheadMillisMax -= lowestMillis;
-    behindMillisMax += highestMillis;
+  /**
+   * The clocks of the new machines have no steps, so they differ from that of the old leader. The
+   * two may also have drifted in opposite directions. A restore cannot tell either from downtime.
+   */
+  private void restored(long nowMicros) {
+    long driftMillis = 2 * driftMicros(nowMicros) / 1_000;
+    aheadMillisMax += driftMillis - lowestMillis;
+    behindMillisMax += driftMillis + highestMillis;
     clocks.clear();
   }
 
@@ -146,7 +150,7 @@ final class ClockAudit {
     isLogEmpty = false;
     clockOf(entry.node()).notice();
     long aheadMicros = entry.logTimeMicros() - epochMillis * 1_000 - nowMicros;
-    long driftMicros = (nowMicros / 1_000 + 1) * driftPpmMax / 1_000;
+    long driftMicros = driftMicros(nowMicros);
     if (aheadMicros > aheadMillisMax * 1_000 + driftMicros) {
       findings.breach(
           Invariant.LOG_TIME_KEEPS_PACE,
@@ -162,6 +166,10 @@ final class ClockAudit {
           "Entry %d is %d us behind real time, so downtime was not counted. Steps during downtime explain only %d ms"
               .formatted(entry.index(), -aheadMicros, behindMillisMax));
     }
+  }
+
+  private long driftMicros(long nowMicros) {
+    return (nowMicros / 1_000 + 1) * driftPpmMax / 1_000;
   }
 
   private WallClock clockOf(int node) {
