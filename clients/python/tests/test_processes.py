@@ -5,7 +5,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import free_port, http
+from harness import free_port, http, wait_until
 
 SEND = "def send():\n    for _ in range(1000): client.send(queue, b'')\n"
 
@@ -95,7 +95,9 @@ def test_handler_may_use_a_forking_pool(python, broker, client, queue):
 
 
 @pytest.mark.parametrize("options", [["--preload"], ["-k", "gevent"], ["--preload", "-k", "gevent"]], ids=" ".join)
-def test_gunicorn(python, broker, queue, options):
+def test_gunicorn(python, broker, queue, options, tmp_path):
+    # A worker that is still booting would miss the signal to stop.
+    (tmp_path / "gunicorn.conf.py").write_text("def post_worker_init(worker): print('Ready')")
     port = free_port()
     app = """
         def app(environment, respond):
@@ -104,7 +106,7 @@ def test_gunicorn(python, broker, queue, options):
             return [client.publish(queue, b'').id.encode()]
         """
     server = python(app, "-m", "gunicorn", *options, "--workers=2", f"--bind=127.0.0.1:{port}", "app:app")
-    server.await_output("Booting worker")
+    wait_until(lambda: server.output.count("Ready") == 2)
     with ThreadPoolExecutor(10) as pool:
         assert len(set(pool.map(http, [f"http://127.0.0.1:{port}/"] * 10))) == 10
     server.process.terminate()

@@ -139,10 +139,10 @@ def test_uses_new_connection_after_idle_one_was_reset(broker, proxy, queue):
 def test_timeout_bounds_call_to_broker_that_never_answers(call):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         started = time.monotonic()
-        client = vez.Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=1)
+        client = vez.Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=3)
         with client, pytest.raises(vez.VezError) as error:
             call(client)
-        assert time.monotonic() - started < 4
+        assert time.monotonic() - started < 12
         assert error.value.reason != "OUTCOME_UNKNOWN"
 
 

@@ -67,7 +67,6 @@ final class StopSignalTest {
   /** One extension for each of them would limit the consumer to one job per round trip. */
   @Test
   void shouldReleaseStaleMessagesIfTheBrokerIsSlowerThanTheHandler() {
-    broker.isAnsweringSettlements = false;
     broker.deliver("fast", "slow");
     broker.deliver(IntStream.range(0, 50).mapToObj(i -> "stale-" + i).toArray(String[]::new));
     start(
@@ -79,7 +78,11 @@ final class StopSignalTest {
         });
     until(() -> broker.settled.stream().anyMatch(request -> request.getExtendsCount() > 0));
 
-    mayEnd.complete(null);
+    broker.isAnsweringSettlements = false;
+    // The waiting messages have arrived a little later than the one that was just extended.
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> mayEnd.complete(null));
+    until(() -> broker.acked().contains("slow"));
+    CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(broker::answerSettlements);
 
     until(() -> broker.released().contains("stale-49"));
     assertThat(started).map(Job::text).doesNotContain("stale-49");
