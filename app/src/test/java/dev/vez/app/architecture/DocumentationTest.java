@@ -44,7 +44,7 @@ final class DocumentationTest {
   @Test
   void shouldNameTestsThatExist() throws IOException {
     List<String> tests = new ArrayList<>();
-    for (String module : List.of("app", "simulation")) {
+    for (String module : List.of("app", "simulation", "engine", "adapters-grpc")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
         files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(tests::add);
       }
