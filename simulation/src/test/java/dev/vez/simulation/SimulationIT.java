@@ -99,7 +99,9 @@ final class SimulationIT {
             RunPlan.of(2_000_703)
                 .using(Set.of(Feature.SHARED_DEAD_LETTERS, Feature.BATCHES, Feature.LANES)),
             // One entry lifts the limit on attempts, applies a nack, and sets the limit again.
-            RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS)));
+            RunPlan.of(4_002_959).using(Set.of(Feature.RESULTS)),
+            // Dispatching completes a batch during a purge, and the follow-up has a lane.
+            RunPlan.of(77_003_376));
 
     assertThat(plans).allSatisfy(plan -> assertThat(Simulation.run(plan).violation()).isEmpty());
   }

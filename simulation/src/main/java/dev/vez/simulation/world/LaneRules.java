@@ -192,7 +192,7 @@ final class LaneRules {
     }
   }
 
-  /** Evaluates an entry. Leases begin after all its other changes. */
+  /** Evaluates an entry. Leases begin after its commands. */
   void follow(
       long index,
       long micros,
@@ -255,7 +255,8 @@ final class LaneRules {
         later.stream()
             .filter(each -> keyOf(each.queue(), each.fairnessKey(), each.message()).equals(key))
             .map(LeaseRecord::message);
-    if (Stream.concat(lane.pending(), leasedLater)
+    Stream<MessageMetadata> pending = lane.pending().filter(each -> !mayHaveJoinedLater(key, each));
+    if (Stream.concat(pending, leasedLater)
         .anyMatch(each -> each.lane().position().compareTo(lease.position()) < 0)) {
       misstep.accept(
           Invariant.LANE_ORDER_KEPT, "an older message of its lane is pending: " + lease);
@@ -292,6 +293,20 @@ final class LaneRules {
                 Invariant.LANES_ADVANCE, key + " has passed " + otherKey + " three times");
           }
         });
+  }
+
+  /**
+   * Whether a message may have joined its lane at an old position after the entry's deliveries.
+   * Dispatching can drop the last member of a batch, which releases the follow-up. During a purge,
+   * the follow-up keeps its position, so that the purge finds it.
+   */
+  private boolean mayHaveJoinedLater(OfLane key, MessageMetadata message) {
+    return purging.contains(key.queue())
+        && message.lifetime().counts() != null
+        && Stream.concat(
+                Objects.requireNonNull(changed.get(key)).pending().stream(),
+                ended.getOrDefault(key, List.of()).stream())
+            .noneMatch(earlier -> earlier.id().equals(message.id()));
   }
 
   private boolean exceeds(List<Long> deliveries, long rateMicros) {
