@@ -1,6 +1,6 @@
 package dev.vez.benchmarks;
 
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures encoding and decoding a log entry with 64 messages of 1 KiB, each with a throttle key.
+ * Measures encoding and decoding a log entry with 64 messages of 1 KiB, each with a shared limit.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
@@ -59,6 +59,6 @@ public class CodecBenchmark {
           new NewMessage(
               new MessageId(i, i), "tenant-" + i, 1, List.of("region-" + i % 4), 0, payload));
     }
-    return new Proposal(1, 1, 1_000_000, List.of(new EnqueueMessages(new QueueId(1, 0), messages)));
+    return new Proposal(1, 1, 1_000_000, List.of(new PublishMessages(new QueueId(1, 0), messages)));
   }
 }

@@ -5,7 +5,7 @@ import dev.vez.adapters.luaj.LuaLimits;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
 import dev.vez.ports.hooks.HookResult;
@@ -77,7 +77,7 @@ public class HookBenchmark {
 
   /** Reads two headers and returns three fields. */
   @Benchmark
-  public HookResult<EnqueueVerdict> onEnqueue() {
+  public HookResult<EnqueueHookOutput> onEnqueue() {
     return onEnqueue.run(arrival);
   }
 

@@ -30,19 +30,19 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 public class LongestWaitsBenchmark {
 
-  /** Number of fairness keys with a pending message. */
+  /** Number of tenants with a pending message. */
   @Param({"100", "10000", "100000"})
-  int keys;
+  int tenants;
 
   private MachineUnderTest machine;
 
   @Setup(Level.Trial)
   public void setUp() {
     machine = new MachineUnderTest();
-    for (int from = 0; from < keys; from += 100) {
-      machine.enqueue(
+    for (int from = 0; from < tenants; from += 100) {
+      machine.publish(
           IntStream.range(from, from + 100)
-              .mapToObj(key -> new MessageKeys("tenant-" + key, List.of()))
+              .mapToObj(tenant -> new MessageKeys("tenant-" + tenant, List.of()))
               .toList());
     }
   }

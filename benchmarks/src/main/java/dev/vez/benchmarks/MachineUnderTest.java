@@ -5,8 +5,8 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.GrantCredit;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Setting;
@@ -64,14 +64,14 @@ final class MachineUnderTest {
             new ChangeSettings(SettingsChange.declare(target, settings), ConfigLimits.DEFAULT)));
   }
 
-  /** Sets what fairness keys share equally: {@code messages} or {@code time}. */
+  /** Sets what tenants share equally: {@code messages} or {@code time}. */
   void fairBy(String unit) {
     declare(Target.ofQueue(NAME), Settings.of(Setting.FAIR_BY, unit));
   }
 
   /** Enqueues a message of 1 KiB for each element. */
-  void enqueue(List<MessageKeys> keys) {
-    apply(List.of(enqueueOf(keys)));
+  void publish(List<MessageKeys> keys) {
+    apply(List.of(publishOf(keys)));
   }
 
   /** Attaches the consumer with credit for {@code count} messages. */
@@ -95,7 +95,7 @@ final class MachineUnderTest {
               queue, List.of(new LeasedMessage(deliver.message().id(), deliver.lease()))));
       sent = deliver.lease();
     }
-    commands.add(enqueueOf(keys));
+    commands.add(publishOf(keys));
     credit += keys.size();
     commands.add(new GrantCredit(queue, CONSUMER, credit, sent));
     apply(commands);
@@ -107,7 +107,7 @@ final class MachineUnderTest {
     return machine.queries().longestWaiting(queue, max).orElseThrow();
   }
 
-  private EnqueueMessages enqueueOf(List<MessageKeys> keys) {
+  private PublishMessages publishOf(List<MessageKeys> keys) {
     List<NewMessage> batch = new ArrayList<>(keys.size());
     for (MessageKeys key : keys) {
       messages++;
@@ -120,7 +120,7 @@ final class MachineUnderTest {
               0,
               payload));
     }
-    return new EnqueueMessages(queue, batch);
+    return new PublishMessages(queue, batch);
   }
 
   private ApplyResult apply(List<Command> commands) {
@@ -140,8 +140,8 @@ final class MachineUnderTest {
   /**
    * The keys of a message.
    *
-   * @param fairness fairness key
-   * @param throttle throttle keys
+   * @param fairness tenant
+   * @param throttle shared limits
    */
   record MessageKeys(String fairness, List<String> throttle) {}
 }

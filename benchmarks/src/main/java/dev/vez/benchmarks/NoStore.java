@@ -28,24 +28,24 @@ final class NoStore implements StateReader {
 
   @Override
   public List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+      QueueId queue, String tenant, MessagePosition from, int limit) {
     throw new IllegalStateException("Expected all messages in the cache");
   }
 
   @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
     return Optional.empty();
   }
 
   @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued) {
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
     return Optional.empty();
   }
 
   @Override
   public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
@@ -59,7 +59,7 @@ final class NoStore implements StateReader {
   }
 
   @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane) {
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     return Optional.empty();
   }
 
@@ -74,7 +74,7 @@ final class NoStore implements StateReader {
   }
 
   @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit) {
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
     return List.of();
   }
 

@@ -37,7 +37,7 @@ public class QueueMachineBenchmark {
 
   /** Number of flows with pending messages. */
   @Param({"10", "10000", "1000000"})
-  int keys;
+  int tenants;
 
   /** What the flows share equally. */
   @Param({"messages", "time"})
@@ -45,19 +45,19 @@ public class QueueMachineBenchmark {
 
   private MachineUnderTest machine;
   private MessageKeys[] names;
-  private int nextKey;
+  private int nextTenant;
 
   /** Enqueues two messages per flow. */
   @Setup(Level.Trial)
   public void setUp() {
     machine = new MachineUnderTest();
     machine.fairBy(fairBy);
-    names = new MessageKeys[keys];
-    for (int key = 0; key < keys; key++) {
-      names[key] = new MessageKeys("tenant-" + key, List.of());
+    names = new MessageKeys[tenants];
+    for (int tenant = 0; tenant < tenants; tenant++) {
+      names[tenant] = new MessageKeys("tenant-" + tenant, List.of());
     }
-    for (int i = 0; i < 2 * keys; i += BATCH) {
-      machine.enqueue(nextBatch());
+    for (int i = 0; i < 2 * tenants; i += BATCH) {
+      machine.publish(nextBatch());
     }
     machine.attach(BATCH);
   }
@@ -79,8 +79,8 @@ public class QueueMachineBenchmark {
   private List<MessageKeys> nextBatch() {
     List<MessageKeys> batch = new ArrayList<>(BATCH);
     for (int i = 0; i < BATCH; i++) {
-      batch.add(names[nextKey]);
-      nextKey = nextKey + 1 == keys ? 0 : nextKey + 1;
+      batch.add(names[nextTenant]);
+      nextTenant = nextTenant + 1 == tenants ? 0 : nextTenant + 1;
     }
     return batch;
   }

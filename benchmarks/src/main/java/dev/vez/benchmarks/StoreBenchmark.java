@@ -14,7 +14,7 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ public class StoreBenchmark {
 
   private static final int BATCH = 64;
   private static final QueueId QUEUE = new QueueId(1, 0);
-  private static final String FAIRNESS_KEY = "tenant";
+  private static final String TENANT = "tenant";
   private static final AppliedPosition START = new AppliedPosition(1, 1);
 
   /** Number of pending messages. */
@@ -94,7 +94,7 @@ public class StoreBenchmark {
     if (leaving > START.index()) {
       for (int i = 0; i < BATCH; i++) {
         MessagePosition place = new MessagePosition(leaving, i);
-        mutations.add(new Mutation.Remove(new RecordKey.OfMessage(QUEUE, FAIRNESS_KEY, place)));
+        mutations.add(new Mutation.Remove(new RecordKey.OfMessage(QUEUE, TENANT, place)));
         mutations.add(new Mutation.Remove(new RecordKey.OfPayload(QUEUE, place)));
       }
     }
@@ -107,14 +107,14 @@ public class StoreBenchmark {
       mutations.add(new Mutation.Put(message(index, i)));
       mutations.add(new Mutation.Put(payload(index, i)));
     }
-    store.write(new StoreBatch(new AppliedPosition(index, 1), mutations));
+    store.write(new StoreWrite(new AppliedPosition(index, 1), mutations));
   }
 
   private static MessageRecord message(long index, int ordinal) {
     MessagePosition place = new MessagePosition(index, ordinal);
     return new MessageRecord(
         QUEUE,
-        FAIRNESS_KEY,
+        TENANT,
         place,
         new MessageMetadata(new MessageId(index, ordinal), place, 1, List.of(), 0, 0, 0, 0));
   }

@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures the cost of token buckets for flows that are not throttled. 50,000 active flows have one
- * throttle key each. With buckets, every message takes a token from its flow's bucket, and another
+ * shared limit each. With buckets, every message takes a token from its flow's bucket, and another
  * 50,000 flows with pending messages are throttled.
  */
 @State(Scope.Thread)
@@ -46,7 +46,7 @@ public class ThrottleBenchmark {
 
   private MachineUnderTest machine;
   private MessageKeys[] served;
-  private int nextKey;
+  private int nextTenant;
 
   /**
    * Enqueues two messages per flow, and delivers until the buckets of the throttled flows are
@@ -55,18 +55,18 @@ public class ThrottleBenchmark {
   @Setup(Level.Trial)
   public void setUp() {
     machine = new MachineUnderTest();
-    served = keys("served-", SERVED);
-    MessageKeys[] blocked = keys("blocked-", Math.max(buckets - SERVED, 0));
+    served = tenants("served-", SERVED);
+    MessageKeys[] blocked = tenants("blocked-", Math.max(buckets - SERVED, 0));
     if (buckets > 0) {
       setBuckets(served, 1_000 * MICROS, 1_000 * MICROS);
       setBuckets(blocked, 1, MICROS);
     }
     for (int round = 0; round < 2; round++) {
-      for (MessageKeys key : blocked) {
-        machine.enqueue(List.of(key));
+      for (MessageKeys tenant : blocked) {
+        machine.publish(List.of(tenant));
       }
       for (int i = 0; i < SERVED; i += BATCH) {
-        machine.enqueue(nextBatch());
+        machine.publish(nextBatch());
       }
     }
     machine.attach(BATCH);
@@ -90,27 +90,27 @@ public class ThrottleBenchmark {
     return delivered;
   }
 
-  private void setBuckets(MessageKeys[] keys, long rateMicros, long burstMicros) {
-    for (MessageKeys key : keys) {
+  private void setBuckets(MessageKeys[] tenants, long rateMicros, long burstMicros) {
+    for (MessageKeys tenant : tenants) {
       machine.declare(
-          Target.ofLimit(key.throttle().getFirst()),
+          Target.ofLimit(tenant.throttle().getFirst()),
           Settings.of(Setting.RATE, rateMicros).with(Setting.BURST, burstMicros));
     }
   }
 
-  private static MessageKeys[] keys(String prefix, int count) {
-    MessageKeys[] keys = new MessageKeys[count];
+  private static MessageKeys[] tenants(String prefix, int count) {
+    MessageKeys[] tenants = new MessageKeys[count];
     for (int i = 0; i < count; i++) {
-      keys[i] = new MessageKeys(prefix + i, List.of("rate-" + prefix + i));
+      tenants[i] = new MessageKeys(prefix + i, List.of("rate-" + prefix + i));
     }
-    return keys;
+    return tenants;
   }
 
   private List<MessageKeys> nextBatch() {
     List<MessageKeys> batch = new ArrayList<>(BATCH);
     for (int i = 0; i < BATCH; i++) {
-      batch.add(served[nextKey]);
-      nextKey = nextKey + 1 == SERVED ? 0 : nextKey + 1;
+      batch.add(served[nextTenant]);
+      nextTenant = nextTenant + 1 == SERVED ? 0 : nextTenant + 1;
     }
     return batch;
   }

@@ -48,8 +48,7 @@ public record EngineOptions(
           RequestLimits.DEFAULT,
           HookOptions.DEFAULT,
           AdminOptions.DEFAULT,
-          settings(
-              GroupSettings.DEFAULT.inFlightPerGroupMax(), GroupSettings.DEFAULT.maxAttempts()),
+          settings(GroupSettings.DEFAULT.leasesPerGroupMax(), GroupSettings.DEFAULT.maxAttempts()),
           /* messageCacheBytesMax= */ 64 << 20,
           /* diskReserveBytes= */ 512 << 20,
           /* drainMillis= */ 10_000,

@@ -7,8 +7,8 @@ import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.NameState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.storage.StateStore;
 import java.util.Map;
@@ -136,15 +136,15 @@ class ClockStepTest {
   private void publishTimedMessages() {
     publish(new RequestedTiming(2 * HOUR, 0, "", 0));
     node.createQueue("codes");
-    node.accepted(node.enqueue("codes", message(new RequestedTiming(0, 2 * HOUR, "", 0)), 1));
+    node.accepted(node.publish("codes", message(new RequestedTiming(0, 2 * HOUR, "", 0)), 1));
   }
 
   private void publish(RequestedTiming timing) {
-    node.accepted(node.enqueue(QUEUE, message(timing), 1));
+    node.accepted(node.publish(QUEUE, message(timing), 1));
   }
 
-  private static EnqueueBatch.Message message(RequestedTiming timing) {
-    return new EnqueueBatch.Message(
+  private static PublishInput.Message message(RequestedTiming timing) {
+    return new PublishInput.Message(
         TestNode.message(Map.of(), TestNode.bytes("a")).content(), "", timing);
   }
 

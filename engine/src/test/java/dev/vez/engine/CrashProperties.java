@@ -45,9 +45,9 @@ class CrashProperties {
 
     private final SeededRandomSource chances;
     private final TestNode node;
-    private final Map<String, CompletableFuture<Result<MessageId>>> enqueues = new HashMap<>();
+    private final Map<String, CompletableFuture<Result<MessageId>>> publishes = new HashMap<>();
     private final Map<String, CompletableFuture<Result<Settled>>> acks = new HashMap<>();
-    private final Set<String> enqueued = new HashSet<>();
+    private final Set<String> published = new HashSet<>();
     private final Set<String> settled = new HashSet<>();
     private final Set<String> perhapsSettled = new HashSet<>();
     private List<RecordingSink> sinks = new ArrayList<>();
@@ -76,7 +76,7 @@ class CrashProperties {
       switch (upTo(8)) {
         case 0, 1, 2, 3 -> {
           String body = "m" + nextBody++;
-          enqueues.put(body, node.enqueue(QUEUE, body, upTo(3)));
+          publishes.put(body, node.publish(QUEUE, body, upTo(3)));
         }
         case 4 -> {
           RecordingSink sink = new RecordingSink(this::checkLease).handingOver();
@@ -105,7 +105,7 @@ class CrashProperties {
     /** Log indexes have no gaps here, so the synced entries can be counted. */
     private void checkLease(Delivery delivery) {
       InMemoryStateStore store = node.store();
-      if (delivery.lease().index() > store.applied().index() - store.unsyncedBatches()) {
+      if (delivery.lease().index() > store.applied().index() - store.unsyncedWrites()) {
         tooEarly.add(delivery.lease());
       }
     }
@@ -121,17 +121,17 @@ class CrashProperties {
       node.crash(unsynced -> upTo(unsynced + 1));
       node.replaceProcess();
       sinks = new ArrayList<>();
-      enqueues.clear();
+      publishes.clear();
       acks.clear();
       node.start();
     }
 
     /** Records the calls that were answered before the crash. Only those count. */
     private void note() {
-      enqueues.forEach(
+      publishes.forEach(
           (body, call) -> {
             if (call.getNow(Result.rejected(UNANSWERED)) instanceof Result.Accepted<MessageId>) {
-              enqueued.add(body);
+              published.add(body);
             }
           });
       acks.forEach(
@@ -150,7 +150,7 @@ class CrashProperties {
       // Leases from before the crash expire, and retry delays end.
       node.scheduler.advanceMillis(700_000);
       Set<String> left = new HashSet<>(last.bodies());
-      Set<String> expected = new HashSet<>(enqueued);
+      Set<String> expected = new HashSet<>(published);
       expected.removeAll(settled);
       expected.removeAll(perhapsSettled);
       assertThat(left).containsAll(expected).doesNotContainAnyElementsOf(settled);

@@ -8,7 +8,7 @@ import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.Settled;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -43,7 +43,7 @@ class DeadLettersTest {
   @Test
   void shouldTellTheConsumerOfTheDeadLetterQueueHowTheMessageFailed() {
     RecordingSink sink = node.consume(QUEUE, 10).handingOver();
-    node.enqueued(QUEUE, "m");
+    node.published(QUEUE, "m");
     node.scheduler.runReady();
     nack(sink.deliveries().get(0), "no luck");
     nack(sink.deliveries().get(1), "again \"no\" luck\n");
@@ -68,7 +68,7 @@ class DeadLettersTest {
   @Test
   void shouldKeepHeadersOfAnOrdinaryQueueAsTheyAre() {
     RecordingSink sink = node.consume(QUEUE, 10).handingOver();
-    node.enqueued(QUEUE, "m");
+    node.published(QUEUE, "m");
     node.scheduler.runReady();
 
     nack(sink.deliveries().getFirst(), "no luck");
@@ -98,7 +98,7 @@ class DeadLettersTest {
   void shouldIncludeMessagesThatWaitForTheLog() {
     node.process().pause(GROUP_THREAD);
     String[] messages = Collections.nCopies(300, "m").toArray(String[]::new);
-    var batch = node.enqueueBatch(DEAD_LETTERS, 1, messages);
+    var batch = node.publishAll(DEAD_LETTERS, 1, messages);
     CompletableFuture<Result<Long>> redrive = redrive(0, null, false);
     node.process().resume(GROUP_THREAD);
 
@@ -109,7 +109,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldMoveOnlySoManyOrThoseOfAKey() {
+  void shouldMoveOnlySoManyOrThoseOfATenant() {
     bury(5);
 
     assertThat(node.accepted(redrive(0, "other", false))).isZero();
@@ -122,7 +122,7 @@ class DeadLettersTest {
   void shouldMoveOnlyThoseWithAnError() {
     RecordingSink sink = node.consume(QUEUE, 10).handingOver();
     for (String cause : List.of("timeout", "no address", "timeout")) {
-      node.enqueued(QUEUE, cause);
+      node.published(QUEUE, cause);
       node.scheduler.runReady();
       nack(sink.deliveries().getLast(), "first attempt");
       nack(sink.deliveries().getLast(), cause);
@@ -173,24 +173,24 @@ class DeadLettersTest {
 
   @Test
   void shouldRunNoScriptForADeadLetterNorForARedrive() {
-    node.hooks.deciding("of parent", input -> new EnqueueVerdict("chosen", 5, List.of()));
-    node.hooks.deciding("of dead letters", input -> new EnqueueVerdict("other", 1, List.of()));
+    node.hooks.deciding("of parent", input -> new EnqueueHookOutput("chosen", 5, List.of()));
+    node.hooks.deciding("of dead letters", input -> new EnqueueHookOutput("other", 1, List.of()));
     node.createQueue("scripted.dlq", "of dead letters");
     node.createQueue("scripted", "of parent");
     RecordingSink sink = node.consume("scripted", 10).handingOver();
-    node.enqueued("scripted", "m");
+    node.published("scripted", "m");
     node.scheduler.runReady();
     nack(sink.deliveries().get(0), "no luck");
     nack(sink.deliveries().get(1), "no luck");
-    assertThat(node.stats("scripted.dlq").keys())
-        .extracting(QueueStats.KeyStats::fairnessKey)
+    assertThat(node.stats("scripted.dlq").tenants())
+        .extracting(QueueStats.TenantStats::tenant)
         .containsExactly("chosen");
 
     assertThat(node.accepted(redrive("scripted.dlq", 0, null, false))).isEqualTo(1);
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).hasSize(3);
-    assertThat(sink.deliveries().getLast().fairnessKey()).isEqualTo("chosen");
+    assertThat(sink.deliveries().getLast().tenant()).isEqualTo("chosen");
     assertThat(node.hooks.runs("of parent")).isEqualTo(1);
     assertThat(node.hooks.runs("of dead letters")).isZero();
   }
@@ -211,7 +211,7 @@ class DeadLettersTest {
   private void bury(int count) {
     RecordingSink sink = node.consume(QUEUE, 100).handingOver();
     for (int i = 0; i < count; i++) {
-      node.enqueued(QUEUE, "m" + i);
+      node.published(QUEUE, "m" + i);
     }
     node.scheduler.runReady();
     for (int i = 0; i < 2 * count; i++) {

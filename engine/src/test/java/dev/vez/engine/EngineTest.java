@@ -25,7 +25,7 @@ class EngineTest {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 10);
 
-    MessageId id = node.enqueued("orders", "hello");
+    MessageId id = node.published("orders", "hello");
     node.scheduler.runReady();
 
     Delivery delivery = sink.deliveries().getFirst();
@@ -33,18 +33,18 @@ class EngineTest {
     assertThat(delivery.message().id()).isEqualTo(id);
     assertThat(delivery.queue()).isEqualTo("orders");
     assertThat(delivery.content().headers()).isEqualTo(Map.of("header", "hello"));
-    assertThat(delivery.fairnessKey()).isEqualTo("default");
+    assertThat(delivery.tenant()).isEqualTo("default");
     assertThat(delivery.message().attempts()).isZero();
     assertThat(delivery.leaseMillis()).isEqualTo(30_000);
     assertThat(delivery.leasedAtMillis()).isEqualTo(node.process().wallMillis());
-    assertThat(delivery.message().enqueuedAtMillis()).isEqualTo(node.process().wallMillis());
+    assertThat(delivery.message().publishedAtMillis()).isEqualTo(node.process().wallMillis());
   }
 
   @Test
   void shouldSettleAMessageOnce() {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 10);
-    MessageId id = node.enqueued("orders", "hello");
+    MessageId id = node.published("orders", "hello");
     node.scheduler.runReady();
 
     node.accepted(node.ack(sink.deliveries().getFirst()));
@@ -58,7 +58,7 @@ class EngineTest {
   void shouldDeliverAgainAfterANack() {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 10);
-    node.enqueued("orders", "hello");
+    node.published("orders", "hello");
     node.scheduler.runReady();
     Delivery first = sink.deliveries().getFirst();
 
@@ -74,7 +74,7 @@ class EngineTest {
   void shouldDeliverAgainWithinTheGranularityOfTheDeadline() {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 10, new RecordingSink().handingOver());
-    node.enqueued("orders", "hello");
+    node.published("orders", "hello");
     node.scheduler.advanceMillis(30_499);
     assertThat(sink.bodies()).hasSize(1);
 
@@ -88,7 +88,7 @@ class EngineTest {
   void shouldKeepALeaseThatIsExtended() {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 10);
-    node.enqueued("orders", "hello");
+    node.published("orders", "hello");
     node.scheduler.advanceMillis(20_000);
     Delivery delivery = sink.deliveries().getFirst();
 
@@ -105,7 +105,7 @@ class EngineTest {
     TestNode node = TestNode.started();
     Rejection expected = new Rejection.QueueNotFound("orders");
 
-    assertThat(node.rejected(node.enqueue("orders", "x"))).isEqualTo(expected);
+    assertThat(node.rejected(node.publish("orders", "x"))).isEqualTo(expected);
     assertThat(node.rejected(node.consumeLater("orders", 1, new RecordingSink())))
         .isEqualTo(expected);
     assertThat(node.rejected(node.ack("orders", new MessageId(1, 2)))).isEqualTo(expected);
@@ -114,10 +114,10 @@ class EngineTest {
   }
 
   @Test
-  void shouldDeliverInTheOrderOfEnqueueAfterARestart() {
+  void shouldDeliverInTheOrderOfPublishAfterARestart() {
     TestNode node = TestNode.withQueue("orders");
     List<String> bodies = IntStream.range(0, 50).mapToObj(i -> "m" + i).toList();
-    bodies.forEach(body -> node.enqueued("orders", body));
+    bodies.forEach(body -> node.published("orders", body));
 
     node.crashAndRestart();
     RecordingSink sink = node.consume("orders", 10, new RecordingSink().handingOver());
@@ -131,8 +131,8 @@ class EngineTest {
     TestNode node = TestNode.withQueue("b");
     node.createQueue("a");
     node.consume("b", 1);
-    node.enqueued("b", "1");
-    node.enqueued("b", "2");
+    node.published("b", "1");
+    node.published("b", "2");
     node.scheduler.runReady();
 
     assertThat(node.queues())
@@ -141,18 +141,18 @@ class EngineTest {
             new QueueSummary("a.dlq", 0, 0, 0, 0, 0, 3),
             new QueueSummary("b", 2, 1, 0, 0, 1, 3),
             new QueueSummary("b.dlq", 0, 0, 0, 0, 0, 3));
-    assertThat(node.stats("b").keys()).hasSize(1);
+    assertThat(node.stats("b").tenants()).hasSize(1);
     assertThat(node.stats("b").quantum()).isEqualTo(1);
   }
 
   @Test
   void shouldTakeCallsOnlyOnceItIsReady() {
     TestNode node = new TestNode();
-    assertThat(node.rejected(node.enqueue("orders", "x"))).isEqualTo(new Rejection.LeaderUnknown());
+    assertThat(node.rejected(node.publish("orders", "x"))).isEqualTo(new Rejection.LeaderUnknown());
 
     node.start();
 
-    assertThat(node.rejected(node.enqueue("orders", "x")))
+    assertThat(node.rejected(node.publish("orders", "x")))
         .isEqualTo(new Rejection.QueueNotFound("orders"));
     assertThat(node.engine().status()).isEqualTo(new GroupStatus.Leading(1));
   }
@@ -185,11 +185,11 @@ class EngineTest {
   void shouldSayThatTheNodeHasFailedAndWhatToDo() {
     TestNode node = TestNode.withQueue("orders");
     node.store().failNextWrite();
-    CompletableFuture<Result<MessageId>> lost = node.enqueue("orders", "lost");
+    CompletableFuture<Result<MessageId>> lost = node.publish("orders", "lost");
     node.scheduler.runReady();
     assertThat(lost.join()).isInstanceOf(Result.Rejected.class);
 
-    CompletableFuture<Result<MessageId>> later = node.enqueue("orders", "later");
+    CompletableFuture<Result<MessageId>> later = node.publish("orders", "later");
     node.scheduler.runReady();
 
     assertThat(later.join())
@@ -209,10 +209,10 @@ class EngineTest {
     TestNode node = TestNode.withQueue("orders");
     RecordingSink sink = node.consume("orders", 2);
     List<CompletableFuture<Result<MessageId>>> calls =
-        IntStream.range(0, 30).mapToObj(i -> node.enqueue("orders", "m" + i)).toList();
+        IntStream.range(0, 30).mapToObj(i -> node.publish("orders", "m" + i)).toList();
 
     CompletableFuture<Void> stopped = node.engine().stop().toCompletableFuture();
-    CompletableFuture<Result<MessageId>> late = node.enqueue("orders", "late");
+    CompletableFuture<Result<MessageId>> late = node.publish("orders", "late");
     node.scheduler.runUntil(stopped::isDone);
 
     assertThat(calls)

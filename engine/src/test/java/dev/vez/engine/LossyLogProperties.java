@@ -52,7 +52,7 @@ class LossyLogProperties {
 
     private final SeededRandomSource chances;
     private final TestNode node;
-    private final Map<String, CompletableFuture<Result<MessageId>>> enqueues = new HashMap<>();
+    private final Map<String, CompletableFuture<Result<MessageId>>> publishes = new HashMap<>();
     private final Map<Delivery, CompletableFuture<Result<Settled>>> acks = new HashMap<>();
     private final List<Consumer> consumers = new ArrayList<>();
     private final List<RecordingSink> closed = new ArrayList<>();
@@ -81,8 +81,8 @@ class LossyLogProperties {
     private void act() {
       switch (upTo(8)) {
         case 0, 1, 2, 3 -> {
-          String body = "m" + enqueues.size();
-          enqueues.put(body, node.enqueue(QUEUE, body, upTo(3)));
+          String body = "m" + publishes.size();
+          publishes.put(body, node.publish(QUEUE, body, upTo(3)));
         }
         case 4 -> {
           if (consumers.size() < 4) {
@@ -129,7 +129,7 @@ class LossyLogProperties {
         node.scheduler.advanceMillis(1_000);
       }
       Set<String> delivered = new HashSet<>(bodies());
-      enqueues.forEach(
+      publishes.forEach(
           (body, call) -> {
             assertThat(call).isDone();
             if (call.join() instanceof Result.Accepted) {

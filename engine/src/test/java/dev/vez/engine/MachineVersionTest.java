@@ -25,7 +25,7 @@ class MachineVersionTest {
   void shouldRaiseTheVersionAtTheFirstStartOfANewerRelease() {
     node.start();
     node.createQueue("orders");
-    node.enqueued("orders", "a");
+    node.published("orders", "a");
     assertThat(versions()).containsExactly(OLD);
 
     node.crashAndRestart(TestNode.OPTIONS.withNewestMachineVersion(NEW));

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.monitoring.KeyWait;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
 import dev.vez.ports.monitoring.ReplicaReading;
+import dev.vez.ports.monitoring.TenantWait;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -19,9 +19,9 @@ class NodeMonitorTest {
 
   @Test
   void shouldReadQueues() {
-    node.enqueued("orders", "first");
+    node.published("orders", "first");
     node.scheduler.advanceMillis(5_000);
-    node.enqueued("orders", "second");
+    node.published("orders", "second");
     node.consume("orders", 1);
     node.scheduler.advanceMillis(1_000);
 
@@ -37,7 +37,7 @@ class NodeMonitorTest {
                 1,
                 1,
                 OptionalLong.of(1_000),
-                List.of(new KeyStats("default", 1, 0, 1)),
+                List.of(new TenantStats("default", 1, 0, 1)),
                 new QueueLoad(2, 1_000),
                 DelayedCounts.NONE),
             new QueueReading(
@@ -51,7 +51,7 @@ class NodeMonitorTest {
                 List.of(),
                 QueueLoad.NONE,
                 DelayedCounts.NONE));
-    assertThat(readings.longestWaits()).containsExactly(new KeyWait("orders", "default", 1_000));
+    assertThat(readings.longestWaits()).containsExactly(new TenantWait("orders", "default", 1_000));
   }
 
   @Test
@@ -59,7 +59,7 @@ class NodeMonitorTest {
     assertThat(node.engine().monitor().isServing()).isTrue();
     ReplicaReading before = node.engine().monitor().replica().orElseThrow();
 
-    node.enqueued("orders", "hello");
+    node.published("orders", "hello");
 
     assertThat(node.engine().monitor().replica())
         .contains(new ReplicaReading(true, 1, before.appliedIndex() + 1, false));
@@ -69,7 +69,7 @@ class NodeMonitorTest {
   void shouldReportHowLongCommitsTake() {
     int before = node.telemetry.commits();
 
-    node.enqueued("orders", "hello");
+    node.published("orders", "hello");
 
     assertThat(node.telemetry.commits()).isEqualTo(before + 1);
   }

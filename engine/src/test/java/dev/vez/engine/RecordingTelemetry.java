@@ -60,8 +60,8 @@ public final class RecordingTelemetry implements Telemetry {
   }
 
   @Override
-  public void delivered(String queue, String fairnessKey, int weight, long latencyMillis) {
-    deliveries.add(queue + " " + fairnessKey + " x" + weight + " after " + latencyMillis + " ms");
+  public void delivered(String queue, String tenant, int weight, long latencyMillis) {
+    deliveries.add(queue + " " + tenant + " x" + weight + " after " + latencyMillis + " ms");
   }
 
   @Override
@@ -71,8 +71,8 @@ public final class RecordingTelemetry implements Telemetry {
   }
 
   @Override
-  public void throttled(String throttleKey, boolean passed, long decisions) {
-    add(throttleKey + (passed ? " pass" : " hit"), decisions);
+  public void throttled(String sharedLimit, boolean passed, long decisions) {
+    add(sharedLimit + (passed ? " pass" : " hit"), decisions);
   }
 
   @Override

@@ -45,7 +45,7 @@ class SharedDeadLettersTest {
     bury("orders");
     bury("mail");
     bury("mail");
-    node.enqueued(SHARED, "has no source");
+    node.published(SHARED, "has no source");
     node.crashAndRestart();
 
     assertThat(node.accepted(redrive(""))).isEqualTo(3);
@@ -65,7 +65,7 @@ class SharedDeadLettersTest {
             .with(Setting.MAX_ATTEMPTS, 4)
             .with(Setting.MAX_RETRY_DELAY, 0)
             .with(Setting.VISIBILITY_TIMEOUT, 2_000));
-    node.accepted(node.enqueueBatch("orders", 1, "a", "b", "c"));
+    node.accepted(node.publishAll("orders", 1, "a", "b", "c"));
     List<Delivery> all = new ArrayList<>();
     DeliverySink sink =
         new DeliverySink() {
@@ -150,8 +150,8 @@ class SharedDeadLettersTest {
   /** Pending messages without a worker are a problem, unless they are dead letters. */
   @Test
   void shouldKnowAtAnyTimeWhichQueuesReceiveDeadLetters() {
-    node.enqueued(SHARED, "m");
-    node.enqueued("mail.dlq", "m");
+    node.published(SHARED, "m");
+    node.published("mail.dlq", "m");
     assertThat(needsWorker(SHARED)).isFalse();
     assertThat(needsWorker("mail.dlq")).as("not in use").isTrue();
 
@@ -192,7 +192,7 @@ class SharedDeadLettersTest {
   @Test
   void shouldMoveAllMessagesToADestination() {
     bury("orders");
-    node.enqueued(SHARED, "has no source");
+    node.published(SHARED, "has no source");
 
     assertThat(node.rejected(redrive("missing"))).isEqualTo(new Rejection.QueueNotFound("missing"));
     assertInvalid(redrive(SHARED), "destination");
@@ -255,12 +255,12 @@ class SharedDeadLettersTest {
   @Test
   void shouldNotLetARedriveBypassRequireTenant() {
     bury("orders");
-    node.enqueued("mail.dlq", "published before the setting");
+    node.published("mail.dlq", "published before the setting");
     Settings strict = SOURCE.with(Setting.REQUIRE_TENANT, true);
     node.createQueue("mail", strict);
     node.createQueue("orders", strict);
 
-    assertInvalid(node.enqueue("mail.dlq", "no tenant"), "tenant");
+    assertInvalid(node.publish("mail.dlq", "no tenant"), "tenant");
     assertThat(node.accepted(node.engine().admin().redrive(Redrive.ofFila("mail.dlq", 0))))
         .isZero();
     assertThat(node.accepted(redrive("mail"))).isZero();
@@ -274,7 +274,7 @@ class SharedDeadLettersTest {
   }
 
   private void bury(String queue) {
-    node.enqueued(queue, "m");
+    node.published(queue, "m");
     fail(queue);
   }
 

@@ -20,17 +20,17 @@ import dev.vez.engine.group.GroupOptions;
 import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.OnScriptError;
 import dev.vez.engine.standalone.StandaloneConsensusGroup;
-import dev.vez.ports.api.BatchStream;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.NewQueue;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -223,68 +223,69 @@ public final class TestNode {
     return accepted(engine.admin().createQueue(new NewQueue(name, onEnqueueScript, "", 0)));
   }
 
-  public CompletableFuture<Result<MessageId>> enqueue(String queue, String body) {
-    return enqueue(queue, body, 1);
+  public CompletableFuture<Result<MessageId>> publish(String queue, String body) {
+    return publish(queue, body, 1);
   }
 
-  public CompletableFuture<Result<MessageId>> enqueue(String queue, String body, long origin) {
-    return enqueue(queue, message(Map.of("header", body), bytes(body)), origin);
+  public CompletableFuture<Result<MessageId>> publish(String queue, String body, long origin) {
+    return publish(queue, message(Map.of("header", body), bytes(body)), origin);
   }
 
   /** Enqueues a message as a unary call does. */
-  public CompletableFuture<Result<MessageId>> enqueue(
-      String queue, EnqueueBatch.Message message, long origin) {
+  public CompletableFuture<Result<MessageId>> publish(
+      String queue, PublishInput.Message message, long origin) {
     return engine
         .messaging()
-        .enqueueBatch(EnqueueBatch.of(queue, message, origin))
-        .thenApply(result -> Result.single(result).map(EnqueuedMessage::id))
+        .publish(PublishInput.of(queue, message, origin))
+        .thenApply(result -> Result.single(result).map(PublishedMessage::id))
         .toCompletableFuture();
   }
 
-  public CompletableFuture<Result<List<Result<MessageId>>>> enqueueBatch(
+  public CompletableFuture<Result<List<Result<MessageId>>>> publishAll(
       String queue, long origin, String... bodies) {
-    return ids(engine.messaging().enqueueBatch(batch(queue, origin, bodies))).toCompletableFuture();
+    return ids(engine.messaging().publish(batch(queue, origin, bodies))).toCompletableFuture();
   }
 
   /** Returns only the IDs of messages, whether they are new or duplicates. */
   public static CompletionStage<Result<List<Result<MessageId>>>> ids(
-      CompletionStage<Result<List<Result<EnqueuedMessage>>>> batch) {
+      CompletionStage<Result<List<Result<PublishedMessage>>>> batch) {
     return batch.thenApply(
         result ->
             result.map(
-                messages -> messages.stream().map(each -> each.map(EnqueuedMessage::id)).toList()));
+                messages ->
+                    messages.stream().map(each -> each.map(PublishedMessage::id)).toList()));
   }
 
   /** Messages with the given bodies, and a header with the same text. */
-  public static EnqueueBatch batch(String queue, long origin, String... bodies) {
-    return new EnqueueBatch(
+  public static PublishInput batch(String queue, long origin, String... bodies) {
+    return new PublishInput(
         queue,
         Stream.of(bodies).map(body -> message(Map.of("header", body), bytes(body))).toList(),
         origin,
-        new BatchStream());
+        new PublishSequence());
   }
 
   /** Messages with the given texts as idempotency keys and bodies. */
-  public static EnqueueBatch keyed(String queue, String... keys) {
-    return new EnqueueBatch(
+  public static PublishInput keyed(String queue, String... keys) {
+    return new PublishInput(
         queue,
         Stream.of(keys)
             .map(
                 key ->
-                    new EnqueueBatch.Message(
+                    new PublishInput.Message(
                         MessageContent.of(Map.of("header", key), bytes(key)), key))
             .toList(),
         1,
-        new BatchStream());
+        new PublishSequence());
   }
 
   /** A message without an idempotency key. */
-  public static EnqueueBatch.Message message(Map<String, String> headers, Bytes payload) {
-    return new EnqueueBatch.Message(MessageContent.of(headers, payload), "");
+  public static PublishInput.Message message(Map<String, String> headers, Bytes payload) {
+    return new PublishInput.Message(MessageContent.of(headers, payload), "");
   }
 
   /** A message without payload, whose headers have values of 8,000 characters. */
-  public static EnqueueBatch.Message withLargeHeaders(int count) {
+  public static PublishInput.Message withLargeHeaders(int count) {
     return message(
         IntStream.range(0, count)
             .boxed()
@@ -292,8 +293,8 @@ public final class TestNode {
         Bytes.EMPTY);
   }
 
-  public MessageId enqueued(String queue, String body) {
-    return accepted(enqueue(queue, body));
+  public MessageId published(String queue, String body) {
+    return accepted(publish(queue, body));
   }
 
   /** Attaches a consumer. */
@@ -320,12 +321,12 @@ public final class TestNode {
   }
 
   /** Settles a message 1,500 times in one batch, and enqueues another one before the answer. */
-  public List<Result<Settled>> settleManyAndEnqueue(String queue, Settlement settlement) {
+  public List<Result<Settled>> settleManyAndPublish(String queue, Settlement settlement) {
     CompletionStage<Result<List<Result<Settled>>>> settled =
         engine()
             .messaging()
-            .settleBatch(new SettleBatch(queue, Collections.nCopies(1_500, settlement), false));
-    accepted(enqueue(queue, "a"));
+            .settle(new SettleInput(queue, Collections.nCopies(1_500, settlement), false));
+    accepted(publish(queue, "a"));
     return accepted(settled);
   }
 
@@ -355,7 +356,7 @@ public final class TestNode {
   private CompletableFuture<Result<Settled>> settle(String queue, Settlement settlement) {
     return engine
         .messaging()
-        .settleBatch(SettleBatch.of(queue, settlement))
+        .settle(SettleInput.of(queue, settlement))
         .thenApply(Result::single)
         .toCompletableFuture();
   }

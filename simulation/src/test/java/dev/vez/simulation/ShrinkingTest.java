@@ -6,13 +6,13 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -83,14 +83,14 @@ class ShrinkingTest {
     }
 
     @Override
-    public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch) {
+    public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input) {
       // A body starts with the number of its message.
-      long number = batch.messages().getFirst().content().payload().asByteBuffer().getLong();
+      long number = input.messages().getFirst().content().payload().asByteBuffer().getLong();
       return number % 20 == 0
           ? CompletableFuture.completedFuture(
               Result.accepted(
-                  List.of(Result.accepted(new EnqueuedMessage(new MessageId(1, number))))))
-          : messaging.enqueueBatch(batch);
+                  List.of(Result.accepted(new PublishedMessage(new MessageId(1, number))))))
+          : messaging.publish(input);
     }
 
     @Override
@@ -105,8 +105,8 @@ class ShrinkingTest {
     }
 
     @Override
-    public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-      return messaging.settleBatch(batch);
+    public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+      return messaging.settle(input);
     }
   }
 }

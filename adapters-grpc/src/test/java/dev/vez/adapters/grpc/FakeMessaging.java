@@ -4,13 +4,13 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -36,16 +36,16 @@ public final class FakeMessaging implements Messaging {
   public static final MessageId FIRST_ID =
       new MessageId(0x0192_8e5b_0000_7000L, 0x8000_0000_0000_0001L);
 
-  final List<EnqueueBatch> enqueued = new CopyOnWriteArrayList<>();
-  public final BlockingQueue<EnqueueBatch> batches = new LinkedBlockingQueue<>();
+  final List<PublishInput> enqueued = new CopyOnWriteArrayList<>();
+  public final BlockingQueue<PublishInput> inputs = new LinkedBlockingQueue<>();
   final BlockingQueue<Lookup> lookups = new LinkedBlockingQueue<>();
-  final List<SettleBatch> settled = new CopyOnWriteArrayList<>();
+  final List<SettleInput> settled = new CopyOnWriteArrayList<>();
   public final BlockingQueue<FakeSubscription> subscriptions = new LinkedBlockingQueue<>();
 
   volatile Supplier<CompletionStage<Result<MessageId>>> onEnqueue =
       () -> CompletableFuture.completedStage(Result.accepted(FIRST_ID));
-  public volatile Function<EnqueueBatch, CompletionStage<Result<List<Result<MessageId>>>>> onBatch =
-      batch -> each(onEnqueue.get(), batch.messages().size());
+  public volatile Function<PublishInput, CompletionStage<Result<List<Result<MessageId>>>>> onBatch =
+      input -> each(onEnqueue.get(), input.messages().size());
   volatile Supplier<CompletionStage<Result<Settled>>> onSettle =
       () -> CompletableFuture.completedStage(Result.accepted(Settled.APPLIED));
   public volatile Function<FakeSubscription, CompletionStage<Result<Subscription>>> onSubscribe =
@@ -67,13 +67,13 @@ public final class FakeMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch) {
-    enqueued.add(batch);
-    CompletionStage<Result<List<Result<MessageId>>>> result = onBatch.apply(batch);
-    batches.add(batch);
+  public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input) {
+    enqueued.add(input);
+    CompletionStage<Result<List<Result<MessageId>>>> result = onBatch.apply(input);
+    inputs.add(input);
     return result.thenApply(
         answer ->
-            answer.map(ids -> ids.stream().map(each -> each.map(EnqueuedMessage::new)).toList()));
+            answer.map(ids -> ids.stream().map(each -> each.map(PublishedMessage::new)).toList()));
   }
 
   @Override
@@ -93,9 +93,9 @@ public final class FakeMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-    settled.add(batch);
-    return each(onSettle.get(), batch.settlements().size());
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    settled.add(input);
+    return each(onSettle.get(), input.settlements().size());
   }
 
   @Override

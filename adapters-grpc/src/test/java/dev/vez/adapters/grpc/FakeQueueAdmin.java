@@ -65,7 +65,7 @@ final class FakeQueueAdmin implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String fairnessKey) {
+  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant) {
     Diagnosis nothing =
         new Diagnosis(
             0, DelayedCounts.NONE, List.of(), Rates.NONE, Map.of(), Map.of(), List.of(), List.of());
@@ -78,8 +78,8 @@ final class FakeQueueAdmin implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
-    return answer(stats.throttles());
+  public CompletionStage<Result<List<QueueStats.SharedLimitStats>>> sharedLimits() {
+    return answer(stats.sharedLimits());
   }
 
   @Override

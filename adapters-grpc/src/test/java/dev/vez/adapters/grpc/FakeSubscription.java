@@ -3,7 +3,7 @@ package dev.vez.adapters.grpc;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -24,7 +24,7 @@ public final class FakeSubscription implements Subscription {
    * @param granted credit that was granted before this call
    */
   record Asked(
-      SettleBatch batch, long granted, CompletableFuture<Result<List<Result<Settled>>>> answer) {}
+      SettleInput input, long granted, CompletableFuture<Result<List<Result<Settled>>>> answer) {}
 
   public final SubscribeRequest request;
   public final DeliverySink sink;
@@ -90,9 +90,9 @@ public final class FakeSubscription implements Subscription {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
     CompletableFuture<Result<List<Result<Settled>>>> answer = new CompletableFuture<>();
-    settled.add(new Asked(batch, granted.get(), answer));
+    settled.add(new Asked(input, granted.get(), answer));
     return answer;
   }
 

@@ -6,8 +6,8 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueStats;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -206,8 +206,8 @@ class FilaAdminTest {
             2,
             10,
             3,
-            List.of(new KeyStats("b", 3, -1, 2), new KeyStats("a", 2, 5, 1)),
-            List.of(new ThrottleStats("t", 400_000, 1_500_000, 2_000_000)));
+            List.of(new TenantStats("b", 3, -1, 2), new TenantStats("a", 2, 5, 1)),
+            List.of(new SharedLimitStats("t", 400_000, 1_500_000, 2_000_000)));
 
     GetStatsResponse stats = client.getStats(stats("orders"));
 
@@ -227,8 +227,8 @@ class FilaAdminTest {
                         .setTokens(0.4)
                         .setRatePerSecond(1.5)
                         .setBurst(2))
-                .addPerKeyStats(key("b", 3, -1, 2))
-                .addPerKeyStats(key("a", 2, 5, 1))
+                .addPerKeyStats(tenant("b", 3, -1, 2))
+                .addPerKeyStats(tenant("a", 2, 5, 1))
                 .build());
   }
 
@@ -385,7 +385,7 @@ class FilaAdminTest {
     return GetStatsRequest.newBuilder().setQueue(queue).build();
   }
 
-  private static PerFairnessKeyStats key(String key, long pending, long deficit, int weight) {
+  private static PerFairnessKeyStats tenant(String key, long pending, long deficit, int weight) {
     return PerFairnessKeyStats.newBuilder()
         .setKey(key)
         .setPendingCount(pending)

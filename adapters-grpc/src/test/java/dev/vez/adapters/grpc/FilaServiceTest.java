@@ -8,9 +8,9 @@ import dev.vez.adapters.grpc.codec.Reader;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -59,13 +59,13 @@ class FilaServiceTest {
 
     assertThat(id).isEqualTo(ID);
     assertThat(server.messaging.enqueued).hasSize(1);
-    EnqueueBatch batch = server.messaging.enqueued.getFirst();
-    assertThat(batch.queue()).isEqualTo("orders");
-    assertThat(batch.messages())
+    PublishInput input = server.messaging.enqueued.getFirst();
+    assertThat(input.queue()).isEqualTo("orders");
+    assertThat(input.messages())
         .containsExactly(
-            new EnqueueBatch.Message(
+            new PublishInput.Message(
                 MessageContent.of(Map.of("tenant", "acme"), Bytes.wrap(bytes("hello"))), ""));
-    assertThat(batch.stream()).isNull();
+    assertThat(input.stream()).isNull();
   }
 
   @Test
@@ -87,7 +87,7 @@ class FilaServiceTest {
 
     long origin = server.messaging.enqueued.get(0).origin();
     assertThat(server.messaging.enqueued)
-        .extracting(EnqueueBatch::origin)
+        .extracting(PublishInput::origin)
         .satisfiesExactly(
             first -> assertThat(first).isEqualTo(origin),
             second -> assertThat(second).isEqualTo(origin),
@@ -170,7 +170,7 @@ class FilaServiceTest {
 
     assertThat(server.messaging.settled)
         .containsExactly(
-            SettleBatch.of(
+            SettleInput.of(
                 "orders",
                 new Settlement.Ack(new LeasedMessage(FakeMessaging.FIRST_ID, LeaseId.NONE))));
   }
@@ -181,7 +181,7 @@ class FilaServiceTest {
 
     assertThat(server.messaging.settled)
         .containsExactly(
-            SettleBatch.of(
+            SettleInput.of(
                 "orders",
                 new Settlement.Nack(
                     new LeasedMessage(FakeMessaging.FIRST_ID, LeaseId.NONE), "boom")));
@@ -200,7 +200,7 @@ class FilaServiceTest {
     client.nack(nack("orders", ID));
 
     assertThat(server.messaging.settled)
-        .extracting(batch -> batch.settlements().getFirst().message().lease())
+        .extracting(input -> input.settlements().getFirst().message().lease())
         .containsExactly(Deliveries.lease(1), Deliveries.lease(1), LeaseId.NONE);
   }
 
@@ -214,7 +214,7 @@ class FilaServiceTest {
     FilaServiceGrpc.newBlockingStub(connection).ack(ack("orders", ID));
 
     assertThat(server.messaging.settled)
-        .extracting(batch -> batch.settlements().getFirst().message().lease())
+        .extracting(input -> input.settlements().getFirst().message().lease())
         .containsExactly(LeaseId.NONE);
   }
 

@@ -66,7 +66,7 @@ class LimitsTest {
 
   @Test
   void shouldBeAbleToDeliverWhatItAccepts() {
-    EnqueueRequest largest = largestWith(CallLimits.maxEnqueueBytes(SMALL.maxMessageBytes()));
+    EnqueueRequest largest = largestWith(CallLimits.maxPublishBytes(SMALL.maxMessageBytes()));
     String key = "k".repeat(1_024);
 
     ConsumeResponse delivered =
@@ -92,7 +92,7 @@ class LimitsTest {
                 Settings.NONE));
 
     assertThat(largest.getSerializedSize())
-        .isEqualTo(CallLimits.maxEnqueueBytes(SMALL.maxMessageBytes()));
+        .isEqualTo(CallLimits.maxPublishBytes(SMALL.maxMessageBytes()));
     assertThat(delivered.getSerializedSize()).isLessThan(SMALL.maxMessageBytes());
   }
 

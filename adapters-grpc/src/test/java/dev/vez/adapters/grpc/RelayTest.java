@@ -83,11 +83,11 @@ class RelayTest {
     assertThat(leader.messaging.enqueued)
         .singleElement()
         .satisfies(
-            batch -> {
-              assertThat(batch.queue()).isEqualTo("orders");
-              assertThat(batch.messages().getFirst().content().headers())
+            input -> {
+              assertThat(input.queue()).isEqualTo("orders");
+              assertThat(input.messages().getFirst().content().headers())
                   .isEqualTo(Map.of("tenant", "acme"));
-              assertThat(batch.messages().getFirst().content().payload().toByteArray())
+              assertThat(input.messages().getFirst().content().payload().toByteArray())
                   .containsExactly('a');
             });
   }
@@ -215,7 +215,7 @@ class RelayTest {
     subscriber.send(
         SubscribeRequest.newBuilder()
             .setSettle(SettleRequest.newBuilder().setSequence(7).addAcks(lease)));
-    assertThat(Eventually.next(subscription.settled).batch().queue()).isEqualTo("orders");
+    assertThat(Eventually.next(subscription.settled).input().queue()).isEqualTo("orders");
 
     subscription.sink.end(new Rejection.LeaderAt("next:5555"));
 
@@ -229,7 +229,7 @@ class RelayTest {
     CompletableFuture<Result<MessageId>> answer = new CompletableFuture<>();
     leader.messaging.onEnqueue = () -> answer;
     Publisher publisher = new Publisher(channel).read(10).send(1, "orders", "a");
-    Eventually.next(leader.messaging.batches);
+    Eventually.next(leader.messaging.inputs);
 
     Thread drain = Thread.ofPlatform().start(() -> follower.server.drain(30_000, () -> {}));
     answer.complete(Result.accepted(FakeMessaging.FIRST_ID));
@@ -247,7 +247,7 @@ class RelayTest {
     leader.messaging.onEnqueue = () -> answer;
     Publisher publisher = new Publisher(channel).read(10).send(1, "orders", "a");
     publisher.finish();
-    Eventually.next(leader.messaging.batches);
+    Eventually.next(leader.messaging.inputs);
 
     Thread drain = Thread.ofPlatform().start(() -> follower.server.drain(30_000, () -> {}));
     answer.complete(Result.accepted(FakeMessaging.FIRST_ID));
@@ -319,8 +319,8 @@ class RelayTest {
   @Test
   void shouldEndAStreamOfBatchesWhenTheLeaderChanges() throws Exception {
     leader.messaging.onBatch =
-        batch -> {
-          Objects.requireNonNull(batch.stream()).breakOff();
+        input -> {
+          Objects.requireNonNull(input.stream()).breakOff();
           return CompletableFuture.completedFuture(
               Result.rejected(new Rejection.LeaderAt("next:5555")));
         };

@@ -48,7 +48,7 @@ public final class RequestFuzz {
     call(method, new ByteArrayInputStream(data, 1, data.length - 1));
     // The fake records all requests, and this test never ends.
     MESSAGING.enqueued.clear();
-    MESSAGING.batches.clear();
+    MESSAGING.inputs.clear();
     MESSAGING.settled.clear();
     MESSAGING.subscriptions.clear();
   }

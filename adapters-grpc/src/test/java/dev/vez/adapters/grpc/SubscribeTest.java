@@ -12,7 +12,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -248,20 +248,19 @@ class SubscribeTest {
                             .putUsed("llm:tokens", 0))
                     .addAcks(token(4))));
 
-    assertThat(Eventually.next(subscription.settled).batch().settlements())
+    assertThat(Eventually.next(subscription.settled).input().settlements())
         .containsExactly(
             new Settlement.Ack(leased(4)),
             new Settlement.Nack(
                 leased(5),
                 "it broke",
-                new WorkReport(7, List.of(new ThrottleAmount("llm:tokens", 0))),
+                new WorkReport(7, List.of(new LimitAmount("llm:tokens", 0))),
                 null),
             new Settlement.Ack(leased(1)),
             new Settlement.Ack(leased(2), new WorkReport(0, List.of())),
             new Settlement.Ack(
                 leased(3),
-                new WorkReport(
-                    WorkReport.UNKNOWN, List.of(new ThrottleAmount("llm:tokens", 950)))));
+                new WorkReport(WorkReport.UNKNOWN, List.of(new LimitAmount("llm:tokens", 950)))));
   }
 
   @Test
@@ -281,7 +280,7 @@ class SubscribeTest {
                     .addNacks(nack.setPermanent(Permanent.getDefaultInstance()).build())
                     .addNacks(nack.setPause(Pause.newBuilder().setDurationMs(7).setLimit("llm")))));
 
-    assertThat(Eventually.next(subscription.settled).batch().settlements())
+    assertThat(Eventually.next(subscription.settled).input().settlements())
         .map(each -> ((Settlement.Nack) each).verdict())
         .containsExactly(
             new Verdict.RetryAfter(0),
@@ -311,14 +310,14 @@ class SubscribeTest {
             .setSettle(SettleRequest.newBuilder().setSequence(2).addAcks(token(5))));
     FakeSubscription.Asked first = Eventually.next(subscription.settled);
     FakeSubscription.Asked second = Eventually.next(subscription.settled);
-    assertThat(first.batch().settlements())
+    assertThat(first.input().settlements())
         .containsExactly(
             new Settlement.Ack(leased(1)),
             new Settlement.Ack(leased(4)),
             new Settlement.Nack(leased(2), "it broke"),
             new Settlement.Extend(leased(3), 500));
-    assertThat(first.batch().queue()).isEqualTo("orders");
-    assertThat(first.batch().isFromStream()).isTrue();
+    assertThat(first.input().queue()).isEqualTo("orders");
+    assertThat(first.input().isFromStream()).isTrue();
     // Credit comes last, so that one log entry can settle messages and lease the next ones.
     assertThat(second.granted()).isZero();
     Eventually.until("credit arrives", () -> subscription.granted() == 2);
@@ -371,8 +370,8 @@ class SubscribeTest {
 
       limited.messaging.subscriptions.clear();
       new Subscriber(limited.connect()).send(openWithExtensions());
-      assertThat(Eventually.next(Eventually.next(limited.messaging.subscriptions).settled).batch())
-          .satisfies(batch -> assertThat(batch.settlements()).hasSize(700));
+      assertThat(Eventually.next(Eventually.next(limited.messaging.subscriptions).settled).input())
+          .satisfies(input -> assertThat(input.settlements()).hasSize(700));
     }
   }
 

@@ -13,7 +13,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.record.NameState;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.QueueStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.protos.vez.v1.ApiKey;
@@ -79,7 +79,7 @@ class VezAdminTest {
             1,
             1,
             List.of(),
-            List.of(new ThrottleStats("llm", 1_500_000, 2_000_000, 3_000_000)));
+            List.of(new SharedLimitStats("llm", 1_500_000, 2_000_000, 3_000_000)));
 
     assertThat(
             client.listSharedLimits(ListSharedLimitsRequest.getDefaultInstance()).getLimitsList())

@@ -9,7 +9,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueSummary;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -98,10 +98,10 @@ class WireTest {
         "queue: 'orders' message_id: '01928e5b-0000-7000-8000-000000000001' error: 'e'");
     assertThat(server.messaging.settled)
         .containsExactly(
-            SettleBatch.of(
+            SettleInput.of(
                 "orders",
                 new Settlement.Ack(new LeasedMessage(FakeMessaging.FIRST_ID, LeaseId.NONE))),
-            SettleBatch.of(
+            SettleInput.of(
                 "orders",
                 new Settlement.Nack(new LeasedMessage(FakeMessaging.FIRST_ID, LeaseId.NONE), "e")));
 

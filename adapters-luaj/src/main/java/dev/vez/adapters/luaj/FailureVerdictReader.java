@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Converts the result of an {@code on_failure} script to a verdict. A retry without a numeric delay
  * gets the backoff. Otherwise, a delay that is negative or not a number counts as 0, and one above
  * the maximum as the maximum. An unknown action is an error: otherwise a misspelled {@code "dlq"}
- * would silently retry the message forever. So is a {@code limit} that cannot be a throttle key:
- * the fairness key would be paused instead.
+ * would silently retry the message forever. So is a {@code limit} that cannot be a shared limit:
+ * the tenant would be paused instead.
  */
 final class FailureVerdictReader {
 
@@ -51,7 +51,7 @@ final class FailureVerdictReader {
     if (execution.rawEquals(action, PAUSE)) {
       return new NackVerdict.Pause(
           clamp(result.number(DELAY_MS, result.get(DELAY_MS))),
-          throttleKey(execution, limits, limit, result.get(limit)));
+          sharedLimit(execution, limits, limit, result.get(limit)));
     }
     throw ScriptException.of(
         "action must be \"retry\", \"pause\" or \"dlq\", but is "
@@ -60,13 +60,13 @@ final class FailureVerdictReader {
                 : "a " + action.typeName() + " value"));
   }
 
-  private static @Nullable String throttleKey(
+  private static @Nullable String sharedLimit(
       Execution execution, LuaLimits limits, StringValue field, Value value) {
     if (value instanceof NilValue) {
       return null;
     }
     String key =
-        KeyReader.isKey(value) ? new KeyReader(execution, limits.keyBytesMax()).read(value) : "";
+        NameReader.isKey(value) ? new NameReader(execution, limits.nameBytesMax()).read(value) : "";
     if (key.isEmpty()) {
       throw ScriptException.of(
           field

@@ -2,7 +2,7 @@ package dev.vez.adapters.luaj;
 
 import dev.vez.lua.vm.Value;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import java.util.function.Consumer;
 
@@ -20,23 +20,23 @@ final class LuaEnqueueHook implements EnqueueHook {
   }
 
   @Override
-  public HookResult<EnqueueVerdict> run(Input input) {
+  public HookResult<EnqueueHookOutput> run(Input input) {
     return run(input, _ -> {});
   }
 
   @Override
-  public HookResult<EnqueueVerdict> run(Input input, Consumer<String> warnings) {
+  public HookResult<EnqueueHookOutput> run(Input input, Consumer<String> warnings) {
     script.warnings().forEach(warnings);
     return runtime.run(script, call(input, runtime.limits(), warnings)).toResult();
   }
 
-  static ScriptRuntime.Call<EnqueueVerdict> call(
+  static ScriptRuntime.Call<EnqueueHookOutput> call(
       Input input, LuaLimits limits, Consumer<String> warnings) {
     return (execution, function) -> {
       Value returned =
           execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input));
       ResultTable result = new ResultTable(execution, HookSchema.ON_ENQUEUE, returned, warnings);
-      return new EnqueueVerdictReader(execution, limits, result).read(input.tenant());
+      return new EnqueueOutputReader(execution, limits, result).read(input.requestedTenant());
     };
   }
 }

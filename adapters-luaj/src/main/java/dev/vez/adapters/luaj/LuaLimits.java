@@ -1,7 +1,7 @@
 package dev.vez.adapters.luaj;
 
 import dev.vez.lua.vm.Meter;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.ScriptConfig;
 
 /**
@@ -14,14 +14,18 @@ import dev.vez.ports.hooks.ScriptConfig;
  *     that the call allocates, including garbage
  * @param sourceBytesMax {@code limits.script_bytes_max}: maximum length of a script in UTF-8 bytes,
  *     1 or more
- * @param keyBytesMax maximum length of a fairness or throttle key in UTF-8 bytes, {@value
+ * @param nameBytesMax maximum length of a tenant or limit name in UTF-8 bytes, {@value
  *     ScriptConfig#KEY_BYTES_MAX} or more. Longer keys are replaced by their digest. The minimum is
  *     the maximum length of a configuration key, so that the name of every configured token bucket
- *     can be a throttle key
- * @param throttleKeysMax maximum number of throttle keys per message, 1 or more
+ *     can be a shared limit
+ * @param sharedLimitsMax maximum number of shared limits per message, 1 or more
  */
 public record LuaLimits(
-    int timeoutMillis, long memoryBytes, int sourceBytesMax, int keyBytesMax, int throttleKeysMax) {
+    int timeoutMillis,
+    long memoryBytes,
+    int sourceBytesMax,
+    int nameBytesMax,
+    int sharedLimitsMax) {
 
   /**
    * Steps per millisecond. An instruction takes 5 to 10 ns once the JVM has compiled the
@@ -29,10 +33,14 @@ public record LuaLimits(
    */
   public static final int STEPS_PER_MILLI = 100_000;
 
-  /** 10 ms, 1 MiB, scripts of up to 64 KiB, and the limits of {@link EnqueueVerdict}. */
+  /** 10 ms, 1 MiB, scripts of up to 64 KiB, and the limits of {@link EnqueueHookOutput}. */
   public static final LuaLimits DEFAULT =
       new LuaLimits(
-          10, 1 << 20, 1 << 16, EnqueueVerdict.KEY_BYTES_MAX, EnqueueVerdict.THROTTLE_KEYS_MAX);
+          10,
+          1 << 20,
+          1 << 16,
+          EnqueueHookOutput.NAME_BYTES_MAX,
+          EnqueueHookOutput.SHARED_LIMITS_MAX);
 
   private static final int TIMEOUT_MILLIS_MAX = 10_000;
   private static final long MEMORY_BYTES_MIN = 16 << 10;
@@ -42,8 +50,8 @@ public record LuaLimits(
     check("lua.default_timeout_ms", timeoutMillis, 1, TIMEOUT_MILLIS_MAX);
     check("lua.default_memory_limit_bytes", memoryBytes, MEMORY_BYTES_MIN, MEMORY_BYTES_MAX);
     check("limits.script_bytes_max", sourceBytesMax, 1, Integer.MAX_VALUE);
-    check("keyBytesMax", keyBytesMax, ScriptConfig.KEY_BYTES_MAX, Integer.MAX_VALUE);
-    check("throttleKeysMax", throttleKeysMax, 1, Integer.MAX_VALUE);
+    check("nameBytesMax", nameBytesMax, ScriptConfig.KEY_BYTES_MAX, Integer.MAX_VALUE);
+    check("sharedLimitsMax", sharedLimitsMax, 1, Integer.MAX_VALUE);
   }
 
   /** Creates the meter for one run. */

@@ -40,7 +40,7 @@ final class MessageTable {
     TableValue headers = headers(meter, input.headers());
     TableValue message = TableValue.withRoomFor(meter, FIELDS_OF_ENQUEUE);
     message.set(HEADERS, headers);
-    setTenantAndLimits(meter, message, input.tenant(), input.limits());
+    setTenantAndLimits(meter, message, input.requestedTenant(), input.limits());
     if (!input.lane().isEmpty()) {
       message.set(LANE, StringValue.of(input.lane()));
     }

@@ -78,7 +78,7 @@ final class ResultTable {
   /** Returns a string or a number, and nil for anything else. */
   Value key(StringValue key) {
     Value value = get(key);
-    if (KeyReader.isKey(value)) {
+    if (NameReader.isKey(value)) {
       return value;
     }
     ignore(key, value, "a string");

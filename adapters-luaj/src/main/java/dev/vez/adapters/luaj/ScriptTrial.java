@@ -8,7 +8,7 @@ import dev.vez.lua.source.SyntaxException;
 import dev.vez.lua.vm.Execution;
 import dev.vez.lua.vm.ScriptFailure;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.ScriptConfig;
@@ -129,7 +129,7 @@ public final class ScriptTrial {
   }
 
   /** Runs {@code on_enqueue}. */
-  public Report<EnqueueVerdict> onEnqueue(String source, EnqueueHook.Input input) {
+  public Report<EnqueueHookOutput> onEnqueue(String source, EnqueueHook.Input input) {
     return trial(
         source, HookSchema.ON_ENQUEUE, warnings -> LuaEnqueueHook.call(input, limits, warnings));
   }

@@ -3,7 +3,7 @@ package dev.vez.adapters.luaj;
 import static dev.vez.adapters.luaj.TestScripts.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.ScriptConfig;
 import java.util.List;
@@ -176,7 +176,7 @@ class AgainstLuajTest {
   }
 
   private String ours(String chunk) {
-    HookResult<EnqueueVerdict> result =
+    HookResult<EnqueueHookOutput> result =
         TestScripts.compile(
                 compiler,
                 "function on_enqueue(msg) return { fairness_key = (function() "
@@ -184,8 +184,8 @@ class AgainstLuajTest {
                     + " end)() } end")
             .run(input(Map.of()));
     return switch (result) {
-      case HookResult.Decided<EnqueueVerdict>(EnqueueVerdict verdict) -> verdict.fairnessKey();
-      case HookResult.Failed<EnqueueVerdict>(_, String reason) -> FAILED;
+      case HookResult.Decided<EnqueueHookOutput>(EnqueueHookOutput output) -> output.tenant();
+      case HookResult.Failed<EnqueueHookOutput>(_, String reason) -> FAILED;
     };
   }
 

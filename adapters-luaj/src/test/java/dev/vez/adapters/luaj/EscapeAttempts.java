@@ -29,8 +29,8 @@ final class EscapeAttempts {
   /**
    * An attempt.
    *
-   * @param body body of the function. If it returns a value, that is the fairness key
-   * @param ending part of the expected failure reason, or {@code =} and the expected fairness key
+   * @param body body of the function. If it returns a value, that is the tenant
+   * @param ending part of the expected failure reason, or {@code =} and the expected tenant
    */
   record Attempt(Hole hole, String body, String ending) {
     @Override

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.luaj.EscapeAttempts.Attempt;
 import dev.vez.adapters.luaj.EscapeAttempts.Hole;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Decided;
 import dev.vez.ports.hooks.HookResult.Failed;
@@ -67,18 +67,19 @@ class EscapeAttemptsTest {
         """
             .formatted(attempt.body());
     LuaHookCompiler compiler = TestScripts.compiler();
-    HookResult<EnqueueVerdict> result = compile(compiler, source).run(TestScripts.input(HEADERS));
+    HookResult<EnqueueHookOutput> result =
+        compile(compiler, source).run(TestScripts.input(HEADERS));
 
     switch (result) {
-      case Decided<EnqueueVerdict>(EnqueueVerdict verdict) ->
-          assertThat("=" + verdict.fairnessKey()).startsWith(expected(attempt, "="));
-      case Failed<EnqueueVerdict>(_, String reason) -> assertStopped(attempt, reason);
+      case Decided<EnqueueHookOutput>(EnqueueHookOutput output) ->
+          assertThat("=" + output.tenant()).startsWith(expected(attempt, "="));
+      case Failed<EnqueueHookOutput>(_, String reason) -> assertStopped(attempt, reason);
     }
     // Another compiler, as on another node, must give the same result.
     assertThat(compile(TestScripts.compiler(), source).run(TestScripts.input(HEADERS)))
         .isEqualTo(result);
     assertThat(compile(compiler, INNOCENT).run(TestScripts.input(HEADERS)))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("secret", 1, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("secret", 1, List.of())));
   }
 
   @ParameterizedTest

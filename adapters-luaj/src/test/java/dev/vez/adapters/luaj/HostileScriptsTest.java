@@ -5,7 +5,7 @@ import static dev.vez.adapters.luaj.TestScripts.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Decided;
@@ -72,11 +72,11 @@ class HostileScriptsTest {
     EnqueueHook hook = compile(compiler, "function on_enqueue(msg) " + hostile.body() + "\nend");
     EnqueueHook.Input input = input(Map.of("tenant", "secret", "big", "x".repeat(8_000)));
 
-    HookResult<EnqueueVerdict> result = hook.run(input);
+    HookResult<EnqueueHookOutput> result = hook.run(input);
 
     switch (result) {
-      case Decided<EnqueueVerdict> decided -> assertThat(hostile.ending()).isEqualTo(DECIDES);
-      case Failed<EnqueueVerdict>(_, String reason) ->
+      case Decided<EnqueueHookOutput> decided -> assertThat(hostile.ending()).isEqualTo(DECIDES);
+      case Failed<EnqueueHookOutput>(_, String reason) ->
           assertThat(reason)
               .contains(hostile.ending())
               .doesNotContain("\n", "secret", "xxxx", "internal error");
@@ -98,7 +98,7 @@ class HostileScriptsTest {
 
   private void assertThatNeighbourWorks() {
     assertThat(neighbour.run(input(Map.of("tenant", "acme"))))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("acme", 2, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("acme", 2, List.of())));
   }
 
   static Stream<String> hostileSources() {
@@ -347,7 +347,7 @@ class HostileScriptsTest {
         new Hostile(
             "closures", "local t = {} while true do t = { function() return t end } end", BYTES),
         new Hostile(
-            "throttle keys without an end",
+            "shared limits without an end",
             "local t = {} for i = 1, 10000 do t[i] = true end return { throttle_keys = t }",
             DECIDES));
   }
@@ -438,7 +438,7 @@ class HostileScriptsTest {
             "error(setmetatable({}, { __tostring = function() while true do end end }))",
             "raised a table"),
         new Hostile(
-            "__tostring of the fairness key",
+            "__tostring of the tenant",
             "return { fairness_key = setmetatable({}, "
                 + "{ __tostring = function() while true do end end }) }",
             DECIDES),
@@ -447,7 +447,7 @@ class HostileScriptsTest {
             "return setmetatable({}, { __index = function() while true do end end })",
             STEPS),
         new Hostile(
-            "__len of throttle keys",
+            "__len of shared limits",
             "return { throttle_keys = setmetatable({}, { __len = function() return 1e9 end }) }",
             DECIDES),
         new Hostile(

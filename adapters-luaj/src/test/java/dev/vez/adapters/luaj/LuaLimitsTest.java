@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Cause;
 import dev.vez.ports.hooks.HookResult.Decided;
@@ -73,9 +73,8 @@ class LuaLimitsTest {
         compile(
             strict,
             "function on_enqueue(msg) return { fairness_key = ('x'):rep(msg.headers.n) } end");
-    assertThat(decided(hook.run(input(Map.of("n", "256")))).fairnessKey())
-        .isEqualTo("x".repeat(256));
-    assertThat(decided(hook.run(input(Map.of("n", "257")))).fairnessKey()).contains("...#");
+    assertThat(decided(hook.run(input(Map.of("n", "256")))).tenant()).isEqualTo("x".repeat(256));
+    assertThat(decided(hook.run(input(Map.of("n", "257")))).tenant()).contains("...#");
     assertThat(
             compile(strict, "function on_enqueue(msg) return { throttle_keys = { 1, 2, 3 } } end")
                 .run(input(Map.of())))
@@ -90,7 +89,7 @@ class LuaLimitsTest {
     assertThat(
             compile("function on_enqueue(msg) return { weight = #msg.headers.a } end")
                 .run(input(headers)))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("default", 600_000, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("default", 600_000, List.of())));
   }
 
   @Test
@@ -134,8 +133,8 @@ class LuaLimitsTest {
 
   private static boolean runBoth(EnqueueHook good, EnqueueHook bad, String tenant) {
     EnqueueHook.Input input = input(Map.of("tenant", tenant));
-    HookResult<EnqueueVerdict> expected =
-        new Decided<>(new EnqueueVerdict(tenant + 100, 1, List.of()));
+    HookResult<EnqueueHookOutput> expected =
+        new Decided<>(new EnqueueHookOutput(tenant + 100, 1, List.of()));
     boolean right = true;
     for (int call = 0; call < 200; call++) {
       right &= bad.run(input) instanceof Failed;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Decided;
@@ -118,7 +118,7 @@ class PatternsDocumentTest {
       assertThat(result).isEqualTo(new Decided<>(failureVerdict(example.cell("verdict"))));
     } else {
       String size = example.cell("payload_size");
-      HookResult<EnqueueVerdict> result =
+      HookResult<EnqueueHookOutput> result =
           compile(compiler, example.script())
               .run(
                   new EnqueueHook.Input(
@@ -127,20 +127,20 @@ class PatternsDocumentTest {
                       size.isEmpty() ? 100 : Integer.parseInt(size),
                       example.cell("tenant"),
                       Map.of()));
-      assertThat(result).isEqualTo(new Decided<>(enqueueVerdict(example)));
+      assertThat(result).isEqualTo(new Decided<>(enqueueOutput(example)));
     }
   }
 
-  /** Throttle keys may have an amount, as in {@code llm:tokens=950}. */
-  private static EnqueueVerdict enqueueVerdict(Example example) {
-    List<String> throttleKeys = words(example.cell("limits"));
-    boolean hasAmounts = throttleKeys.stream().anyMatch(key -> key.contains("="));
-    return new EnqueueVerdict(
+  /** Shared limits may have an amount, as in {@code llm:tokens=950}. */
+  private static EnqueueHookOutput enqueueOutput(Example example) {
+    List<String> sharedLimits = words(example.cell("limits"));
+    boolean hasAmounts = sharedLimits.stream().anyMatch(key -> key.contains("="));
+    return new EnqueueHookOutput(
         example.cell("tenant"),
         Integer.parseInt(example.cell("weight")),
-        throttleKeys.stream().map(key -> key.replaceFirst("=.*", "")).toList(),
+        sharedLimits.stream().map(key -> key.replaceFirst("=.*", "")).toList(),
         hasAmounts
-            ? throttleKeys.stream()
+            ? sharedLimits.stream()
                 .map(key -> key.contains("=") ? Integer.parseInt(key.replaceFirst(".*=", "")) : 1)
                 .toList()
             : List.of());

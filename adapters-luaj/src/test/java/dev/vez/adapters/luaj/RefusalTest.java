@@ -5,7 +5,7 @@ import static dev.vez.adapters.luaj.TestScripts.decide;
 import static dev.vez.adapters.luaj.TestScripts.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,7 +241,7 @@ class RefusalTest {
     String assignment = "a" + ",a".repeat(32_000) + " = 1";
 
     assertThat(refusal(assignment)).startsWith("line 1: ");
-    assertThat(decide(FUNCTION, Map.of())).isEqualTo(EnqueueVerdict.DEFAULT);
+    assertThat(decide(FUNCTION, Map.of())).isEqualTo(EnqueueHookOutput.DEFAULT);
   }
 
   @Test

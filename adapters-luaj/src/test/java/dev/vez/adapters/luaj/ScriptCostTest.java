@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.ScriptConfig;
 import java.lang.management.ManagementFactory;
@@ -119,7 +119,7 @@ class ScriptCostTest {
     for (int i = 0; i < ATTEMPTS && fastestNanos > nanosMax; i++) {
       long bytes = threads.getCurrentThreadAllocatedBytes();
       long nanos = threads.getCurrentThreadCpuTime();
-      HookResult<EnqueueVerdict> result = hook.run(INPUT);
+      HookResult<EnqueueHookOutput> result = hook.run(INPUT);
       fastestNanos = Math.min(fastestNanos, threads.getCurrentThreadCpuTime() - nanos);
       assertThat(threads.getCurrentThreadAllocatedBytes() - bytes)
           .as("bytes allocated until %s", result)

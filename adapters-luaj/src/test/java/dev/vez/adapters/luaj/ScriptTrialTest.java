@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.luaj.ScriptTrial.Check;
 import dev.vez.adapters.luaj.ScriptTrial.Report;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Decided;
 import dev.vez.ports.hooks.HookResult.Failed;
@@ -40,14 +40,14 @@ class ScriptTrialTest {
 
     assertThat(TestScripts.compile(source).run(TestScripts.input(Map.of())))
         .isEqualTo(trial.onEnqueue(source, TestScripts.input(Map.of())).result())
-        .isEqualTo(new Decided<>(new EnqueueVerdict("default", 2, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("default", 2, List.of())));
   }
 
   @Test
   void shouldCountWhatACallTakes() {
-    Report<EnqueueVerdict> little =
+    Report<EnqueueHookOutput> little =
         trial.onEnqueue("function on_enqueue() return {} end", TestScripts.input(Map.of()));
-    Report<EnqueueVerdict> much =
+    Report<EnqueueHookOutput> much =
         trial.onEnqueue(
             "function on_enqueue() for i = 1, 10000 do end local s = ('x'):rep(5000) return {} end",
             TestScripts.input(Map.of()));
@@ -71,7 +71,7 @@ class ScriptTrialTest {
 
   @Test
   void shouldShowWhatIsPrinted() {
-    Report<EnqueueVerdict> report =
+    Report<EnqueueHookOutput> report =
         trial.onEnqueue(
             """
             print('loading')
@@ -87,7 +87,7 @@ class ScriptTrialTest {
 
   @Test
   void shouldKeepWhatIsPrintedSmall() {
-    Report<EnqueueVerdict> report =
+    Report<EnqueueHookOutput> report =
         trial.onEnqueue(
             "function on_enqueue() local s = ('x'):rep(9000) while true do print(s) end end",
             TestScripts.input(Map.of()));
@@ -99,11 +99,11 @@ class ScriptTrialTest {
   @Test
   void shouldShowErrorsInFull() {
     String source = "function on_enqueue(msg) error('no ' .. msg.headers.tenant) end";
-    HookResult<EnqueueVerdict> inABroker =
+    HookResult<EnqueueHookOutput> inABroker =
         TestScripts.compile(source).run(TestScripts.input(Map.of("tenant", "acme")));
 
     assertThat(trial.onEnqueue(source, TestScripts.input(Map.of("tenant", "acme"))).result())
         .isEqualTo(new Failed<>("line 1: no acme"));
-    assertThat(((Failed<EnqueueVerdict>) inABroker).reason()).doesNotContain("acme");
+    assertThat(((Failed<EnqueueHookOutput>) inABroker).reason()).doesNotContain("acme");
   }
 }

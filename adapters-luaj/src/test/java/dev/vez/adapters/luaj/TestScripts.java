@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
@@ -61,24 +61,24 @@ public final class TestScripts {
   }
 
   /** Runs a script for a message with these headers and returns its verdict. */
-  public static EnqueueVerdict decide(String source, Map<String, String> headers) {
+  public static EnqueueHookOutput decide(String source, Map<String, String> headers) {
     return decided(compile(source).run(input(headers)));
   }
 
   /** Returns the verdict of a successful run. */
-  public static EnqueueVerdict decided(HookResult<EnqueueVerdict> result) {
+  public static EnqueueHookOutput decided(HookResult<EnqueueHookOutput> result) {
     return switch (result) {
-      case Decided<EnqueueVerdict>(EnqueueVerdict verdict) -> verdict;
-      case Failed<EnqueueVerdict>(_, String reason) -> fail("failed: " + reason);
+      case Decided<EnqueueHookOutput>(EnqueueHookOutput output) -> output;
+      case Failed<EnqueueHookOutput>(_, String reason) -> fail("failed: " + reason);
     };
   }
 
   /** Runs a function body that fails, and returns the reason. */
   public static String failure(String body) {
-    HookResult<EnqueueVerdict> result =
+    HookResult<EnqueueHookOutput> result =
         compile("function on_enqueue(msg) " + body + "\nend").run(input(Map.of()));
     assertThat(result).isInstanceOf(Failed.class);
-    return ((Failed<EnqueueVerdict>) result).reason();
+    return ((Failed<EnqueueHookOutput>) result).reason();
   }
 
   /**
@@ -100,7 +100,7 @@ public final class TestScripts {
             """
                 .formatted(statements),
             Map.of())
-        .fairnessKey();
+        .tenant();
   }
 
   /** Evaluates expressions; see {@link #run}. */

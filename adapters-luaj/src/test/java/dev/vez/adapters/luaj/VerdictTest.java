@@ -12,7 +12,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.HookResult.Cause;
@@ -47,13 +47,13 @@ class VerdictTest {
         "{}          | default",
         "print       | default",
       })
-  void shouldTakeStringsAndNumbersAsFairnessKey(String value, String expected) {
-    assertThat(verdict("{ fairness_key = " + value + " }").fairnessKey()).isEqualTo(expected);
+  void shouldTakeStringsAndNumbersAsTenant(String value, String expected) {
+    assertThat(verdict("{ fairness_key = " + value + " }").tenant()).isEqualTo(expected);
   }
 
   @Test
-  void shouldTakeAnEmptyFairnessKey() {
-    assertThat(verdict("{ fairness_key = '' }").fairnessKey()).isEmpty();
+  void shouldTakeAnEmptyTenant() {
+    assertThat(verdict("{ fairness_key = '' }").tenant()).isEmpty();
   }
 
   @ParameterizedTest
@@ -102,8 +102,8 @@ class VerdictTest {
         "7                            | ``",
         "nil                          | ``",
       })
-  void shouldReadThrottleKeys(String value, String expected) {
-    assertThat(String.join(";", verdict("{ throttle_keys = " + value + " }").throttleKeys()))
+  void shouldReadSharedLimits(String value, String expected) {
+    assertThat(String.join(";", verdict("{ throttle_keys = " + value + " }").sharedLimits()))
         .isEqualTo(expected);
   }
 
@@ -120,16 +120,16 @@ class VerdictTest {
         "{ 't', ['t'] = 7 }              | t                | 7",
         "{ ['t'] = 'many', ['u'] = 2 }   | t;u              | 1;2",
       })
-  void shouldReadTheAmountsOfThrottleKeys(String value, String keys, String amounts) {
-    EnqueueVerdict verdict = verdict("{ throttle_keys = " + value + " }");
-    assertThat(String.join(";", verdict.throttleKeys())).isEqualTo(keys);
+  void shouldReadTheAmountsOfSharedLimits(String value, String keys, String amounts) {
+    EnqueueHookOutput output = verdict("{ throttle_keys = " + value + " }");
+    assertThat(String.join(";", output.sharedLimits())).isEqualTo(keys);
     NewMessage message =
         new NewMessage(
             new MessageId(1, 1),
             "a",
             1,
-            verdict.throttleKeys(),
-            verdict.amounts(),
+            output.sharedLimits(),
+            output.amounts(),
             0,
             Bytes.EMPTY,
             "");
@@ -156,14 +156,14 @@ class VerdictTest {
             """);
 
     for (int call = 0; call < 3; call++) {
-      assertThat(decided(hook.run(input(Map.of()))).fairnessKey()).isEqualTo("111");
+      assertThat(decided(hook.run(input(Map.of()))).tenant()).isEqualTo("111");
     }
   }
 
   @Test
   void shouldReadFieldsThroughMetatables() {
     assertThat(verdict("setmetatable({}, { __index = { fairness_key = 'k', weight = 2 } })"))
-        .isEqualTo(new EnqueueVerdict("k", 2, List.of()));
+        .isEqualTo(new EnqueueHookOutput("k", 2, List.of()));
   }
 
   @ParameterizedTest
@@ -180,21 +180,21 @@ class VerdictTest {
 
   @Test
   void shouldReplaceKeysThatAreNotUtf8() {
-    EnqueueVerdict verdict =
+    EnqueueHookOutput output =
         verdict("{ fairness_key = 'acme\\255', throttle_keys = { '\\195', 'smtp', '\\194' } }");
 
-    assertThat(verdict.fairnessKey()).startsWith("acme?...#");
-    assertThat(verdict.throttleKeys()).hasSize(3).doesNotHaveDuplicates().contains("smtp");
+    assertThat(output.tenant()).startsWith("acme?...#");
+    assertThat(output.sharedLimits()).hasSize(3).doesNotHaveDuplicates().contains("smtp");
   }
 
   @Test
   void shouldReplaceKeysThatAreLongerThanTheLimit() {
-    assertThat(verdict("{ fairness_key = ('x'):rep(1024) }").fairnessKey()).hasSize(1_024);
-    EnqueueVerdict verdict =
+    assertThat(verdict("{ fairness_key = ('x'):rep(1024) }").tenant()).hasSize(1_024);
+    EnqueueHookOutput output =
         verdict("{ fairness_key = ('x'):rep(1025), throttle_keys = { ('x'):rep(1025) } }");
 
-    assertThat(verdict.fairnessKey()).startsWith("xxxx").hasSizeLessThan(101);
-    assertThat(verdict.throttleKeys()).containsExactly(verdict.fairnessKey());
+    assertThat(output.tenant()).startsWith("xxxx").hasSizeLessThan(101);
+    assertThat(output.sharedLimits()).containsExactly(output.tenant());
   }
 
   @ParameterizedTest
@@ -259,13 +259,13 @@ class VerdictTest {
             decide(
                     "function on_enqueue(msg) return { fairness_key = msg.headers.depot } end",
                     Map.of("depot", name))
-                .fairnessKey())
+                .tenant())
         .isEqualTo(name);
   }
 
   @Test
   void shouldGiveHeadersQueueAndSize() {
-    EnqueueVerdict verdict =
+    EnqueueHookOutput output =
         decide(
             """
             function on_enqueue(msg)
@@ -276,7 +276,7 @@ class VerdictTest {
             """,
             Map.of("a", "1", "b", "2", "c", "3"));
 
-    assertThat(verdict.fairnessKey()).isEqualTo("orders 100 3");
+    assertThat(output.tenant()).isEqualTo("orders 100 3");
   }
 
   @Test
@@ -293,7 +293,7 @@ class VerdictTest {
         """;
 
     assertThat(compile(compiler, source).run(input(Map.of())))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("goldgoldnilnil", 1, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("goldgoldnilnil", 1, List.of())));
   }
 
   @Test
@@ -304,7 +304,7 @@ class VerdictTest {
         compile(
             new LuaHookCompiler(LuaLimits.DEFAULT, config, () -> 42),
             "if vez.get('enabled') then function on_enqueue(msg) return {} end end");
-    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueVerdict.DEFAULT));
+    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueHookOutput.DEFAULT));
 
     entries.clear();
 
@@ -364,10 +364,10 @@ class VerdictTest {
   private static Cause cause(String body) {
     var result = compile("function on_enqueue(msg) " + body + " end").run(input(Map.of()));
     assertThat(result).isInstanceOf(Failed.class);
-    return ((Failed<EnqueueVerdict>) result).cause();
+    return ((Failed<EnqueueHookOutput>) result).cause();
   }
 
-  private static EnqueueVerdict verdict(String table) {
+  private static EnqueueHookOutput verdict(String table) {
     return decided(
         compile("function on_enqueue(msg) return " + table + " end").run(input(Map.of())));
   }
@@ -394,10 +394,10 @@ class VerdictTest {
   }
 
   private String laneOf(String value) {
-    HookResult<EnqueueVerdict> result =
+    HookResult<EnqueueHookOutput> result =
         compile("function on_enqueue(msg) return " + value + " end")
             .run(new EnqueueHook.Input("orders", Map.of(), 0, "", Map.of(), "sent"));
-    return ((Decided<EnqueueVerdict>) result).verdict().laneOr("sent");
+    return ((Decided<EnqueueHookOutput>) result).verdict().laneOr("sent");
   }
 
   @ParameterizedTest
@@ -413,6 +413,6 @@ class VerdictTest {
 
     assertThat(
             hook.run(new EnqueueHook.Input("orders", Map.of(), 0, tenant, Map.of("tokens", 950))))
-        .isEqualTo(new Decided<>(new EnqueueVerdict(key, 1, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput(key, 1, List.of())));
   }
 }

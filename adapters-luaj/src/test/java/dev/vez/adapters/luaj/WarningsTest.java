@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.hooks.ScriptConfig;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class WarningsTest {
       })
   void shouldAcceptBothNames(String fields) {
     assertThat(run("return { " + fields + " }"))
-        .isEqualTo(new EnqueueVerdict("acme", 1, List.of("llm", "tokens"), List.of(1, 9)));
+        .isEqualTo(new EnqueueHookOutput("acme", 1, List.of("llm", "tokens"), List.of(1, 9)));
     assertThat(warnings).isEmpty();
   }
 
@@ -50,7 +50,7 @@ class WarningsTest {
   @Test
   void shouldPreferFilasNamesIfAScriptReturnsItsMessage() {
     assertThat(run("msg.fairness_key = 'acme' msg.throttle_keys = { 'llm' } return msg"))
-        .isEqualTo(new EnqueueVerdict("acme", 1, List.of("llm")));
+        .isEqualTo(new EnqueueHookOutput("acme", 1, List.of("llm")));
   }
 
   @Test
@@ -113,7 +113,7 @@ class WarningsTest {
     return ((ScriptTrial.Check.Accepted) trial.check(source)).warnings();
   }
 
-  private EnqueueVerdict run(String body) {
+  private EnqueueHookOutput run(String body) {
     EnqueueHook hook = TestScripts.compile("function on_enqueue(msg) " + body + " end");
     return TestScripts.decided(
         hook.run(

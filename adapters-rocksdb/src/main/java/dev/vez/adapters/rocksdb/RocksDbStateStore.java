@@ -1,8 +1,8 @@
 package dev.vez.adapters.rocksdb;
 
-import dev.vez.adapters.rocksdb.database.BatchWriter;
 import dev.vez.adapters.rocksdb.database.Database;
 import dev.vez.adapters.rocksdb.database.Durability;
+import dev.vez.adapters.rocksdb.database.MutationWriter;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
@@ -28,8 +28,8 @@ import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.FreeDiskSpace;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class RocksDbStateStore implements StateStore {
   private final FailStop failStop;
   private final Database database;
   private final NativeAccessGuard gate;
-  private final BatchWriter batches;
+  private final MutationWriter batches;
   private final RowReader rows;
   private final WriteOptions writeOptions;
 
@@ -126,7 +126,7 @@ final class RocksDbStateStore implements StateStore {
     this.failStop = new FailStop(name, damage);
     this.database = Database.open(folder, options, memory);
     this.gate = new NativeAccessGuard(name);
-    this.batches = new BatchWriter(database);
+    this.batches = new MutationWriter(database);
     this.rows = new RowReader(database);
     this.writeOptions = new WriteOptions().setDisableWAL(reliesOnRaftLog);
     this.target = new WriteBatch();
@@ -146,18 +146,18 @@ final class RocksDbStateStore implements StateStore {
   }
 
   @Override
-  public void write(StoreBatch batch) {
+  public void write(StoreWrite write) {
     gate.enter();
     try {
       requireHealthy();
-      requireAboveApplied(batch.position());
+      requireAboveApplied(write.position());
       target.clear();
-      batches.put(new StoreHeader(group, batch.position()), target);
-      for (var mutation : batch.mutations()) {
+      batches.put(new StoreHeader(group, write.position()), target);
+      for (var mutation : write.mutations()) {
         batches.add(mutation, target);
       }
       database.db().write(writeOptions, target);
-      applied = batch.position();
+      applied = write.position();
       if (target.getDataSize() > REUSED_BYTES_MAX) {
         target.close();
         target = new WriteBatch();
@@ -195,44 +195,44 @@ final class RocksDbStateStore implements StateStore {
 
   @Override
   public List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
-    return read(RecordKey.Type.MESSAGE, () -> rows.messages(queue, fairnessKey, from, limit));
+      QueueId queue, String tenant, MessagePosition from, int limit) {
+    return read(RecordKey.Type.MESSAGE, () -> rows.messages(queue, tenant, from, limit));
   }
 
   @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
-    return read(RecordKey.Type.PAYLOAD, () -> rows.payload(queue, enqueued));
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
+    return read(RecordKey.Type.PAYLOAD, () -> rows.payload(queue, published));
   }
 
   @Override
   public Map<MessagePosition, Bytes> readPayloads(
-      QueueId queue, SortedSet<MessagePosition> enqueued, long bytesMax) {
-    return enqueued.last().index() - enqueued.first().index() > NEARBY_ENTRIES
-        ? StateStore.super.readPayloads(queue, enqueued, bytesMax)
-        : read(RecordKey.Type.PAYLOAD, () -> rows.payloadsInOrder(queue, enqueued, bytesMax));
+      QueueId queue, SortedSet<MessagePosition> published, long bytesMax) {
+    return published.last().index() - published.first().index() > NEARBY_ENTRIES
+        ? StateStore.super.readPayloads(queue, published, bytesMax)
+        : read(RecordKey.Type.PAYLOAD, () -> rows.payloadsInOrder(queue, published, bytesMax));
   }
 
   @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued) {
-    return read(RecordKey.Type.FAILURE, () -> rows.failures(queue, enqueued));
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
+    return read(RecordKey.Type.FAILURE, () -> rows.failures(queue, published));
   }
 
   @Override
-  public boolean hasPayload(QueueId queue, MessagePosition enqueued) {
-    return read(RecordKey.Type.PAYLOAD, () -> rows.hasPayload(queue, enqueued));
+  public boolean hasPayload(QueueId queue, MessagePosition published) {
+    return read(RecordKey.Type.PAYLOAD, () -> rows.hasPayload(queue, published));
   }
 
   @Override
   public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
       int limit) {
     return read(
         RecordKey.Type.DELAYED,
-        () -> rows.delayed(queue, fairnessKey, fromMicros, from, untilMicros, limit));
+        () -> rows.delayed(queue, tenant, fromMicros, from, untilMicros, limit));
   }
 
   @Override
@@ -241,9 +241,8 @@ final class RocksDbStateStore implements StateStore {
   }
 
   @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane) {
-    return read(
-        RecordKey.Type.LANE, () -> rows.lane(new RecordKey.OfLane(queue, fairnessKey, lane)));
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
+    return read(RecordKey.Type.LANE, () -> rows.lane(new RecordKey.OfLane(queue, tenant, lane)));
   }
 
   @Override
@@ -257,8 +256,8 @@ final class RocksDbStateStore implements StateStore {
   }
 
   @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit) {
-    return read(RecordKey.Type.FLOW, () -> rows.flows(queue, afterKey, limit));
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
+    return read(RecordKey.Type.FLOW, () -> rows.flows(queue, afterTenant, limit));
   }
 
   @Override

@@ -16,7 +16,7 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,6 +124,6 @@ class AtomicWriteTest {
   }
 
   private static void write(StateStore store, List<Mutation> mutations) {
-    store.write(new StoreBatch(new AppliedPosition(store.applied().index() + 1, 1), mutations));
+    store.write(new StoreWrite(new AppliedPosition(store.applied().index() + 1, 1), mutations));
   }
 }

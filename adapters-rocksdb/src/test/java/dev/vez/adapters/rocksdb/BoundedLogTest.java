@@ -10,7 +10,7 @@ import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ class BoundedLogTest {
     var payload = Bytes.wrap(new byte[PAYLOAD_BYTES]);
     for (int index = 1; index <= ENTRIES; index++) {
       var record = new PayloadRecord(new QueueId(1, 0), new MessagePosition(index, 0), payload);
-      store.write(new StoreBatch(new AppliedPosition(index, 1), List.of(new Put(record))));
+      store.write(new StoreWrite(new AppliedPosition(index, 1), List.of(new Put(record))));
     }
   }
 }

@@ -9,8 +9,8 @@ import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ final class BrokenDisk {
                 long index = store.applied().index() + 1;
                 var record = new PayloadRecord(QUEUE, new MessagePosition(index, 0), payload);
                 store.write(
-                    new StoreBatch(new AppliedPosition(index, 1), List.of(new Put(record))));
+                    new StoreWrite(new AppliedPosition(index, 1), List.of(new Put(record))));
               }
             })
         .isInstanceOf(StoreException.class);

@@ -9,8 +9,8 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class CheckpointRestoreTest {
     write(data, 90, OLD);
     try (var other = TestStores.open(folder.resolve("other"), Durability.WAL);
         var store = other.open(GROUP)) {
-      store.write(new StoreBatch(new AppliedPosition(50, 2), List.of(new Put(NEW))));
+      store.write(new StoreWrite(new AppliedPosition(50, 2), List.of(new Put(NEW))));
       store.checkpoint(checkpoint);
     }
   }
@@ -122,7 +122,7 @@ class CheckpointRestoreTest {
   private static void write(Path data, long index, StateRecord record) {
     try (var stores = TestStores.open(data, Durability.WAL);
         var store = stores.open(GROUP)) {
-      store.write(new StoreBatch(new AppliedPosition(index, 2), List.of(new Put(record))));
+      store.write(new StoreWrite(new AppliedPosition(index, 2), List.of(new Put(record))));
       store.sync();
     }
   }

@@ -11,8 +11,8 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,7 +193,7 @@ class DamagedLogTest {
       var record =
           SampleRecords.payload(
               new QueueId(1, 0), new MessagePosition(index, 0), "payload " + index);
-      store.write(new StoreBatch(new AppliedPosition(index, 1), List.of(new Put(record))));
+      store.write(new StoreWrite(new AppliedPosition(index, 1), List.of(new Put(record))));
     }
   }
 }

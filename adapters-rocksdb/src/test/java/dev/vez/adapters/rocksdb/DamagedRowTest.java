@@ -17,8 +17,8 @@ import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -164,10 +164,10 @@ class DamagedRowTest {
 
   /** Without its concurrency limits, a queue would start too many messages. */
   @Test
-  void shouldNotSalvageAQueueWithoutTheSettingsOfItsFairnessKeys() throws Exception {
+  void shouldNotSalvageAQueueWithoutTheSettingsOfItsTenants() throws Exception {
     // given
     write(SampleRecords.ofEveryType(QUEUE));
-    overwrite(keyOf(RecordKey.Type.KEY_SETTINGS), new byte[20], RecordKey.Type.KEY_SETTINGS);
+    overwrite(keyOf(RecordKey.Type.TENANT_SETTINGS), new byte[20], RecordKey.Type.TENANT_SETTINGS);
 
     // then
     try (var maintenance = new StoreMaintenance(folder, TestStores.LIBRARY_FOLDER)) {
@@ -204,8 +204,8 @@ class DamagedRowTest {
     }
   }
 
-  private static StoreBatch batch(long index, List<Mutation> mutations) {
-    return new StoreBatch(new AppliedPosition(index, 1), mutations);
+  private static StoreWrite batch(long index, List<Mutation> mutations) {
+    return new StoreWrite(new AppliedPosition(index, 1), mutations);
   }
 
   private Path database() {

@@ -8,8 +8,8 @@ import dev.vez.domain.record.Mutation.Put;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ class FullDiskTest {
 
   private static void write(StateStore store, long index) {
     store.write(
-        new StoreBatch(
+        new StoreWrite(
             new AppliedPosition(index, 1),
             List.of(new Put(SampleRecords.catalogue("entry " + index)))));
   }

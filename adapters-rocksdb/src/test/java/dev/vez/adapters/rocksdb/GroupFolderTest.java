@@ -10,8 +10,8 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +111,7 @@ class GroupFolderTest {
     try (var stores = TestStores.open(folder, Durability.WAL);
         var store = stores.open(GROUP)) {
       store.write(
-          new StoreBatch(new AppliedPosition(1, 1), List.of(new Put(SampleRecords.group()))));
+          new StoreWrite(new AppliedPosition(1, 1), List.of(new Put(SampleRecords.group()))));
     }
   }
 

@@ -89,7 +89,7 @@ class KillTest {
       store.scan(
           RecordKey.Type.PAYLOAD,
           record ->
-              assertThat(((PayloadRecord) record).enqueued().index())
+              assertThat(((PayloadRecord) record).published().index())
                   .isEqualTo(expected.incrementAndGet()));
       assertThat(store.applied().index()).isEqualTo(expected.get());
       return expected.get();

@@ -7,7 +7,7 @@ import dev.vez.domain.record.Mutation.Put;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -34,7 +34,7 @@ final class KilledWriter {
     Thread.ofPlatform().daemon().start(() -> syncForEver(store));
     for (long index = store.applied().index() + 1; ; index++) {
       var payload = SampleRecords.payload(QUEUE, new MessagePosition(index, 0), "payload " + index);
-      store.write(new StoreBatch(new AppliedPosition(index, 1), List.of(new Put(payload))));
+      store.write(new StoreWrite(new AppliedPosition(index, 1), List.of(new Put(payload))));
     }
   }
 

@@ -2,9 +2,9 @@ package dev.vez.adapters.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.adapters.rocksdb.database.BatchWriter;
 import dev.vez.adapters.rocksdb.database.Database;
 import dev.vez.adapters.rocksdb.database.Durability;
+import dev.vez.adapters.rocksdb.database.MutationWriter;
 import dev.vez.adapters.rocksdb.database.RowReader;
 import dev.vez.adapters.rocksdb.database.SharedMemory;
 import dev.vez.domain.id.MessagePosition;
@@ -106,22 +106,21 @@ class PageCostTest {
     }
   }
 
-  private void put(String fairnessKey, int from, int to) throws RocksDBException {
-    write(fairnessKey, from, to, Put::new);
+  private void put(String tenant, int from, int to) throws RocksDBException {
+    write(tenant, from, to, Put::new);
   }
 
-  private void remove(String fairnessKey, int from, int to) throws RocksDBException {
-    write(fairnessKey, from, to, message -> new Remove(message.key()));
+  private void remove(String tenant, int from, int to) throws RocksDBException {
+    write(tenant, from, to, message -> new Remove(message.key()));
   }
 
-  private void write(
-      String fairnessKey, int from, int to, Function<MessageRecord, Mutation> mutation)
+  private void write(String tenant, int from, int to, Function<MessageRecord, Mutation> mutation)
       throws RocksDBException {
-    var writer = new BatchWriter(database);
+    var writer = new MutationWriter(database);
     try (var batch = new WriteBatch();
         var options = new WriteOptions()) {
       for (int index = from; index <= to; index++) {
-        var message = SampleRecords.message(QUEUE, fairnessKey, new MessagePosition(index, 0));
+        var message = SampleRecords.message(QUEUE, tenant, new MessagePosition(index, 0));
         writer.add(mutation.apply(message), batch);
       }
       database.db().write(options, batch);

@@ -12,7 +12,7 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -139,7 +139,7 @@ final class SmallDisk implements AutoCloseable {
 
   void write(List<Mutation> mutations) {
     long index = store.applied().index() + 1;
-    store.write(new StoreBatch(new AppliedPosition(index, 1), mutations));
+    store.write(new StoreWrite(new AppliedPosition(index, 1), mutations));
   }
 
   private static MessageRecord record(QueueId queue, MessagePosition place) {

@@ -54,7 +54,7 @@ public final class ConfigKeys {
       new ConfigKey<>(
           "queue.max_in_flight",
           wholeNumber(1, 100_000_000),
-          (long) ENGINE.initialSettings().inFlightPerGroupMax(),
+          (long) ENGINE.initialSettings().leasesPerGroupMax(),
           "Maximum number of running jobs of all queues together. Deliveries pause at the limit. At most one for each 4 KiB of heap that the broker has when it creates the data folder, or 8 KiB in a cluster. [Shared by the queues](#what-queues-share).");
 
   public static final ConfigKey<Long> MAX_ATTEMPTS =

@@ -54,8 +54,8 @@ public final class EngineOptionsMapper {
         config.number(ConfigKeys.SCRIPT_TIMEOUT_MS),
         config.get(ConfigKeys.SCRIPT_MEMORY_BYTES),
         config.number(ConfigKeys.SCRIPT_BYTES),
-        LuaLimits.DEFAULT.keyBytesMax(),
-        LuaLimits.DEFAULT.throttleKeysMax());
+        LuaLimits.DEFAULT.nameBytesMax(),
+        LuaLimits.DEFAULT.sharedLimitsMax());
   }
 
   private static HookOptions hooks(Config config, int cores) {
@@ -63,7 +63,7 @@ public final class EngineOptionsMapper {
         // At least two, so that a queue with slow scripts cannot occupy all threads.
         /* threads= */ Math.max(2, cores),
         HookOptions.DEFAULT.backlogRequestsMax(),
-        /* keyBytesMax= */ config.get(ConfigKeys.REQUEST_BYTES) / 2,
+        /* nameBytesMax= */ config.get(ConfigKeys.REQUEST_BYTES) / 2,
         config.get(ConfigKeys.SCRIPT_ON_ERROR),
         config.get(ConfigKeys.SCRIPTS_ENABLED));
   }
@@ -82,13 +82,13 @@ public final class EngineOptionsMapper {
 
   private static RequestLimits limits(Config config, long heapBytes) {
     return RequestLimits.of(
-        CallLimits.maxEnqueueBytes(config.number(ConfigKeys.MAX_MESSAGE_BYTES)),
+        CallLimits.maxPublishBytes(config.number(ConfigKeys.MAX_MESSAGE_BYTES)),
         config.number(ConfigKeys.SCRIPT_BYTES),
         /* queueBytesMax= */ heapBytes / 4,
-        /* fairnessKeyBytesMax= */ shareOfHeap(config, heapBytes));
+        /* tenantBytesMax= */ shareOfHeap(config, heapBytes));
   }
 
-  /** Heap for fairness keys, and as much for leases. A cluster needs heap for its log, too. */
+  /** Heap for tenants, and as much for leases. A cluster needs heap for its log, too. */
   private static long shareOfHeap(Config config, long heapBytes) {
     return heapBytes / (config.isInCluster() ? 8 : 4);
   }

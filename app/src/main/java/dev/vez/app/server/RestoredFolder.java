@@ -115,7 +115,7 @@ public final class RestoredFolder implements AutoCloseable {
     return new Contents(
         machine.queries().counts().size(),
         machine.queries().counts().stream()
-            .mapToLong(queue -> queue.pending() + queue.delayed() + queue.inFlight())
+            .mapToLong(queue -> queue.pending() + queue.delayed() + queue.leased())
             .sum(),
         Instant.EPOCH
             .plus(machine.logTimeMicros(), ChronoUnit.MICROS)

@@ -19,9 +19,9 @@ import java.util.Objects;
 /** Records the events of the engine as OpenTelemetry metrics. */
 final class BrokerMeter implements Telemetry {
 
-  private static final int THROTTLE_LABELS_MAX = 64;
+  private static final int LIMIT_LABELS_MAX = 64;
 
-  private static final AttributeKey<String> THROTTLE_KEY = AttributeKey.stringKey("shared_limit");
+  private static final AttributeKey<String> SHARED_LIMIT = AttributeKey.stringKey("shared_limit");
   private static final AttributeKey<String> VERSION = AttributeKey.stringKey("version");
   private static final AttributeKey<String> RESULT = AttributeKey.stringKey("result");
   private static final AttributeKey<String> REASON = AttributeKey.stringKey("reason");
@@ -45,7 +45,7 @@ final class BrokerMeter implements Telemetry {
 
   private final Meter meter;
   private final MeteredQueues queues;
-  private final BusiestKeys throttleLabels;
+  private final BusiestTenants limitLabels;
 
   private final Map<QueueEvent, LongCounter> events = new EnumMap<>(QueueEvent.class);
   private final LongCounter dropped;
@@ -61,7 +61,7 @@ final class BrokerMeter implements Telemetry {
   BrokerMeter(Meter meter, MeteredQueues queues) {
     this.meter = meter;
     this.queues = queues;
-    this.throttleLabels = new BusiestKeys(queues.showsKeys ? THROTTLE_LABELS_MAX : 0);
+    this.limitLabels = new BusiestTenants(queues.showsTenants ? LIMIT_LABELS_MAX : 0);
     meter
         .gaugeBuilder("vez.build.info")
         .ofLongs()
@@ -73,7 +73,7 @@ final class BrokerMeter implements Telemetry {
     for (QueueEvent event : QueueEvent.values()) {
       String name =
           switch (event) {
-            case ENQUEUED -> "vez.messages.published";
+            case PUBLISHED -> "vez.messages.published";
             case LEASED -> "vez.messages.delivered";
             case RELEASED -> "vez.batches.released";
             case TIMED_OUT -> "vez.batches.timed_out";
@@ -146,7 +146,7 @@ final class BrokerMeter implements Telemetry {
 
   private static String describe(QueueEvent event) {
     return switch (event) {
-      case ENQUEUED -> "Messages published";
+      case PUBLISHED -> "Messages published";
       case LEASED -> "Messages delivered to a worker under a lease";
       case ACKED -> "Messages acked";
       case NACKED -> "Messages nacked";
@@ -178,26 +178,26 @@ final class BrokerMeter implements Telemetry {
   }
 
   @Override
-  public void delivered(String queue, String fairnessKey, int weight, long latencyMillis) {
+  public void delivered(String queue, String tenant, int weight, long latencyMillis) {
     MeteredQueue metered = queues.get(queue);
     latency.record(latencyMillis / 1_000.0, metered.attributes);
-    String label = metered.keys.labelOf(fairnessKey, 1);
+    String label = metered.tenants.labelOf(tenant, 1);
     metered.shares.delivered(label, weight);
-    throughput.add(1, metered.withKey(label));
+    throughput.add(1, metered.withTenant(label));
   }
 
   @Override
-  public void scheduled(String queue, long completedRounds, long keyVisits) {
+  public void scheduled(String queue, long completedRounds, long tenantVisits) {
     Attributes attributes = queues.get(queue).attributes;
     rounds.add(completedRounds, attributes);
-    visits.add(keyVisits, attributes);
+    visits.add(tenantVisits, attributes);
   }
 
   @Override
-  public void throttled(String throttleKey, boolean passed, long count) {
+  public void throttled(String sharedLimit, boolean passed, long count) {
     decisions.add(
         count,
-        ofThrottleKey(throttleLabels.labelOf(throttleKey, count)).toBuilder()
+        ofSharedLimit(limitLabels.labelOf(sharedLimit, count)).toBuilder()
             .put(RESULT, passed ? "pass" : "hit")
             .build());
   }
@@ -207,14 +207,14 @@ final class BrokerMeter implements Telemetry {
     commits.record(durationNanos / 1e9, queues.common);
   }
 
-  /** Whether a throttle key is busy enough to have its own label. */
-  boolean isShown(String throttleKey) {
-    return throttleLabels.hasLabel(throttleKey);
+  /** Whether a shared limit is busy enough to have its own label. */
+  boolean isShown(String sharedLimit) {
+    return limitLabels.hasLabel(sharedLimit);
   }
 
-  /** Attributes of the metrics of a throttle key. */
-  Attributes ofThrottleKey(String label) {
-    return queues.common.toBuilder().put(THROTTLE_KEY, label).build();
+  /** Attributes of the metrics of a shared limit. */
+  Attributes ofSharedLimit(String label) {
+    return queues.common.toBuilder().put(SHARED_LIMIT, label).build();
   }
 
   @Override

@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how fairly the deliveries of a queue were shared among its labelled fairness keys. The
- * ratio of a key is its share of the deliveries divided by its share of the weights: 1 is exactly
- * fair, if all keys always had pending messages. Ratios cover a time window, which ends at the
- * first collection after {@link #WINDOW_NANOS_MIN}. Until the next window ends, all collections
- * return the same ratios. Thread-safe.
+ * Measures how fairly the deliveries of a queue were shared among its labelled tenants. The ratio
+ * of a key is its share of the deliveries divided by its share of the weights: 1 is exactly fair,
+ * if all keys always had pending messages. Ratios cover a time window, which ends at the first
+ * collection after {@link #WINDOW_NANOS_MIN}. Until the next window ends, all collections return
+ * the same ratios. Thread-safe.
  */
 final class FairShares {
 
@@ -59,7 +59,7 @@ final class FairShares {
   }
 
   private static Map<String, Double> ratios(Map<String, Tally> taken) {
-    taken.remove(BusiestKeys.OTHER);
+    taken.remove(BusiestTenants.OTHER);
     long deliveries = taken.values().stream().mapToLong(tally -> tally.deliveries).sum();
     long weights = taken.values().stream().mapToLong(tally -> tally.weight).sum();
     Map<String, Double> ratios = new HashMap<>();

@@ -7,16 +7,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Attributes of the metrics of a queue, and its busiest fairness keys. Thread-safe. */
+/** Attributes of the metrics of a queue, and its busiest tenants. Thread-safe. */
 final class MeteredQueue {
 
   static final AttributeKey<String> QUEUE = AttributeKey.stringKey("queue");
   static final AttributeKey<String> KEY = AttributeKey.stringKey("tenant");
   private static final AttributeKey<String> HOOK = AttributeKey.stringKey("hook");
-  private static final int KEY_LABELS_MAX = 32;
+  private static final int TENANT_LABELS_MAX = 32;
 
   final Attributes attributes;
-  final BusiestKeys keys;
+  final BusiestTenants tenants;
   final FairShares shares = new FairShares();
 
   /** Cached attributes per label, since every delivery needs them. */
@@ -26,14 +26,14 @@ final class MeteredQueue {
   private final Map<HookKind, Attributes> byHook = new ConcurrentHashMap<>();
 
   /**
-   * @param showsKeys whether attributes may contain fairness keys
+   * @param showsTenants whether attributes may contain tenants
    */
-  MeteredQueue(Attributes common, String queue, boolean showsKeys) {
-    keys = new BusiestKeys(showsKeys ? KEY_LABELS_MAX : 0);
+  MeteredQueue(Attributes common, String queue, boolean showsTenants) {
+    tenants = new BusiestTenants(showsTenants ? TENANT_LABELS_MAX : 0);
     attributes = common.toBuilder().put(QUEUE, queue).build();
   }
 
-  Attributes withKey(String label) {
+  Attributes withTenant(String label) {
     return byLabel.computeIfAbsent(label, each -> attributes.toBuilder().put(KEY, each).build());
   }
 

@@ -17,16 +17,16 @@ final class MeteredQueues {
   private static final String OTHER_QUEUES = "other";
 
   final Attributes common;
-  final boolean showsKeys;
+  final boolean showsTenants;
   private final Map<String, MeteredQueue> queues = new ConcurrentHashMap<>();
 
   /**
    * @param common attributes of every metric
-   * @param showsKeys whether attributes may contain fairness keys and throttle keys
+   * @param showsTenants whether attributes may contain tenants and shared limits
    */
-  MeteredQueues(Attributes common, boolean showsKeys) {
+  MeteredQueues(Attributes common, boolean showsTenants) {
     this.common = common;
-    this.showsKeys = showsKeys;
+    this.showsTenants = showsTenants;
   }
 
   /** Forgets deleted queues, so that others can take their places. */
@@ -40,7 +40,7 @@ final class MeteredQueues {
       return known;
     }
     String label = queues.size() < QUEUES_MAX ? name : OTHER_QUEUES;
-    return queues.computeIfAbsent(label, each -> new MeteredQueue(common, each, showsKeys));
+    return queues.computeIfAbsent(label, each -> new MeteredQueue(common, each, showsTenants));
   }
 
   Collection<MeteredQueue> all() {

@@ -1,11 +1,11 @@
 package dev.vez.app.telemetry;
 
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
-import dev.vez.ports.monitoring.KeyWait;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.monitoring.NodeMonitor;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
+import dev.vez.ports.monitoring.TenantWait;
 import dev.vez.ports.result.Result;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.Meter;
@@ -36,7 +36,7 @@ final class QueueGauges {
   /** Time limit for all requests of a collection together. */
   private static final long COLLECTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /** Maximum number of fairness keys in {@link #longestWait}. */
+  /** Maximum number of tenants in {@link #longestWait}. */
   private static final int LONGEST_WAITS_MAX = 20;
 
   private final NodeMonitor monitor;
@@ -54,7 +54,7 @@ final class QueueGauges {
   private final ObservableDoubleMeasurement oldest;
   private final ObservableDoubleMeasurement oldestRunning;
   private final ObservableLongMeasurement workersWanted;
-  private final ObservableLongMeasurement activeKeys;
+  private final ObservableLongMeasurement activeTenants;
   private final ObservableLongMeasurement deficit;
   private final ObservableLongMeasurement weight;
   private final ObservableDoubleMeasurement longestWait;
@@ -62,7 +62,7 @@ final class QueueGauges {
   private final ObservableDoubleMeasurement ratio;
 
   /**
-   * @param counters provides the fair share ratios and the labels of throttle keys
+   * @param counters provides the fair share ratios and the labels of shared limits
    * @param common attributes of every metric
    */
   QueueGauges(Meter meter, NodeMonitor monitor, BrokerMeter counters, Attributes common) {
@@ -101,7 +101,7 @@ final class QueueGauges {
             "vez.queue.workers_wanted",
             "{job}",
             "Jobs that would be running with unlimited workers, given all limits and pauses");
-    activeKeys =
+    activeTenants =
         count(
             meter,
             "vez.scheduler.active_tenants",
@@ -160,36 +160,37 @@ final class QueueGauges {
     counters.queues().retainIf(monitor::hasQueue);
     read().ifPresent(this::record);
     for (MeteredQueue queue : counters.queues().all()) {
-      queue.shares.check().forEach((label, share) -> ratio.record(share, queue.withKey(label)));
+      queue.shares.check().forEach((label, share) -> ratio.record(share, queue.withTenant(label)));
     }
   }
 
   private void record(QueueReadings readings) {
     readings.queues().stream().limit(MeteredQueues.QUEUES_MAX).forEach(this::record);
-    if (counters.queues().showsKeys) {
+    if (counters.queues().showsTenants) {
       readings.longestWaits().stream()
-          .sorted(Comparator.comparingLong(KeyWait::waitMillis).reversed())
+          .sorted(Comparator.comparingLong(TenantWait::waitMillis).reversed())
           .limit(LONGEST_WAITS_MAX)
           .forEach(
               wait ->
                   longestWait.record(
-                      wait.waitMillis() / 1e3, attributesOf(wait.queue(), wait.fairnessKey())));
+                      wait.waitMillis() / 1e3, attributesOf(wait.queue(), wait.tenant())));
     }
     // Keys that are shortened to the same label have the lowest value.
     Map<String, Long> tokensMicros = new TreeMap<>();
-    for (ThrottleStats bucket : readings.buckets()) {
-      if (counters.isShown(bucket.throttleKey())) {
+    for (SharedLimitStats bucket : readings.sharedLimits()) {
+      if (counters.isShown(bucket.sharedLimit())) {
         tokensMicros.merge(
-            BusiestKeys.shortened(bucket.throttleKey()), bucket.tokensMicros(), Math::min);
+            BusiestTenants.shortened(bucket.sharedLimit()), bucket.tokensMicros(), Math::min);
       }
     }
-    tokensMicros.forEach((key, micros) -> tokens.record(micros / 1e6, counters.ofThrottleKey(key)));
+    tokensMicros.forEach(
+        (tenant, micros) -> tokens.record(micros / 1e6, counters.ofSharedLimit(tenant)));
   }
 
   private void record(QueueReading queue) {
     Attributes attributes = common.toBuilder().put(MeteredQueue.QUEUE, queue.name()).build();
-    depth.record(queue.pending() + queue.delayed() + queue.inFlight(), attributes);
-    leases.record(queue.inFlight(), attributes);
+    depth.record(queue.pending() + queue.delayed() + queue.leased(), attributes);
+    leases.record(queue.leased(), attributes);
     scheduled.record(queue.delayed() - queue.kinds().retrying(), attributes);
     retrying.record(queue.kinds().retrying(), attributes);
     batches.record(queue.kinds().followUps(), attributes);
@@ -199,20 +200,20 @@ final class QueueGauges {
     queue.oldestMillis().ifPresent(millis -> oldest.record(millis / 1e3, attributes));
     oldestRunning.record(queue.load().oldestRunningMillis() / 1e3, attributes);
     workersWanted.record(queue.load().workersWanted(), attributes);
-    activeKeys.record(queue.activeKeys(), attributes);
-    if (counters.queues().showsKeys) {
-      for (KeyStats key : queue.nextKeys()) {
-        Attributes withKey = attributesOf(queue.name(), key.fairnessKey());
-        deficit.record(key.deficit(), withKey);
-        weight.record(key.weight(), withKey);
+    activeTenants.record(queue.activeTenants(), attributes);
+    if (counters.queues().showsTenants) {
+      for (TenantStats tenant : queue.nextTenants()) {
+        Attributes withTenant = attributesOf(queue.name(), tenant.tenant());
+        deficit.record(tenant.deficit(), withTenant);
+        weight.record(tenant.weight(), withTenant);
       }
     }
   }
 
-  private Attributes attributesOf(String queue, String fairnessKey) {
+  private Attributes attributesOf(String queue, String tenant) {
     return common.toBuilder()
         .put(MeteredQueue.QUEUE, queue)
-        .put(MeteredQueue.KEY, BusiestKeys.shortened(fairnessKey))
+        .put(MeteredQueue.KEY, BusiestTenants.shortened(tenant))
         .build();
   }
 

@@ -13,7 +13,7 @@ import dev.vez.domain.queue.flow.Lanes;
 import dev.vez.domain.queue.flow.WrongLanes;
 import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
-import dev.vez.domain.statemachine.MutationBatch;
+import dev.vez.domain.statemachine.ChangeSet;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -56,7 +56,7 @@ final class StateMachineRules {
             WrongLanes.class),
         onlyCalledBy(WaitingMessages.class, Lanes.class, "put|replace|remove|dropFirst"),
         onlyCalledBy(WaitingMessages.class, Flow.class, "addDelayed|removeDelayed"),
-        onlyCalledBy(EndedMessages.class, MutationBatch.class, "removePayload|removeFailures"));
+        onlyCalledBy(EndedMessages.class, ChangeSet.class, "removePayload|removeFailures"));
   }
 
   private static ArchRule onlyCalledBy(

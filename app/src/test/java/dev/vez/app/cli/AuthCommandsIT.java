@@ -44,7 +44,7 @@ class AuthCommandsIT {
 
   private static final String ROOT = "vez_a-bootstrap-key-of-more-than-32-characters";
 
-  /** A script that shows configuration values in the fairness key. */
+  /** A script that shows configuration values in the tenant. */
   private static final String READING =
       "function on_enqueue(m) return { fairness_key ="
           + " tostring(fila.get('token.provider')) .. fila.get('shared.name') } end";

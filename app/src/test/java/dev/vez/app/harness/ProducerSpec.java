@@ -4,7 +4,7 @@ package dev.vez.app.harness;
  * Options of a producer.
  *
  * @param queue target queue
- * @param keys number of fairness keys
+ * @param keys number of tenants
  * @param window maximum number of open calls; 1 to wait for each response
  * @param sizes sizes of the payloads
  */

@@ -8,7 +8,7 @@ public final class Queues {
 
   private Queues() {}
 
-  /** Creates a queue whose messages name their fairness key in a header. */
+  /** Creates a queue whose messages name their tenant in a header. */
   public static void create(BrokerProcess broker, String queue, Duration visibility) {
     try (TestClient client = TestClient.of(broker.address())) {
       var _ =
@@ -46,7 +46,7 @@ public final class Queues {
     }
   }
 
-  /** Name of a fairness key. */
+  /** Name of a tenant. */
   static String keyName(int key) {
     return "key-" + key;
   }

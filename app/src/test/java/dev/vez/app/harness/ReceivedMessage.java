@@ -13,9 +13,9 @@ import java.util.Map;
 public record ReceivedMessage(
     String id,
     String queue,
-    String fairnessKey,
+    String tenant,
     int weight,
-    List<String> throttleKeys,
+    List<String> sharedLimits,
     int attempts,
     Map<String, String> headers,
     ByteString payload,

@@ -126,8 +126,8 @@ public final class Recorder {
     }
     String key = message.headers().get(RecordingClient.KEY_HEADER);
     String sent = message.headers().get(RecordingClient.NUMBER_HEADER);
-    if (!Long.toString(number).equals(sent) || !message.fairnessKey().equals(key)) {
-      return "headers %s, key %s".formatted(message.headers(), message.fairnessKey());
+    if (!Long.toString(number).equals(sent) || !message.tenant().equals(key)) {
+      return "headers %s, key %s".formatted(message.headers(), message.tenant());
     }
     return "";
   }

@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public final class RecordingClient implements AutoCloseable {
 
-  /** Header that {@link #SCRIPT} uses as the fairness key. */
+  /** Header that {@link #SCRIPT} uses as the tenant. */
   static final String KEY_HEADER = "tenant";
 
   static final String NUMBER_HEADER = "number";
@@ -53,7 +53,7 @@ public final class RecordingClient implements AutoCloseable {
   }
 
   /**
-   * Creates a queue that uses the fairness keys given to {@link #enqueue}.
+   * Creates a queue that uses the tenants given to {@link #enqueue}.
    *
    * @param visibility duration of a lease
    */

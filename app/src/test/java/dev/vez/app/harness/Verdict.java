@@ -15,7 +15,7 @@ public final class Verdict {
           new ResurrectionChecker(),
           new LeaseChecker(),
           new AttemptChecker(),
-          new KeyOrderChecker());
+          new TenantOrderChecker());
 
   private static final int SHOWN_MAX = 10;
 

@@ -62,7 +62,7 @@ class PrefetchFairnessIT extends SharedBroker {
             queue,
             1,
             message -> {
-              jobs.work(message.fairnessKey());
+              jobs.work(message.tenant());
               return client.ack(queue, message.id());
             })) {
       assertThat(jobs.othersBeforeQuiet(queue)).isLessThanOrEqualTo(5);

@@ -116,9 +116,9 @@ final class TenantLimitIT {
       assertThat(attacks.stream().filter(TenantLimitIT::isAccepted)).isEmpty();
       assertThat(join(good.queueStats("orders")).getPerKeyStatsList())
           .singleElement()
-          .satisfies(key -> assertThat(key.getKey()).isEqualTo("acme"))
-          .satisfies(key -> assertThat(key.getWeight()).isEqualTo(3))
-          .satisfies(key -> assertThat(key.getPendingCount()).isEqualTo(GOOD_MESSAGES));
+          .satisfies(tenant -> assertThat(tenant.getKey()).isEqualTo("acme"))
+          .satisfies(tenant -> assertThat(tenant.getWeight()).isEqualTo(3))
+          .satisfies(tenant -> assertThat(tenant.getPendingCount()).isEqualTo(GOOD_MESSAGES));
     }
   }
 
@@ -141,18 +141,18 @@ final class TenantLimitIT {
       Thread.currentThread().interrupt();
     }
     assertThat(messages).hasSize(GOOD_MESSAGES + BURST);
-    assertThat(messages.stream().filter(message -> message.fairnessKey().equals("acme")))
+    assertThat(messages.stream().filter(message -> message.tenant().equals("acme")))
         .hasSize(GOOD_MESSAGES)
         .allSatisfy(
             message -> {
               assertThat(message.weight()).isEqualTo(3);
-              assertThat(message.throttleKeys()).containsExactly("plan:paid", "tenant:acme");
+              assertThat(message.sharedLimits()).containsExactly("plan:paid", "tenant:acme");
             });
-    assertThat(messages.stream().filter(message -> !message.fairnessKey().equals("acme")))
+    assertThat(messages.stream().filter(message -> !message.tenant().equals("acme")))
         .allSatisfy(
             message -> {
-              assertThat(message.fairnessKey()).startsWith("mallory").contains("...#");
-              assertThat(message.throttleKeys()).contains("plan:free");
+              assertThat(message.tenant()).startsWith("mallory").contains("...#");
+              assertThat(message.sharedLimits()).contains("plan:free");
             });
   }
 

@@ -186,8 +186,8 @@ final class FailOverStateIT extends ClusterProcesses {
         .satisfiesExactly(
             message -> {
               assertThat(name(message)).isEqualTo("c2");
-              assertThat(message.fairnessKey()).isEqualTo("c");
-              assertThat(message.throttleKeys()).containsExactly("slow");
+              assertThat(message.tenant()).isEqualTo("c");
+              assertThat(message.sharedLimits()).containsExactly("slow");
             });
   }
 
@@ -224,7 +224,7 @@ final class FailOverStateIT extends ClusterProcesses {
 
   private static void assertDead(ReceivedMessage message, String name, String error, int attempts) {
     assertThat(name(message)).isEqualTo(name);
-    assertThat(message.fairnessKey()).isEqualTo(name);
+    assertThat(message.tenant()).isEqualTo(name);
     assertThat(message.attempts()).isEqualTo(attempts);
     assertThat(message.headers()).containsEntry("vez-failure", error);
     assertThat(message.headers().get("vez-attempts"))

@@ -162,7 +162,7 @@ final class VezServerIT {
 
     assertThat(vez("config", "list")).isEqualTo(printed("KEY     VALUE\ntenant  acme\n"));
     assertThat(join(client.queueStats("orders")).getPerKeyStatsList())
-        .extracting(key -> key.getKey() + "=" + key.getPendingCount())
+        .extracting(tenant -> tenant.getKey() + "=" + tenant.getPendingCount())
         .containsExactlyInAnyOrder("none=1", "acme=2");
   }
 
@@ -310,7 +310,7 @@ final class VezServerIT {
     }
 
     assertThat(consume("orders", 8))
-        .extracting(ReceivedMessage::fairnessKey)
+        .extracting(ReceivedMessage::tenant)
         .containsExactly("a", "b", "c", "a", "b", "c", "a", "a");
   }
 

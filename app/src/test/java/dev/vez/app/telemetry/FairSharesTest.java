@@ -32,7 +32,7 @@ class FairSharesTest {
     FairShares shares = new FairShares(nanos::get);
     deliver(shares, "a", 1, 30);
     shares.check();
-    deliver(shares, BusiestKeys.OTHER, 1, 5);
+    deliver(shares, BusiestTenants.OTHER, 1, 5);
 
     assertThat(shares.check()).isEqualTo(Map.of("a", 1.0));
     nanos.addAndGet(FairShares.WINDOW_NANOS_MIN);

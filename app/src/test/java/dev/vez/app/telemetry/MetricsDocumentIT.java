@@ -7,12 +7,12 @@ import dev.vez.app.server.TestConfig;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.hooks.HookKind;
-import dev.vez.ports.monitoring.KeyWait;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
+import dev.vez.ports.monitoring.TenantWait;
 import dev.vez.ports.telemetry.QueueEvent;
 import dev.vez.ports.telemetry.Telemetry;
 import io.opentelemetry.api.common.Attributes;
@@ -86,11 +86,11 @@ final class MetricsDocumentIT {
                     1,
                     1,
                     OptionalLong.of(1),
-                    List.of(new KeyStats("k", 1, 1, 1)),
+                    List.of(new TenantStats("k", 1, 1, 1)),
                     QueueLoad.NONE,
                     DelayedCounts.NONE)),
-            List.of(new KeyWait("q", "k", 1)),
-            List.of(new ThrottleStats("t", 1, 1, 1))));
+            List.of(new TenantWait("q", "k", 1)),
+            List.of(new SharedLimitStats("t", 1, 1, 1))));
     try (BrokerTelemetry telemetry =
         BrokerTelemetry.open(
             TestConfig.with(folder, "http.listen_addr=127.0.0.1:0"), Attributes.empty())) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.hooks.HookKind;
-import dev.vez.ports.monitoring.KeyWait;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
+import dev.vez.ports.monitoring.TenantWait;
 import dev.vez.ports.telemetry.QueueEvent;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.Meter;
@@ -55,7 +55,7 @@ class QueueGaugesTest {
             4,
             1,
             OptionalLong.of(90_500),
-            List.of(new KeyStats("acme", 3, 2, 4)),
+            List.of(new TenantStats("acme", 3, 2, 4)),
             new QueueLoad(5, 7_500),
             new DelayedCounts(4, 7, 8, 9)),
         empty("orders.dlq"));
@@ -124,7 +124,7 @@ class QueueGaugesTest {
             4,
             1,
             OptionalLong.of(9),
-            List.of(new KeyStats("acme", 3, 2, 4)),
+            List.of(new TenantStats("acme", 3, 2, 4)),
             QueueLoad.NONE,
             DelayedCounts.NONE));
 
@@ -158,7 +158,7 @@ class QueueGaugesTest {
         new QueueReadings(
             List.of(),
             IntStream.rangeClosed(1, 62)
-                .mapToObj(seconds -> new KeyWait("orders", "key-" + seconds, seconds * 1_000L))
+                .mapToObj(seconds -> new TenantWait("orders", "key-" + seconds, seconds * 1_000L))
                 .toList(),
             List.of()));
 
@@ -192,8 +192,8 @@ class QueueGaugesTest {
             List.of(empty("orders")),
             List.of(),
             List.of(
-                new ThrottleStats("api", 2_500_000, 1, 1),
-                new ThrottleStats("never-asked-for", 7, 1, 1))));
+                new SharedLimitStats("api", 2_500_000, 1, 1),
+                new SharedLimitStats("never-asked-for", 7, 1, 1))));
 
     assertThat(check())
         .containsEntry("vez.shared_limit.tokens{api}", 2.5)
@@ -227,11 +227,11 @@ class QueueGaugesTest {
   @Test
   void shouldShortenLongKeys() {
     BrokerMeter counters = register(true);
-    String fairnessKey = "f".repeat(1_000);
-    String throttleKey = "t".repeat(1_000);
-    counters.delivered("orders", fairnessKey, 1, 5);
-    counters.throttled(throttleKey, true, 1);
-    node.has(readings(fairnessKey, throttleKey));
+    String tenant = "f".repeat(1_000);
+    String sharedLimit = "t".repeat(1_000);
+    counters.delivered("orders", tenant, 1, 5);
+    counters.throttled(sharedLimit, true, 1);
+    node.has(readings(tenant, sharedLimit));
 
     assertThat(check().keySet())
         .allSatisfy(name -> assertThat(name).hasSizeLessThan(200))
@@ -285,8 +285,8 @@ class QueueGaugesTest {
     };
   }
 
-  /** Readings of the queue "orders" with one fairness key and one throttle key. */
-  private static QueueReadings readings(String fairnessKey, String throttleKey) {
+  /** Readings of the queue "orders" with one tenant and one shared limit. */
+  private static QueueReadings readings(String tenant, String sharedLimit) {
     return new QueueReadings(
         List.of(
             new QueueReading(
@@ -297,10 +297,10 @@ class QueueGaugesTest {
                 0,
                 1,
                 OptionalLong.of(5),
-                List.of(new KeyStats(fairnessKey, 1, 0, 1)),
+                List.of(new TenantStats(tenant, 1, 0, 1)),
                 QueueLoad.NONE,
                 DelayedCounts.NONE)),
-        List.of(new KeyWait("orders", fairnessKey, 5)),
-        List.of(new ThrottleStats(throttleKey, 1, 1, 1)));
+        List.of(new TenantWait("orders", tenant, 5)),
+        List.of(new SharedLimitStats(sharedLimit, 1, 1, 1)));
   }
 }

@@ -37,7 +37,7 @@ final class Bench {
 
   private static final ByteString RANDOM = ByteString.copyFrom(randomBytes());
 
-  /** A script that reads the fairness key and the weight of a message from its headers. */
+  /** A script that reads the tenant and the weight of a message from its headers. */
   static final String BY_HEADERS =
       """
       function on_enqueue(msg)

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 final class Fairness implements Workload {
 
   private static final int DRAINED = 20_000;
-  private static final int DRAINED_KEYS = 10;
+  private static final int DRAINED_TENANTS = 10;
   private static final int ROUNDS = 3;
   private static final int TENANTS = 5;
   private static final int PER_TENANT = 2_000;
@@ -52,8 +52,7 @@ final class Fairness implements Workload {
   }
 
   /**
-   * Compares two queues with the same script. In one of them, all messages have the same fairness
-   * key.
+   * Compares two queues with the same script. In one of them, all messages have the same tenant.
    */
   private static void measureOverhead(BrokerUnderTest broker, VezClient client, Figures figures)
       throws Exception {
@@ -64,7 +63,7 @@ final class Fairness implements Workload {
     for (int round = 0; round <= ROUNDS; round++) {
       Bench.fill(client, "fifo", DRAINED, _ -> Map.of("tenant", "all"));
       double fifoNow = Bench.drain(broker, "fifo", DRAINED, 1);
-      Bench.fill(client, "fair", DRAINED, i -> Map.of("tenant", "t" + i % DRAINED_KEYS));
+      Bench.fill(client, "fair", DRAINED, i -> Map.of("tenant", "t" + i % DRAINED_TENANTS));
       double fairNow = Bench.drain(broker, "fair", DRAINED, 1);
       if (round > 0) { // the first round is the warm-up
         fifo += fifoNow / ROUNDS;

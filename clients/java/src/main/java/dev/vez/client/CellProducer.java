@@ -1,7 +1,7 @@
 package dev.vez.client;
 
-import dev.vez.client.UnsentMessages.Batch;
 import dev.vez.client.UnsentMessages.Outgoing;
+import dev.vez.client.UnsentMessages.Request;
 import dev.vez.protos.vez.v1.NewMessage;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -294,7 +294,7 @@ final class CellProducer {
       return 0;
     }
     long bytesMax = current.messageBytesMax();
-    Batch batch = bytesMax == 0 ? null : unsent.next(now, bytesMax);
+    Request batch = bytesMax == 0 ? null : unsent.next(now, bytesMax);
     if (batch == null) {
       return unsent.nanosToNext(now);
     }
@@ -406,7 +406,8 @@ final class CellProducer {
    *     broker recognises them.
    * @param failure why they must be sent again, if any
    */
-  void answered(Batch batch, List<Outgoing> again, Duration delay, @Nullable VezException failure) {
+  void answered(
+      Request batch, List<Outgoing> again, Duration delay, @Nullable VezException failure) {
     lastFailure = failure == null ? lastFailure : failure;
     if (again.size() < batch.messages().size()) {
       progressNanos = System.nanoTime();

@@ -1,7 +1,7 @@
 package dev.vez.client;
 
-import dev.vez.client.UnsentMessages.Batch;
 import dev.vez.client.UnsentMessages.Outgoing;
+import dev.vez.client.UnsentMessages.Request;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
@@ -56,7 +56,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   private final ClientCall<PublishRequest, PublishResponse> call;
 
   /** Batches in the order in which the server answers them. */
-  private final ArrayDeque<Batch> awaiting = new ArrayDeque<>();
+  private final ArrayDeque<Request> awaiting = new ArrayDeque<>();
 
   /** Numbers of the messages in these batches that have timed out, so their answers are ignored. */
   private final Set<Long> timedOut = new HashSet<>();
@@ -91,11 +91,11 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   }
 
   /** Adds a batch to those that the server must answer. It must be sent next. */
-  void add(Batch batch) {
+  void add(Request batch) {
     awaiting.add(batch);
   }
 
-  void send(Batch batch) {
+  void send(Request batch) {
     PublishRequest.Builder request = PublishRequest.newBuilder().setQueue(batch.queue());
     batch.messages().forEach(each -> request.addMessages(each.request()));
     if (batch.retry() != null) {
@@ -123,7 +123,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
 
   /** Whether the server has not answered the call, or a batch, that was sent before this time. */
   boolean isSilentSince(long nanos) {
-    Batch oldest = awaiting.peek();
+    Request oldest = awaiting.peek();
     return messageBytesMax == 0
         ? createdNanos - nanos < 0
         : oldest != null && oldest.sentNanos() - nanos < 0;
@@ -132,7 +132,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   /** Returns the messages that were sent and have timed out since the last call. */
   List<Outgoing> takeOverdue(long now) {
     List<Outgoing> overdue = new ArrayList<>();
-    for (Batch batch : awaiting) {
+    for (Request batch : awaiting) {
       for (Outgoing message : batch.messages()) {
         if (now - message.deadlineNanos() < 0) {
           break; // The following messages are younger.
@@ -157,7 +157,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
   }
 
   private boolean isComplete(PublishResponse response) {
-    Batch batch = awaiting.peek();
+    Request batch = awaiting.peek();
     if (batch == null || response.hasFailure()) {
       return batch != null;
     }
@@ -170,7 +170,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
     if (!isComplete(response)) {
       throw Failures.invalidResponse("wrong number of results");
     }
-    Batch batch = awaiting.remove();
+    Request batch = awaiting.remove();
     hasAnswered = true;
     List<Outgoing> again = new ArrayList<>();
     Duration delay = RETRY_DELAY;
@@ -233,7 +233,7 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
             ? failure
             : Failures.unknown(
                 "the stream ended with " + failure.code() + ": " + failure.getMessage(), failure);
-    for (Batch batch : awaiting) {
+    for (Request batch : awaiting) {
       List<Outgoing> again = new ArrayList<>();
       for (Outgoing message : batch.messages()) {
         if (timedOut.remove(message.number())) {

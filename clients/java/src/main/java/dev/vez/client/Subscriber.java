@@ -204,7 +204,7 @@ final class Subscriber implements Consumer {
     this.timer = timer;
     this.looking =
         timer.scheduleWithFixedDelay(
-            () -> locked(this::look), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            () -> locked(this::tick), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Starts the handler threads and opens the first stream. */
@@ -264,7 +264,7 @@ final class Subscriber implements Consumer {
         () -> {
           SubscribeStream last = stream;
           if (last != null) {
-            leave(last);
+            requeueUnanswered(last);
             last.cancel();
           }
           end(null);
@@ -679,7 +679,7 @@ final class Subscriber implements Consumer {
         : Math.min(room, options.maxJobs() - done - ahead - begun.size());
   }
 
-  private void look() {
+  private void tick() {
     long now = System.nanoTime();
     stopOverdueJobs(now);
     replaceStalledStream();
@@ -735,7 +735,7 @@ final class Subscriber implements Consumer {
   }
 
   /** Stops tracking a message, which makes room for another one. */
-  private void over(Delivery delivery) {
+  private void untrack(Delivery delivery) {
     if (begun.remove(delivery.id(), delivery)) {
       acked.remove(delivery);
       done += delivery.isStarted() ? 1 : 0;
@@ -776,7 +776,7 @@ final class Subscriber implements Consumer {
       return;
     }
     if (before != null) {
-      over(before); // The broker has not yet confirmed the earlier nack or release.
+      untrack(before); // The broker has not yet confirmed the earlier nack or release.
     }
     Done earlier = late.remove(id);
     if (earlier != null) {
@@ -802,7 +802,7 @@ final class Subscriber implements Consumer {
     stalledMillis = 0;
     settling.delivery().confirmed(System.nanoTime());
     if (settling.kind() != Settling.Kind.EXTEND) {
-      over(settling.delivery());
+      untrack(settling.delivery());
     } else {
       settling.delivery().extendedAt(sentMillis); // The answer may have waited unread.
       extended.signalAll();
@@ -839,7 +839,7 @@ final class Subscriber implements Consumer {
       if (isRedelivered && settling.isAck()) {
         late.put(delivery.id(), delivery.done());
       }
-      over(delivery);
+      untrack(delivery);
     }
   }
 
@@ -875,7 +875,7 @@ final class Subscriber implements Consumer {
       warn(
           "cannot settle message %s, so it may run again: %s"
               .formatted(delivery.id(), failure.getMessage()));
-      over(delivery);
+      untrack(delivery);
     }
   }
 
@@ -919,7 +919,7 @@ final class Subscriber implements Consumer {
   }
 
   /** Takes back the settlements that a stream has not answered. */
-  private void leave(SubscribeStream over) {
+  private void requeueUnanswered(SubscribeStream over) {
     stream = null;
     // The broker returns these messages to the queue.
     waiting.clear();
@@ -936,7 +936,7 @@ final class Subscriber implements Consumer {
       return;
     }
     boolean isComplete = status.isOk() && over.isHalfClosed() && retries.isEmpty();
-    leave(over);
+    requeueUnanswered(over);
     VezException failure = Failures.of(status, trailers);
     boolean isFinal = FINAL.contains(status.getCode());
     if (isComplete || isFinal || channel.isShutdown() || (isFinishing() && settlings.isEmpty())) {

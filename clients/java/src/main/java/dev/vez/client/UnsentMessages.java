@@ -97,7 +97,7 @@ final class UnsentMessages {
   /**
    * Messages that are sent in one request. Either all are new, or all have the same first attempt.
    */
-  record Batch(String queue, List<Outgoing> messages, long sentNanos, @Nullable RetryKey retry) {}
+  record Request(String queue, List<Outgoing> messages, long sentNanos, @Nullable RetryKey retry) {}
 
   private static final class OfQueue {
     final PriorityQueue<Outgoing> messages =
@@ -164,7 +164,7 @@ final class UnsentMessages {
    *
    * @param bytesMax maximum size of a batch. A larger message is in a batch of its own.
    */
-  @Nullable Batch next(long now, long bytesMax) {
+  @Nullable Request next(long now, long bytesMax) {
     if (batchesInFlight >= BATCHES_IN_FLIGHT_MAX) {
       return null;
     }
@@ -177,7 +177,7 @@ final class UnsentMessages {
         queues.remove(name);
         queues.put(name, queue); // Other queues are next.
         List<Outgoing> taken = take(queue.messages, Math.min(BATCH_BYTES, bytesMax));
-        return new Batch(name, taken, now, usesRetryKeys ? identify(taken) : null);
+        return new Request(name, taken, now, usesRetryKeys ? identify(taken) : null);
       }
     }
     return null;
@@ -201,7 +201,7 @@ final class UnsentMessages {
   }
 
   /** Whether a batch could create duplicates, because the broker may have forgotten its key. */
-  boolean isTooLate(Batch batch) {
+  boolean isTooLate(Request batch) {
     FirstAttempt first = batch.messages().get(0).first();
     return first != null
         && wallMillis.getAsLong() > first.endMillis()
@@ -238,7 +238,7 @@ final class UnsentMessages {
    * @param delay how long nothing is sent to the queue, because it would overtake these messages or
    *     be rejected too
    */
-  void answered(Batch batch, List<Outgoing> again, Duration delay) {
+  void answered(Request batch, List<Outgoing> again, Duration delay) {
     batchesInFlight--;
     OfQueue queue = Objects.requireNonNull(queues.get(batch.queue()));
     queue.batchesInFlight--;

@@ -2,7 +2,7 @@ package dev.vez.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.client.UnsentMessages.Batch;
+import dev.vez.client.UnsentMessages.Request;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.RetryKey;
 import java.time.Duration;
@@ -20,13 +20,13 @@ final class UnsentMessagesTest {
   @Test
   void shouldRepeatMessagesWithTheirKeyAndPositionsAndWithoutNewOnes() {
     add(3);
-    Batch first = next();
+    Request first = next();
     add(1);
     unsent.answered(
         first, List.of(first.messages().get(0), first.messages().get(2)), Duration.ZERO);
 
-    Batch again = next();
-    Batch later = next();
+    Request again = next();
+    Request later = next();
 
     assertThat(retry(first).getPositionsList()).isEmpty();
     assertThat(retry(again))
@@ -38,9 +38,9 @@ final class UnsentMessagesTest {
   @Test
   void shouldNotRepeatAnUnknownOutcomeAfterTheWindowOfItsKey() {
     add(1);
-    Batch first = next();
+    Request first = next();
     unsent.answered(first, List.of(first.messages().get(0).unknown()), Duration.ZERO);
-    Batch again = next();
+    Request again = next();
     assertThat(retry(again).getWindowMs()).isEqualTo(3_600_000);
 
     wallMillis += 3_600_000;
@@ -56,11 +56,11 @@ final class UnsentMessagesTest {
     }
   }
 
-  private Batch next() {
+  private Request next() {
     return Objects.requireNonNull(unsent.next(System.nanoTime(), Long.MAX_VALUE));
   }
 
-  private static RetryKey retry(Batch batch) {
+  private static RetryKey retry(Request batch) {
     return Objects.requireNonNull(batch.retry());
   }
 }

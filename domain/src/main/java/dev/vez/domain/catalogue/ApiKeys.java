@@ -10,8 +10,8 @@ import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
+import dev.vez.domain.statemachine.ChangeSet;
 import dev.vez.domain.statemachine.DigestSum;
-import dev.vez.domain.statemachine.MutationBatch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
@@ -26,10 +26,10 @@ final class ApiKeys {
 
   private final TreeMap<String, ApiKeyRecord> byId = new TreeMap<>();
   private final ApiKeyUsage usage = new ApiKeyUsage();
-  private final MutationBatch changes;
+  private final ChangeSet changes;
   private boolean isRequired;
 
-  ApiKeys(MutationBatch changes) {
+  ApiKeys(ChangeSet changes) {
     this.changes = changes;
   }
 

@@ -25,9 +25,9 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateReader;
+import dev.vez.domain.statemachine.ChangeSet;
 import dev.vez.domain.statemachine.DigestSum;
 import dev.vez.domain.statemachine.EntryContext;
-import dev.vez.domain.statemachine.MutationBatch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Catalogue {
   public static final String DEAD_LETTER_SUFFIX = ".dlq";
 
   private final EntryContext entry;
-  private final MutationBatch changes;
+  private final ChangeSet changes;
   private final Supplier<DigestSum> sum;
   private final Consumer<CatalogueChange> group;
   private final QueueNames names;
@@ -67,7 +67,7 @@ public final class Catalogue {
    */
   public Catalogue(
       EntryContext entry,
-      MutationBatch changes,
+      ChangeSet changes,
       Supplier<DigestSum> sum,
       QueueNames names,
       Consumer<CatalogueChange> group) {

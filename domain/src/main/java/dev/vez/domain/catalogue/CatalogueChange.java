@@ -2,11 +2,11 @@ package dev.vez.domain.catalogue;
 
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.DynamicGroupSetting;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.QueueRecord;
 import java.util.List;
@@ -56,24 +56,24 @@ public sealed interface CatalogueChange {
   }
 
   /**
-   * Changes settings of fairness keys.
+   * Changes settings of tenants.
    *
    * @param queue a queue of the group
    */
-  record SetKeySettings(QueueId queue, List<KeyValue> values) implements CatalogueChange {
-    public SetKeySettings {
+  record SetTenantSettings(QueueId queue, List<TenantValue> values) implements CatalogueChange {
+    public SetTenantSettings {
       values = List.copyOf(values);
     }
   }
 
   /**
-   * A setting of a fairness key.
+   * A setting of a tenant.
    *
-   * @param fairnessKey the key, or {@link KeySettings#EACH_KEY}
-   * @param value see {@link KeySettings#get}. Removing {@link Setting#PAUSED} also ends a pause
+   * @param tenant the key, or {@link TenantSettings#EACH_TENANT}
+   * @param value see {@link TenantSettings#get}. Removing {@link Setting#PAUSED} also ends a pause
    *     that a worker or script began
    */
-  record KeyValue(String fairnessKey, Setting setting, long value) {}
+  record TenantValue(String tenant, Setting setting, long value) {}
 
   /** Deletes a queue with all its messages. */
   record DeleteQueue(QueueId queue) implements CatalogueChange {}
@@ -82,35 +82,35 @@ public sealed interface CatalogueChange {
    * Creates a token bucket or changes its limits. A new bucket is full. An existing bucket keeps
    * its tokens, up to the new burst.
    *
-   * @param throttleKey the key, not empty; or a pattern for a bucket of each key with a prefix, see
+   * @param sharedLimit the key, not empty; or a pattern for a bucket of each key with a prefix, see
    *     {@link LimitName}
    * @param limit its rate and burst; if the burst is less than one token, messages with this key
    *     are not delivered
    */
-  record SetBucket(String throttleKey, RateLimit limit) implements CatalogueChange {
-    public SetBucket {
-      if (throttleKey.isEmpty()) {
-        throw new IllegalArgumentException("Expected a throttle key, but got an empty one");
+  record SetRate(String sharedLimit, RateLimit limit) implements CatalogueChange {
+    public SetRate {
+      if (sharedLimit.isEmpty()) {
+        throw new IllegalArgumentException("Expected a shared limit, but got an empty one");
       }
     }
   }
 
-  /** Ends the pause of a throttle key that a worker or script began, if there is one. */
-  record EndPause(String throttleKey) implements CatalogueChange {}
+  /** Ends the pause of a shared limit that a worker or script began, if there is one. */
+  record EndPause(String sharedLimit) implements CatalogueChange {}
 
   /** Removes a token bucket, if it exists. */
-  record RemoveBucket(String throttleKey) implements CatalogueChange {}
+  record RemoveRate(String sharedLimit) implements CatalogueChange {}
 
   /**
-   * Limits the number of messages in flight with a throttle key.
+   * Limits the number of messages in flight with a shared limit.
    *
-   * @param throttleKey the key, not empty
+   * @param sharedLimit the key, not empty
    * @param max 0 to 1,000,000, or {@link Setting#UNSET} to remove the limit
    */
-  record SetConcurrency(String throttleKey, long max) implements CatalogueChange {
+  record SetConcurrency(String sharedLimit, long max) implements CatalogueChange {
     public SetConcurrency {
-      if (throttleKey.isEmpty()) {
-        throw new IllegalArgumentException("Expected a throttle key, but got an empty one");
+      if (sharedLimit.isEmpty()) {
+        throw new IllegalArgumentException("Expected a shared limit, but got an empty one");
       }
       Setting.CONCURRENCY.checked(max);
     }

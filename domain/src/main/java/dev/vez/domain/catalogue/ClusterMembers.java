@@ -4,8 +4,8 @@ import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.record.MemberRecord;
+import dev.vez.domain.statemachine.ChangeSet;
 import dev.vez.domain.statemachine.DigestSum;
-import dev.vez.domain.statemachine.MutationBatch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.TreeMap;
@@ -14,9 +14,9 @@ import java.util.TreeMap;
 final class ClusterMembers {
 
   private final TreeMap<Long, MemberRecord> members = new TreeMap<>();
-  private final MutationBatch changes;
+  private final ChangeSet changes;
 
-  ClusterMembers(MutationBatch changes) {
+  ClusterMembers(ChangeSet changes) {
     this.changes = changes;
   }
 

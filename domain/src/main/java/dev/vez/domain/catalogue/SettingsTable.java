@@ -1,12 +1,12 @@
 package dev.vez.domain.catalogue;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.SettingsRecord;
 import java.util.ArrayList;
@@ -76,9 +76,9 @@ public final class SettingsTable {
     SettingsRecord queue = of(Target.ofQueue(name));
     SettingsRecord none = of(queue.target().parent());
     Changes changes = new Changes(id);
-    changes.compare(queue.target(), KeySettings.NONE, enforced(queue, none), _ -> false);
+    changes.compare(queue.target(), TenantSettings.NONE, enforced(queue, none), _ -> false);
     for (SettingsRecord tenant : childrenOf(queue.target())) {
-      changes.compare(tenant.target(), KeySettings.NONE, enforced(tenant, queue), _ -> false);
+      changes.compare(tenant.target(), TenantSettings.NONE, enforced(tenant, queue), _ -> false);
     }
     return changes.toList();
   }
@@ -128,7 +128,7 @@ public final class SettingsTable {
   }
 
   /**
-   * In Fila, {@code throttle.A/B} limits the throttle key {@code A/B}. So this entry sets the rate
+   * In Fila, {@code throttle.A/B} limits the shared limit {@code A/B}. So this entry sets the rate
    * of the shared limit with this name, and not only the rate of the tenant.
    */
   private static @Nullable RateLimit bucket(SettingsRecord tenant) {
@@ -141,12 +141,12 @@ public final class SettingsTable {
    * Returns what the scheduler stores for a target. It looks up the values of the parent itself, so
    * only those settings are included that the target has in one of its layers.
    */
-  private static KeySettings enforced(SettingsRecord record, SettingsRecord parent) {
+  private static TenantSettings enforced(SettingsRecord record, SettingsRecord parent) {
     Settings own = record.own();
     Settings values = record.effective(parent);
     boolean isPaused = own.flag(Setting.PAUSED);
     if (record.target().kind() == Target.Kind.QUEUE) {
-      return new KeySettings(
+      return new TenantSettings(
           values.number(Setting.PER_TENANT_CONCURRENCY),
           values.number(Setting.PER_TENANT_BACKLOG),
           Setting.UNSET,
@@ -161,7 +161,7 @@ public final class SettingsTable {
       boolean isPrefixPaused = own.has(Setting.CONCURRENCY) && parent.own().flag(Setting.PAUSED);
       concurrency = isPaused || isPrefixPaused ? 0 : concurrency;
     }
-    return new KeySettings(
+    return new TenantSettings(
         concurrency,
         set.number(Setting.BACKLOG),
         set.number(Setting.WEIGHT),
@@ -177,7 +177,7 @@ public final class SettingsTable {
 
     private final QueueId queue;
     private final List<CatalogueChange> others = new ArrayList<>();
-    private final List<CatalogueChange.KeyValue> values = new ArrayList<>();
+    private final List<CatalogueChange.TenantValue> values = new ArrayList<>();
 
     Changes(QueueId queue) {
       this.queue = queue;
@@ -189,7 +189,8 @@ public final class SettingsTable {
      * @param isNamed whether the operator has named a setting. It is then applied even if it is the
      *     same, because removing a limit or a pause also ends a pause that a worker began
      */
-    void compare(Target target, KeySettings before, KeySettings after, Predicate<Setting> isNamed) {
+    void compare(
+        Target target, TenantSettings before, TenantSettings after, Predicate<Setting> isNamed) {
       boolean isNewRate =
           !Objects.equals(before.rate(), after.rate()) || isNamed.test(Setting.RATE);
       if (target.kind() == Target.Kind.LIMIT) {
@@ -201,13 +202,13 @@ public final class SettingsTable {
         }
         return;
       }
-      String key = target.kind() == Target.Kind.QUEUE ? KeySettings.EACH_KEY : target.key();
-      for (Setting setting : KeySettings.SETTINGS) {
+      String key = target.kind() == Target.Kind.QUEUE ? TenantSettings.EACH_TENANT : target.key();
+      for (Setting setting : TenantSettings.SETTINGS) {
         boolean isOfRate = setting == Setting.RATE || setting == Setting.BURST;
         if (isOfRate
             ? isNewRate
             : before.get(setting) != after.get(setting) || isNamed.test(setting)) {
-          values.add(new CatalogueChange.KeyValue(key, setting, after.get(setting)));
+          values.add(new CatalogueChange.TenantValue(key, setting, after.get(setting)));
         }
       }
     }
@@ -215,14 +216,14 @@ public final class SettingsTable {
     void rate(String name, @Nullable RateLimit rate) {
       others.add(
           rate == null
-              ? new CatalogueChange.RemoveBucket(name)
-              : new CatalogueChange.SetBucket(name, rate));
+              ? new CatalogueChange.RemoveRate(name)
+              : new CatalogueChange.SetRate(name, rate));
     }
 
     List<CatalogueChange> toList() {
       List<CatalogueChange> all = new ArrayList<>(others);
       if (!values.isEmpty() && !queue.equals(QueueId.NONE)) {
-        all.add(new CatalogueChange.SetKeySettings(queue, values));
+        all.add(new CatalogueChange.SetTenantSettings(queue, values));
       }
       return all;
     }

@@ -15,7 +15,6 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -25,6 +24,7 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
 import dev.vez.domain.command.PauseRedrive;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.RekeyMessages.Rekeyed;
@@ -49,13 +49,13 @@ import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.message.WhenDue;
 import dev.vez.domain.message.WorkReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -87,8 +87,8 @@ public final class CommandCodec {
       int element = out.begin(1);
       write(command, out);
       out.endElement(element);
-      if (command instanceof EnqueueMessages enqueue) {
-        enqueue.messages().forEach(message -> payloads.add(message.payload()));
+      if (command instanceof PublishMessages publish) {
+        publish.messages().forEach(message -> payloads.add(message.payload()));
       } else if (command instanceof AckAndPublish ack) {
         ack.publish()
             .forEach(each -> each.messages().forEach(message -> payloads.add(message.payload())));
@@ -139,14 +139,14 @@ public final class CommandCodec {
   private static void write(MessageCommand command, FieldWriter out) {
     switch (command) {
       case Tick() -> out.number(1, 3);
-      case EnqueueMessages c -> {
+      case PublishMessages c -> {
         start(4, c.queue(), out);
         for (NewMessage message : c.messages()) {
           int element = out.begin(4);
           write(message, out);
           out.endElement(element);
         }
-        out.number(5, c.fairnessKeyBytesMax(), EnqueueMessages.UNLIMITED);
+        out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
         if (c.retry() != null) {
           write(c.retry(), out);
         }
@@ -165,7 +165,7 @@ public final class CommandCodec {
         int content = out.position(6, message.lease().index(), message.lease().ordinal()).begin(8);
         write(report, out);
         out.end(content);
-        for (EnqueueMessages each : publish) {
+        for (PublishMessages each : publish) {
           int element = out.begin(10);
           write(each, out);
           out.endElement(element);
@@ -240,13 +240,13 @@ public final class CommandCodec {
         out.number(10, numberOf(action)).text(40, Place.laneOf(place));
       }
       case PauseLane c -> {
-        start(50, c.queue(), out).text(4, c.fairnessKey()).text(5, c.lane()).number(6, c.millis());
-        out.number(7, c.fairnessKeyBytesMax(), EnqueueMessages.UNLIMITED);
+        start(50, c.queue(), out).text(4, c.tenant()).text(5, c.lane()).number(6, c.millis());
+        out.number(7, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
       case RunSchedules c -> {
         start(42, c.queue(), out);
         c.answers().forEach(answer -> write(answer, out));
-        out.number(5, c.fairnessKeyBytesMax(), EnqueueMessages.UNLIMITED);
+        out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
       case RekeyMessages c -> {
         start(17, c.queue(), out).position(4, c.sweep().index(), c.sweep().ordinal());
@@ -257,7 +257,7 @@ public final class CommandCodec {
         }
         SweepCodec.write(7, c.next(), out);
         out.flag(11, c.isLast()).number(12, c.failed());
-        out.number(13, c.fairnessKeyBytesMax(), EnqueueMessages.UNLIMITED);
+        out.number(13, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
     }
   }
@@ -308,10 +308,10 @@ public final class CommandCodec {
       case 43 -> new SetClockOffset(in.number(2));
       case 3 -> new Tick();
       case 4 ->
-          new EnqueueMessages(
+          new PublishMessages(
               queue(in),
               in.messages(4, message -> readMessage(message, payloads)),
-              in.number(5, EnqueueMessages.UNLIMITED),
+              in.number(5, PublishMessages.UNLIMITED),
               in.optionalMessage(6, CommandCodec::readRetry));
       case 5 -> new AckMessages(queue(in), leased(in), in.messages(5, CommandCodec::readReport));
       case 6 ->
@@ -356,13 +356,13 @@ public final class CommandCodec {
               SweepCodec.readCursor(7, in),
               in.flag(11),
               in.integer(12),
-              in.number(13, EnqueueMessages.UNLIMITED));
+              in.number(13, PublishMessages.UNLIMITED));
       case 40 ->
           new AckAndPublish(
               queue(in),
               new LeasedMessage(message(in), in.position(6, LeaseId::new)),
               in.message(8, CommandCodec::readReport),
-              in.messages(10, each -> readEnqueue(each, payloads)));
+              in.messages(10, each -> readPublish(each, payloads)));
       case 41 ->
           new CloseBatch(
               Optional.ofNullable(MessageCodec.readBatch(2, in))
@@ -376,12 +376,12 @@ public final class CommandCodec {
               in.text(4),
               in.text(5),
               in.number(6),
-              in.number(7, EnqueueMessages.UNLIMITED));
+              in.number(7, PublishMessages.UNLIMITED));
       case 42 ->
           new RunSchedules(
               queue(in),
               in.messages(4, answer -> readAnswer(answer, payloads)),
-              in.number(5, EnqueueMessages.UNLIMITED));
+              in.number(5, PublishMessages.UNLIMITED));
       case 21 -> new DeleteQueue(in.text(2));
       case 22 -> new ChangeSettings(in.message(2, CatalogueCodec::readChange), readLimits(in));
       case 23 -> new SetConfig(in.text(2), in.text(3), readLimits(in));
@@ -404,9 +404,9 @@ public final class CommandCodec {
     };
   }
 
-  private static EnqueueMessages readEnqueue(FieldReader in, PayloadReader payloads) {
-    if (read(in, payloads) instanceof EnqueueMessages enqueue) {
-      return enqueue;
+  private static PublishMessages readPublish(FieldReader in, PayloadReader payloads) {
+    if (read(in, payloads) instanceof PublishMessages publish) {
+      return publish;
     }
     throw unknown();
   }
@@ -468,7 +468,7 @@ public final class CommandCodec {
   }
 
   private static void write(NewMessage message, FieldWriter out) {
-    int metadata = out.text(1, message.fairnessKey()).begin(2);
+    int metadata = out.text(1, message.tenant()).begin(2);
     MessageCodec.write(message.metadata(), MessagePosition.NONE, out);
     out.end(metadata);
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
@@ -520,9 +520,9 @@ public final class CommandCodec {
 
   private static void write(WorkReport report, FieldWriter out) {
     out.number(1, report.workedMillis(), WorkReport.UNKNOWN);
-    for (ThrottleAmount used : report.used()) {
+    for (LimitAmount used : report.used()) {
       int element = out.begin(2);
-      out.text(1, used.throttleKey()).number(2, used.amount()).endElement(element);
+      out.text(1, used.sharedLimit()).number(2, used.amount()).endElement(element);
     }
     out.bytes(30, report.result().size() == 0 ? null : report.result());
   }
@@ -530,7 +530,7 @@ public final class CommandCodec {
   private static WorkReport readReport(FieldReader in) {
     return new WorkReport(
         in.number(1, WorkReport.UNKNOWN),
-        in.messages(2, used -> new ThrottleAmount(used.text(1), used.number(2))),
+        in.messages(2, used -> new LimitAmount(used.text(1), used.number(2))),
         Objects.requireNonNullElse(in.bytes(30), Bytes.EMPTY));
   }
 
@@ -540,8 +540,8 @@ public final class CommandCodec {
       case NackVerdict.Retry(var delayMillis, var isMinimum) ->
           out.number(1, 2).number(2, delayMillis).flag(6, isMinimum);
       case NackVerdict.DeadLetter() -> out.number(1, 3);
-      case NackVerdict.Pause(var delayMillis, var throttleKey, var isFromWorker, var isMinimum) -> {
-        out.number(1, 4).number(2, delayMillis).optional(3, throttleKey);
+      case NackVerdict.Pause(var delayMillis, var sharedLimit, var isFromWorker, var isMinimum) -> {
+        out.number(1, 4).number(2, delayMillis).optional(3, sharedLimit);
         out.flag(4, isFromWorker).flag(6, isMinimum);
       }
       case NackVerdict.Snooze(var delayMillis) -> out.number(1, 5).number(2, delayMillis);
@@ -560,11 +560,11 @@ public final class CommandCodec {
   }
 
   private static void write(Rekeyed message, FieldWriter out) {
-    out.number(1, SweepCodec.numberOf(message.state())).text(2, message.earlierKey());
+    out.number(1, SweepCodec.numberOf(message.state())).text(2, message.earlierTenant());
     out.position(3, message.position().index(), message.position().ordinal());
     out.fixed(5, message.message().high()).fixed(6, message.message().low());
-    out.text(7, message.fairnessKey()).number(8, message.weight(), 1);
-    message.throttleKeys().forEach(throttleKey -> out.element(9, throttleKey));
+    out.text(7, message.tenant()).number(8, message.weight(), 1);
+    message.sharedLimits().forEach(sharedLimit -> out.element(9, sharedLimit));
     MessageCodec.writeAmounts(10, message.amounts(), out);
   }
 
@@ -576,7 +576,7 @@ public final class CommandCodec {
     long micros = in.number(9);
     Bytes result = Objects.requireNonNullElse(in.bytes(30), Bytes.EMPTY);
     return new AckReturnedMessage(
-        queue, message, key, position, Place.of(micros, WhenDue.DELIVER, in.text(40)), result);
+        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(40)), result);
   }
 
   private static ChangeMessage readChange(FieldReader in) {
@@ -588,26 +588,26 @@ public final class CommandCodec {
     ChangeMessage.Action action =
         in.constant(10, ChangeMessage.Action.values(), CommandCodec::numberOf);
     return new ChangeMessage(
-        queue, message, key, position, Place.of(micros, WhenDue.DELIVER, in.text(40)), action);
+        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(40)), action);
   }
 
   private static Rekeyed readRekeyed(FieldReader in) {
     MessageState state = in.constant(1, MessageState.values(), SweepCodec::numberOf);
-    String earlierKey = in.text(2);
+    String earlierTenant = in.text(2);
     MessagePosition position = in.position(3, MessagePosition::new);
     MessageId message = new MessageId(in.fixed(5), in.fixed(6));
-    String fairnessKey = in.text(7);
+    String tenant = in.text(7);
     int weight = in.integer(8, 1);
-    List<String> throttleKeys = in.texts(9);
+    List<String> sharedLimits = in.texts(9);
     return new Rekeyed(
         state,
-        earlierKey,
+        earlierTenant,
         position,
         message,
-        fairnessKey,
+        tenant,
         weight,
-        throttleKeys,
-        MessageCodec.readAmounts(10, throttleKeys.size(), in));
+        sharedLimits,
+        MessageCodec.readAmounts(10, sharedLimits.size(), in));
   }
 
   private static ConfigLimits readLimits(FieldReader in) {

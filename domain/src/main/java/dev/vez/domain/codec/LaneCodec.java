@@ -30,7 +30,7 @@ final class LaneCodec {
   static LaneRecord read(RecordKey.OfLane key, FieldReader in) {
     return new LaneRecord(
         key.queue(),
-        key.fairnessKey(),
+        key.tenant(),
         key.lane(),
         in.number(1),
         in.number(2),
@@ -54,7 +54,7 @@ final class LaneCodec {
   static LaneMessageRecord read(RecordKey.OfLaneMessage key, FieldReader in) {
     return new LaneMessageRecord(
         key.queue(),
-        key.fairnessKey(),
+        key.tenant(),
         MessageCodec.read(key.position(), in).inLane(key.lane(), key.position()));
   }
 

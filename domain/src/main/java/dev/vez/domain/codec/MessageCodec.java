@@ -24,12 +24,12 @@ final class MessageCodec {
    */
   static void write(MessageMetadata message, MessagePosition position, FieldWriter out) {
     out.fixed(1, message.id().high()).fixed(2, message.id().low());
-    out.number(3, message.enqueued().index(), position.index());
-    out.number(4, message.enqueued().ordinal(), position.ordinal()).number(5, message.weight(), 1);
-    for (String throttleKey : message.throttleKeys()) {
-      out.element(6, throttleKey);
+    out.number(3, message.published().index(), position.index());
+    out.number(4, message.published().ordinal(), position.ordinal()).number(5, message.weight(), 1);
+    for (String sharedLimit : message.sharedLimits()) {
+      out.element(6, sharedLimit);
     }
-    out.number(7, message.attempts()).number(8, message.enqueuedAtMillis());
+    out.number(7, message.attempts()).number(8, message.publishedAtMillis());
     out.fixed(9, message.payloadHash()).fixed(10, message.failuresHash());
     writeAmounts(12, message.amounts(), out);
     Lifetime lifetime = message.lifetime();
@@ -44,22 +44,22 @@ final class MessageCodec {
 
   static MessageMetadata read(MessagePosition position, FieldReader in) {
     MessageId id = new MessageId(in.fixed(1), in.fixed(2));
-    MessagePosition enqueued =
+    MessagePosition published =
         new MessagePosition(in.number(3, position.index()), in.integer(4, position.ordinal()));
     int weight = in.integer(5, 1);
-    List<String> throttleKeys = in.texts(6);
+    List<String> sharedLimits = in.texts(6);
     int attempts = in.integer(7);
-    long enqueuedAtMillis = in.number(8);
+    long publishedAtMillis = in.number(8);
     long payloadHash = in.fixed(9);
     long failuresHash = in.fixed(10);
     return new MessageMetadata(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
-        readAmounts(12, throttleKeys.size(), in),
+        sharedLimits,
+        readAmounts(12, sharedLimits.size(), in),
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         failuresHash,
         readLifetime(in),
@@ -109,7 +109,7 @@ final class MessageCodec {
         field, it -> new BatchCounts(it.number(1), it.number(2), it.number(3), it.number(4)));
   }
 
-  /** Writes one number for each throttle key. Most messages have none. */
+  /** Writes one number for each shared limit. Most messages have none. */
   static void writeAmounts(int field, List<Integer> amounts, FieldWriter out) {
     if (!amounts.isEmpty()) {
       int start = out.begin(field);
@@ -123,7 +123,7 @@ final class MessageCodec {
   /**
    * Reads the amounts of a message.
    *
-   * @param count number of its throttle keys
+   * @param count number of its shared limits
    */
   static List<Integer> readAmounts(int field, int count, FieldReader in) {
     return in.message(

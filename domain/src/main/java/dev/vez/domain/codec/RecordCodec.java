@@ -1,9 +1,9 @@
 package dev.vez.domain.codec;
 
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.ConsumerId;
@@ -17,7 +17,7 @@ import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -32,7 +32,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
@@ -45,8 +44,9 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.function.Function;
@@ -88,8 +88,8 @@ public final class RecordCodec {
    *     something that this version must not ignore
    */
   public static StateRecord decode(RecordKey key, Bytes body) {
-    return key instanceof RecordKey.OfPayload(var queue, var enqueued)
-        ? new PayloadRecord(queue, enqueued, body)
+    return key instanceof RecordKey.OfPayload(var queue, var published)
+        ? new PayloadRecord(queue, published, body)
         : decode(body, in -> read(key, in));
   }
 
@@ -156,45 +156,44 @@ public final class RecordCodec {
     switch (key) {
       case RecordKey.OfGroup() -> {}
       case RecordKey.OfQueue(var queue) -> queue(queue, out);
-      case RecordKey.OfFlow(var queue, var fairnessKey) -> queue(queue, out).text(3, fairnessKey);
-      case RecordKey.OfMessage(var queue, var fairnessKey, var position) ->
-          queue(queue, out).text(3, fairnessKey).position(4, position.index(), position.ordinal());
-      case RecordKey.OfPayload(var queue, var enqueued) ->
-          queue(queue, out).position(4, enqueued.index(), enqueued.ordinal());
+      case RecordKey.OfFlow(var queue, var tenant) -> queue(queue, out).text(3, tenant);
+      case RecordKey.OfMessage(var queue, var tenant, var position) ->
+          queue(queue, out).text(3, tenant).position(4, position.index(), position.ordinal());
+      case RecordKey.OfPayload(var queue, var published) ->
+          queue(queue, out).position(4, published.index(), published.ordinal());
       case RecordKey.OfLease(var queue, var lease) ->
           queue(queue, out).position(4, lease.index(), lease.ordinal());
       case RecordKey.OfConsumer(var queue, var consumer) ->
           queue(queue, out).number(4, consumer.term()).number(5, consumer.number());
       case RecordKey.OfDigest(var queue) -> queue(queue, out);
-      case RecordKey.OfDelayed(var queue, var fairnessKey, var dueMicros, var position) ->
+      case RecordKey.OfDelayed(var queue, var tenant, var dueMicros, var position) ->
           queue(queue, out)
-              .text(3, fairnessKey)
+              .text(3, tenant)
               .number(4, dueMicros)
               .position(5, position.index(), position.ordinal());
       case RecordKey.OfUnkeyed(var queue, var position) ->
           queue(queue, out).position(4, position.index(), position.ordinal());
       case RecordKey.OfName(var queue, var name) -> queue(queue, out).text(3, name);
-      case RecordKey.OfLane(var queue, var fairnessKey, var lane) ->
-          queue(queue, out).text(3, fairnessKey).text(4, lane);
-      case RecordKey.OfLaneMessage(var queue, var fairnessKey, var lane, var position) ->
+      case RecordKey.OfLane(var queue, var tenant, var lane) ->
+          queue(queue, out).text(3, tenant).text(4, lane);
+      case RecordKey.OfLaneMessage(var queue, var tenant, var lane, var position) ->
           queue(queue, out)
-              .text(3, fairnessKey)
+              .text(3, tenant)
               .text(4, lane)
               .position(5, position.index(), position.ordinal());
-      case RecordKey.OfLaneTimer(var queue, var fairnessKey, var micros, var lane) ->
-          queue(queue, out).text(3, fairnessKey).text(4, lane).number(5, micros);
-      case RecordKey.OfFailure(var queue, var enqueued) ->
-          queue(queue, out).position(4, enqueued.index(), enqueued.ordinal());
+      case RecordKey.OfLaneTimer(var queue, var tenant, var micros, var lane) ->
+          queue(queue, out).text(3, tenant).text(4, lane).number(5, micros);
+      case RecordKey.OfFailure(var queue, var published) ->
+          queue(queue, out).position(4, published.index(), published.ordinal());
       case RecordKey.OfIdempotencyKey(var queue, var used) -> queue(queue, out).text(3, used);
       case RecordKey.OfKeyCheck(var queue, var checkMicros, var used) ->
           queue(queue, out).text(3, used).number(4, checkMicros);
       case RecordKey.OfKeyDeadline(var queue) -> queue(queue, out);
-      case RecordKey.OfKeySettings(var queue, var fairnessKey) ->
-          queue(queue, out).text(3, fairnessKey);
+      case RecordKey.OfTenantSettings(var queue, var tenant) -> queue(queue, out).text(3, tenant);
       case RecordKey.OfCatalogue(var name) -> out.text(1, name);
       case RecordKey.OfSettings(var target) -> out.text(1, target.queue()).text(2, target.key());
       case RecordKey.OfConfig(var name) -> out.text(1, name);
-      case RecordKey.OfBucket(var throttleKey) -> out.text(1, throttleKey);
+      case RecordKey.OfSharedLimit(var sharedLimit) -> out.text(1, sharedLimit);
       case RecordKey.OfMember(var nodeId) -> out.number(1, nodeId);
       case RecordKey.OfApiKey(var id) -> out.text(1, id);
       case RecordKey.OfAuthentication() -> {}
@@ -213,7 +212,7 @@ public final class RecordCodec {
         out.position(6, r.last().index(), r.last().ordinal());
         out.number(8, r.weight(), 1).number(9, r.deficit());
         out.position(10, r.ringPosition().index(), r.ringPosition().ordinal());
-        out.flag(12, r.visiting()).text(13, r.bucket()).flag(14, r.isParked());
+        out.flag(12, r.visiting()).text(13, r.waitsAt()).flag(14, r.isParked());
         int limits = out.begin(16);
         write(r.limits(), out);
         out.end(limits);
@@ -227,7 +226,7 @@ public final class RecordCodec {
       case MessageRecord r -> MessageCodec.write(r.message(), r.position(), out);
       case PayloadRecord _ -> throw new IllegalArgumentException("A payload has no fields");
       case LeaseRecord r -> {
-        out.text(1, r.fairnessKey()).position(2, r.position().index(), r.position().ordinal());
+        out.text(1, r.tenant()).position(2, r.position().index(), r.position().ordinal());
         int message = out.begin(4);
         MessageCodec.write(r.message(), r.position(), out);
         out.end(message);
@@ -240,17 +239,17 @@ public final class RecordCodec {
         int message = out.begin(2);
         MessageCodec.write(r.message(), r.position(), out);
         out.end(message);
-        out.number(4, numberOf(r.whenDue()));
+        out.number(4, numberOf(r.kind()));
       }
       case UnkeyedMessageRecord r -> {
-        int message = out.text(1, r.fairnessKey()).begin(2);
+        int message = out.text(1, r.tenant()).begin(2);
         MessageCodec.write(r.message(), r.position(), out);
         out.end(message);
       }
       case NameRecord r -> {
-        out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.fairnessKey());
+        out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
         out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
-        int state = out.number(20, numberOf(r.place().whenDue())).begin(22);
+        int state = out.number(20, numberOf(r.place().kind())).begin(22);
         NameStateCodec.write(r.state(), out);
         out.end(state);
         out.text(40, Place.laneOf(r.place()));
@@ -265,7 +264,7 @@ public final class RecordCodec {
         out.position(5, r.ringPosition().index(), r.ringPosition().ordinal());
       }
       case DigestRecord r -> out.fixed(1, r.sum().high()).fixed(2, r.sum().low());
-      case TokenBucketRecord r -> {
+      case SharedLimitRecord r -> {
         out.number(1, r.rateMicros()).number(2, r.burstMicros()).number(3, r.tokensMicros());
         out.number(4, r.remainder()).number(5, r.refilledAtMicros());
         out.position(6, r.turn().index(), r.turn().ordinal()).flag(8, r.hasNoRate());
@@ -276,18 +275,18 @@ public final class RecordCodec {
       }
       case IdempotencyKeyRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low());
-        out.position(3, r.enqueued().index(), r.enqueued().ordinal());
+        out.position(3, r.published().index(), r.published().ordinal());
         out.number(5, r.checkMicros()).number(6, r.checks());
         writePage(r.page(), out);
       }
       case IdempotencyKeyCheckRecord(var used, var isSuperseded) -> {
         out.fixed(1, used.message().high()).fixed(2, used.message().low());
-        out.position(3, used.enqueued().index(), used.enqueued().ordinal());
+        out.position(3, used.published().index(), used.published().ordinal());
         out.number(6, used.checks());
         writePage(used.page(), out);
         out.flag(12, isSuperseded);
       }
-      case KeySettingsRecord r -> {
+      case TenantSettingsRecord r -> {
         out.number(1, r.settings().concurrency(), Setting.UNSET);
         out.number(2, r.settings().backlog(), Setting.UNSET);
         out.number(3, r.settings().weight(), Setting.UNSET).flag(4, r.settings().isPaused());
@@ -322,10 +321,10 @@ public final class RecordCodec {
 
   private static StateRecord read(RecordKey key, FieldReader in) {
     return switch (key) {
-      case RecordKey.OfFlow(var queue, var fairnessKey) ->
+      case RecordKey.OfFlow(var queue, var tenant) ->
           new FlowRecord(
               queue,
-              fairnessKey,
+              tenant,
               in.number(1),
               in.number(2),
               in.number(3),
@@ -344,16 +343,16 @@ public final class RecordCodec {
               in.number(24),
               in.message(26, RecordCodec::readKinds),
               in.message(40, LaneCodec::readCounts));
-      case RecordKey.OfMessage(var queue, var fairnessKey, var position) ->
-          new MessageRecord(queue, fairnessKey, position, MessageCodec.read(position, in));
+      case RecordKey.OfMessage(var queue, var tenant, var position) ->
+          new MessageRecord(queue, tenant, position, MessageCodec.read(position, in));
       case RecordKey.OfPayload _ -> throw new IllegalArgumentException("A payload has no fields");
       case RecordKey.OfLease(var queue, var lease) -> {
-        String fairnessKey = in.text(1);
+        String tenant = in.text(1);
         MessagePosition position = in.position(2, MessagePosition::new);
         yield new LeaseRecord(
             queue,
             lease,
-            fairnessKey,
+            tenant,
             position,
             in.message(4, message -> MessageCodec.read(position, message)),
             new ConsumerId(in.number(5), in.number(6)),
@@ -364,14 +363,14 @@ public final class RecordCodec {
             in.constant(16, LeaseRecord.Fate.values(), RecordCodec::numberOf),
             in.number(18, LeaseRecord.NOT_STOPPED));
       }
-      case RecordKey.OfDelayed(var queue, var fairnessKey, var dueMicros, var position) ->
+      case RecordKey.OfDelayed(var queue, var tenant, var dueMicros, var position) ->
           new DelayedMessageRecord(
               queue,
-              fairnessKey,
+              tenant,
               dueMicros,
               position,
               in.message(2, message -> MessageCodec.read(position, message)),
-              in.constant(4, WhenDue.values(), RecordCodec::numberOf));
+              in.constant(4, RowKind.values(), RecordCodec::numberOf));
       case RecordKey.OfUnkeyed(var queue, var position) ->
           new UnkeyedMessageRecord(
               queue,
@@ -381,12 +380,12 @@ public final class RecordCodec {
       case RecordKey.OfName(var queue, var name) -> readName(queue, name, in);
       case RecordKey.OfLane lane -> LaneCodec.read(lane, in);
       case RecordKey.OfLaneMessage message -> LaneCodec.read(message, in);
-      case RecordKey.OfLaneTimer(var queue, var fairnessKey, var micros, var lane) ->
-          new LaneTimerRecord(queue, fairnessKey, micros, lane);
-      case RecordKey.OfFailure(var queue, var enqueued) ->
+      case RecordKey.OfLaneTimer(var queue, var tenant, var micros, var lane) ->
+          new LaneTimerRecord(queue, tenant, micros, lane);
+      case RecordKey.OfFailure(var queue, var published) ->
           new FailureHistoryRecord(
               queue,
-              enqueued,
+              published,
               new FailureHistory(in.messages(1, RecordCodec::readAttempt), in.number(2)));
       case RecordKey.OfConsumer(var queue, var consumer) ->
           new ConsumerRecord(
@@ -398,9 +397,9 @@ public final class RecordCodec {
               in.position(5, RingPosition::new));
       case RecordKey.OfDigest(var queue) ->
           new DigestRecord(queue, new Digest(in.fixed(1), in.fixed(2)));
-      case RecordKey.OfBucket(var throttleKey) ->
-          new TokenBucketRecord(
-              throttleKey,
+      case RecordKey.OfSharedLimit(var sharedLimit) ->
+          new SharedLimitRecord(
+              sharedLimit,
               in.number(1),
               in.number(2),
               in.number(3),
@@ -438,8 +437,8 @@ public final class RecordCodec {
       case RecordKey.OfKeyDeadline(var queue) ->
           new IdempotencyKeyDeadlineRecord(
               queue, in.number(1), in.position(2, MessagePosition::new));
-      case RecordKey.OfKeySettings(var queue, var fairnessKey) ->
-          readKeySettings(queue, fairnessKey, in);
+      case RecordKey.OfTenantSettings(var queue, var tenant) ->
+          readTenantSettings(queue, tenant, in);
       case RecordKey.OfGroup() -> {
         int version = in.integer(1);
         long logTimeMicros = in.number(2);
@@ -459,13 +458,13 @@ public final class RecordCodec {
 
   private static NameRecord readName(QueueId queue, String name, FieldReader in) {
     MessageId message = new MessageId(in.fixed(1), in.fixed(2));
-    String fairnessKey = in.text(3);
+    String tenant = in.text(3);
     long micros = in.number(4);
     MessagePosition position = in.position(5, MessagePosition::new);
-    WhenDue whenDue = in.constant(20, WhenDue.values(), RecordCodec::numberOf);
+    RowKind kind = in.constant(20, RowKind.values(), RecordCodec::numberOf);
     NameState state = in.message(22, NameStateCodec::read);
     return new NameRecord(
-        queue, name, message, fairnessKey, Place.of(micros, whenDue, in.text(40)), position, state);
+        queue, name, message, tenant, Place.of(micros, kind, in.text(40)), position, state);
   }
 
   private static DelayedCounts readKinds(FieldReader in) {
@@ -474,8 +473,8 @@ public final class RecordCodec {
         : new DelayedCounts(in.number(1), in.number(2), in.number(3), in.number(4));
   }
 
-  private static KeySettingsRecord readKeySettings(
-      QueueId queue, String fairnessKey, FieldReader in) {
+  private static TenantSettingsRecord readTenantSettings(
+      QueueId queue, String tenant, FieldReader in) {
     long concurrency = in.number(1, Setting.UNSET);
     long backlog = in.number(2, Setting.UNSET);
     long weight = in.number(3, Setting.UNSET);
@@ -483,17 +482,17 @@ public final class RecordCodec {
     RingPosition releaseUpTo = in.position(5, RingPosition::new);
     long rateMicros = in.number(8, Setting.UNSET);
     RateLimit rate = rateMicros == Setting.UNSET ? null : new RateLimit(rateMicros, in.number(9));
-    return new KeySettingsRecord(
+    return new TenantSettingsRecord(
         queue,
-        fairnessKey,
-        new KeySettings(concurrency, backlog, weight, isPaused, in.flag(10), rate),
+        tenant,
+        new TenantSettings(concurrency, backlog, weight, isPaused, in.flag(10), rate),
         releaseUpTo,
-        new KeySettingsRecord.Rounds(in.number(12), in.number(14)));
+        new TenantSettingsRecord.Rounds(in.number(12), in.number(14)));
   }
 
   private static void write(FlowLimits limits, FieldWriter out) {
-    for (String throttleKey : limits.needed()) {
-      out.element(1, throttleKey);
+    for (String sharedLimit : limits.needed()) {
+      out.element(1, sharedLimit);
     }
     out.number(2, limits.futileMoves()).flag(3, limits.isStarved());
     out.number(4, limits.checkAtMicros()).number(5, limits.pausedUntilMicros());
@@ -541,13 +540,13 @@ public final class RecordCodec {
     };
   }
 
-  private static int numberOf(WhenDue whenDue) {
-    return switch (whenDue) {
-      case DELIVER -> 0;
+  private static int numberOf(RowKind kind) {
+    return switch (kind) {
+      case MESSAGE -> 0;
       case DEAD_LETTER -> 1;
-      case TIME_OUT -> 2;
-      case REPEAT -> 3;
-      case FORGET -> 4;
+      case FOLLOW_UP -> 2;
+      case SCHEDULE -> 3;
+      case RESULT -> 4;
     };
   }
 
@@ -581,8 +580,8 @@ public final class RecordCodec {
   }
 
   static void write(GroupSettings settings, FieldWriter out) {
-    out.number(1, settings.quantum()).number(2, settings.inFlightPerQueueMax());
-    out.number(3, settings.inFlightPerGroupMax()).number(4, settings.deliveriesPerEntryMax());
+    out.number(1, settings.quantum()).number(2, settings.leasesPerQueueMax());
+    out.number(3, settings.leasesPerGroupMax()).number(4, settings.deliveriesPerEntryMax());
     out.number(5, settings.expiriesPerEntryMax()).number(6, settings.movesPerEntryMax());
     out.number(7, settings.maxAttempts()).number(8, settings.idempotencyWindowMillis());
   }

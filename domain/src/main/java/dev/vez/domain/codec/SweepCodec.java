@@ -39,25 +39,21 @@ final class SweepCodec {
 
   static void write(SweepTask task, FieldWriter out) {
     switch (task) {
-      case SweepTask.Purge(
-              var fairnessKey,
-              var enqueuedBeforeMillis,
-              var isCancellation,
-              var lane) ->
+      case SweepTask.Purge(var tenant, var publishedBeforeMillis, var isCancellation, var lane) ->
           out.number(1, 1)
-              .optional(2, fairnessKey)
-              .number(3, enqueuedBeforeMillis, Long.MAX_VALUE)
+              .optional(2, tenant)
+              .number(3, publishedBeforeMillis, Long.MAX_VALUE)
               .flag(4, isCancellation)
               .text(40, lane);
       case SweepTask.Redrive(
               var parent,
               var count,
-              var fairnessKey,
+              var tenant,
               var error,
               var ratePerSecond,
               var isForAll) ->
           out.number(1, 2)
-              .optional(2, fairnessKey)
+              .optional(2, tenant)
               .position(3, parent.index(), parent.ordinal())
               .number(5, count)
               .number(6, ratePerSecond)
@@ -73,12 +69,12 @@ final class SweepCodec {
           new SweepTask.Purge(
               in.optional(2), in.number(3, Long.MAX_VALUE), in.flag(4), in.text(40));
       case 2 -> {
-        String fairnessKey = in.optional(2);
+        String tenant = in.optional(2);
         QueueId parent = in.position(3, QueueId::new);
         long count = in.number(5);
         int ratePerSecond = in.integer(6);
         yield new SweepTask.Redrive(
-            parent, count, fairnessKey, in.optional(7), ratePerSecond, in.flag(20));
+            parent, count, tenant, in.optional(7), ratePerSecond, in.flag(20));
       }
       case 3 -> new SweepTask.Rekey();
       default -> throw new RecordFormatException("this version does not know the type of a sweep");
@@ -88,7 +84,7 @@ final class SweepCodec {
   /** Writes a cursor into one field. */
   static void write(int field, MessageCursor cursor, FieldWriter out) {
     int start = out.begin(field);
-    out.optional(1, cursor.fairnessKey()).number(2, cursor.micros());
+    out.optional(1, cursor.tenant()).number(2, cursor.micros());
     out.position(3, cursor.position().index(), cursor.position().ordinal());
     out.text(6, cursor.lane()).end(start);
   }

@@ -14,7 +14,7 @@ import java.util.List;
  * @param publish in order; no message has an idempotency key
  */
 public record AckAndPublish(
-    QueueId queue, LeasedMessage message, WorkReport report, List<EnqueueMessages> publish)
+    QueueId queue, LeasedMessage message, WorkReport report, List<PublishMessages> publish)
     implements MessageCommand {
   public AckAndPublish {
     publish = List.copyOf(publish);
@@ -43,7 +43,7 @@ public record AckAndPublish(
    *
    * @param index position of the refused element in {@link #publish}
    * @param isQueueMissing whether its queue does not exist; otherwise there is no memory for a new
-   *     fairness key
+   *     tenant
    */
   public record Refused(int index, boolean isQueueMissing) implements Outcome {}
 }

@@ -13,7 +13,7 @@ import dev.vez.domain.message.Place;
  *
  * @param queue the queue
  * @param message the message
- * @param fairnessKey its fairness key
+ * @param tenant its tenant
  * @param position its position
  * @param place where it waits
  * @param result what the job returns; empty for none
@@ -21,7 +21,7 @@ import dev.vez.domain.message.Place;
 public record AckReturnedMessage(
     QueueId queue,
     MessageId message,
-    String fairnessKey,
+    String tenant,
     MessagePosition position,
     Place place,
     Bytes result)
@@ -29,11 +29,11 @@ public record AckReturnedMessage(
 
   /** Acknowledges a message without a result. */
   public AckReturnedMessage(
-      QueueId queue, MessageId message, String fairnessKey, MessagePosition position, Place place) {
-    this(queue, message, fairnessKey, position, place, Bytes.EMPTY);
+      QueueId queue, MessageId message, String tenant, MessagePosition position, Place place) {
+    this(queue, message, tenant, position, place, Bytes.EMPTY);
   }
 
   public AckReturnedMessage with(Bytes newResult) {
-    return new AckReturnedMessage(queue, message, fairnessKey, position, place, newResult);
+    return new AckReturnedMessage(queue, message, tenant, position, place, newResult);
   }
 }

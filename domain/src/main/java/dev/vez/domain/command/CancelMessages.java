@@ -20,7 +20,7 @@ public record CancelMessages(QueueId queue, List<String> names) implements Messa
     /** The message has waited in the queue and is removed. */
     CANCELLED,
     /** A consumer has the message. Its job is told to stop, and it will not be delivered again. */
-    IN_FLIGHT,
+    RUNNING,
     /** No message has this name. */
     NOT_FOUND
   }

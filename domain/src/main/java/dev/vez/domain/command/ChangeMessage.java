@@ -12,7 +12,7 @@ import dev.vez.domain.message.Place;
 public record ChangeMessage(
     QueueId queue,
     MessageId message,
-    String fairnessKey,
+    String tenant,
     MessagePosition position,
     Place place,
     Action action)

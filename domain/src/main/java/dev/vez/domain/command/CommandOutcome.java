@@ -11,7 +11,7 @@ public sealed interface CommandOutcome
     permits CommandOutcome.Applied,
         CommandOutcome.CallerRevoked,
         CommandOutcome.CallerNotPermitted,
-        EnqueueMessages.Outcome,
+        PublishMessages.Outcome,
         AckMessages.Outcome,
         AckAndPublish.Outcome,
         NackMessage.Outcome,
@@ -62,7 +62,7 @@ public sealed interface CommandOutcome
   record QueueNotFound()
       implements StopJob.Outcome,
           PauseLane.Outcome,
-          EnqueueMessages.Outcome,
+          PublishMessages.Outcome,
           AckAndPublish.Outcome,
           AckMessages.Outcome,
           NackMessage.Outcome,

@@ -6,20 +6,18 @@ import dev.vez.domain.id.QueueId;
  * Replaces the pause of a lane, which need not exist yet.
  *
  * @param millis duration in log time, up to {@link NackVerdict.Retry#DELAY_MILLIS_MAX}; 0 to resume
- * @param fairnessKeyBytesMax as in {@link EnqueueMessages}, because a pause keeps its flow in
- *     memory
+ * @param tenantBytesMax as in {@link PublishMessages}, because a pause keeps its flow in memory
  */
-public record PauseLane(
-    QueueId queue, String fairnessKey, String lane, long millis, long fairnessKeyBytesMax)
+public record PauseLane(QueueId queue, String tenant, String lane, long millis, long tenantBytesMax)
     implements MessageCommand {
 
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
-      permits Changed, TooManyFairnessKeys, CommandOutcome.QueueNotFound {}
+      permits Changed, TooManyTenants, CommandOutcome.QueueNotFound {}
 
   /** The pause has begun or ended. */
   public record Changed() implements Outcome {}
 
   /** The tenant has no flow, and the queue has no room for another one. */
-  public record TooManyFairnessKeys() implements Outcome {}
+  public record TooManyTenants() implements Outcome {}
 }

@@ -18,8 +18,8 @@ import java.util.List;
  * @param next where the rekey continues
  * @param isLast whether it has no more pending messages to examine
  * @param failed number of messages for which the script has failed, and which keep their keys
- * @param fairnessKeyBytesMax see {@link EnqueueMessages}; messages whose new fairness key needs
- *     more memory keep their present one
+ * @param tenantBytesMax see {@link PublishMessages}; messages whose new tenant needs more memory
+ *     keep their present one
  */
 public record RekeyMessages(
     QueueId queue,
@@ -28,7 +28,7 @@ public record RekeyMessages(
     MessageCursor next,
     boolean isLast,
     int failed,
-    long fairnessKeyBytesMax)
+    long tenantBytesMax)
     implements MessageCommand {
 
   public RekeyMessages {
@@ -40,33 +40,33 @@ public record RekeyMessages(
    *
    * @param state {@link MessageState#PENDING}, or {@link MessageState#DELAYED} if it waits for its
    *     key
-   * @param earlierKey its present fairness key
+   * @param earlierTenant its present tenant
    * @param position its position
    * @param message its ID
-   * @param fairnessKey its new fairness key
+   * @param tenant its new tenant
    * @param weight its new weight, 1 or greater
-   * @param throttleKeys names of the limits that apply to it from now on
+   * @param sharedLimits names of the limits that apply to it from now on
    * @param amounts how much it takes from each of these limits; empty if it takes 1 from each
    */
   public record Rekeyed(
       MessageState state,
-      String earlierKey,
+      String earlierTenant,
       MessagePosition position,
       MessageId message,
-      String fairnessKey,
+      String tenant,
       int weight,
-      List<String> throttleKeys,
+      List<String> sharedLimits,
       List<Integer> amounts) {
 
     public Rekeyed {
-      throttleKeys = List.copyOf(throttleKeys);
+      sharedLimits = List.copyOf(sharedLimits);
       amounts = List.copyOf(amounts);
     }
 
-    /** Returns the same verdict, except that the message keeps its fairness key. */
-    public Rekeyed withEarlierKey() {
+    /** Returns the same verdict, except that the message keeps its tenant. */
+    public Rekeyed withEarlierTenant() {
       return new Rekeyed(
-          state, earlierKey, position, message, earlierKey, weight, throttleKeys, amounts);
+          state, earlierTenant, position, message, earlierTenant, weight, sharedLimits, amounts);
     }
   }
 }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queue the queue
  * @param answers one or more
- * @param fairnessKeyBytesMax as in {@link EnqueueMessages}
+ * @param tenantBytesMax as in {@link PublishMessages}
  */
-public record RunSchedules(QueueId queue, List<Answer> answers, long fairnessKeyBytesMax)
+public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytesMax)
     implements MessageCommand {
 
   public RunSchedules {

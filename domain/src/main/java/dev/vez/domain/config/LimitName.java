@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * concurrency.}.
  *
  * <ul>
- *   <li>{@code llm}: the messages with this throttle key.
- *   <li>{@code tenant:*}: the messages of each throttle key that starts with {@code tenant:},
+ *   <li>{@code llm}: the messages with this shared limit.
+ *   <li>{@code tenant:*}: the messages of each shared limit that starts with {@code tenant:},
  *       separately.
- *   <li>{@code jobs/acme}: the fairness key {@code acme} of the queue {@code jobs}.
- *   <li>{@code jobs/*}: each fairness key of this queue, separately.
+ *   <li>{@code jobs/acme}: the tenant {@code acme} of the queue {@code jobs}.
+ *   <li>{@code jobs/*}: each tenant of this queue, separately.
  * </ul>
  *
  * @param text the whole name
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record LimitName(String text, @Nullable String queue, String key) {
 
-  private static final String EACH = KeySettings.EACH_KEY;
+  private static final String EACH = TenantSettings.EACH_TENANT;
 
-  /** Ends the prefix of a throttle key. */
+  /** Ends the prefix of a shared limit. */
   public static final char PREFIX_END = ':';
 
   /** Splits a name. Queue names contain no slash, so the first one separates queue and key. */
@@ -33,7 +33,7 @@ public record LimitName(String text, @Nullable String queue, String key) {
         : new LimitName(text, text.substring(0, slash), text.substring(slash + 1));
   }
 
-  /** Whether a name without a slash stands for each throttle key with a prefix. */
+  /** Whether a name without a slash stands for each shared limit with a prefix. */
   public static boolean isPattern(String text) {
     return text.endsWith(PREFIX_END + EACH) && text.indexOf(PREFIX_END) == text.length() - 2;
   }

@@ -1,6 +1,6 @@
 package dev.vez.domain.config;
 
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.regex.Pattern;
@@ -10,30 +10,30 @@ import org.jspecify.annotations.Nullable;
  * Limits of a token bucket.
  *
  * @param rateMicros tokens gained, in micro-tokens per second, 0 to {@link
- *     TokenBucketRecord#RATE_MICROS_MAX}
- * @param burstMicros capacity in micro-tokens, 0 to {@link TokenBucketRecord#BURST_MICROS_MAX}
+ *     SharedLimitRecord#RATE_MICROS_MAX}
+ * @param burstMicros capacity in micro-tokens, 0 to {@link SharedLimitRecord#BURST_MICROS_MAX}
  */
 public record RateLimit(long rateMicros, long burstMicros) {
 
   private static final BigDecimal TOKENS_MAX =
-      BigDecimal.valueOf(TokenBucketRecord.RATE_MICROS_MAX / TokenBucketRecord.MICROS);
+      BigDecimal.valueOf(SharedLimitRecord.RATE_MICROS_MAX / SharedLimitRecord.MICROS);
 
   /** A decimal number. The exponent is short, so that computing with the number is always fast. */
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,2})?");
 
   public RateLimit {
-    if (rateMicros < 0 || rateMicros > TokenBucketRecord.RATE_MICROS_MAX) {
+    if (rateMicros < 0 || rateMicros > SharedLimitRecord.RATE_MICROS_MAX) {
       throw new IllegalArgumentException(
           "Expected rateMicros from 0 to "
-              + TokenBucketRecord.RATE_MICROS_MAX
+              + SharedLimitRecord.RATE_MICROS_MAX
               + ", but got "
               + rateMicros);
     }
-    if (burstMicros < 0 || burstMicros > TokenBucketRecord.BURST_MICROS_MAX) {
+    if (burstMicros < 0 || burstMicros > SharedLimitRecord.BURST_MICROS_MAX) {
       throw new IllegalArgumentException(
           "Expected burstMicros from 0 to "
-              + TokenBucketRecord.BURST_MICROS_MAX
+              + SharedLimitRecord.BURST_MICROS_MAX
               + ", but got "
               + burstMicros);
     }
@@ -48,7 +48,7 @@ public record RateLimit(long rateMicros, long burstMicros) {
       return null;
     }
     long rateMicros = values.number(rate);
-    long oneSecond = rateMicros == 0 ? 0 : Math.max(rateMicros, TokenBucketRecord.MICROS);
+    long oneSecond = rateMicros == 0 ? 0 : Math.max(rateMicros, SharedLimitRecord.MICROS);
     return new RateLimit(rateMicros, values.has(burst) ? values.number(burst) : oneSecond);
   }
 

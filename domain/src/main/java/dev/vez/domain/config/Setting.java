@@ -417,7 +417,7 @@ public enum Setting {
     boolean isAmbiguous =
         target.kind() == Target.Kind.LIMIT
             ? this == PAUSED
-            : target.key().contains(KeySettings.EACH_KEY);
+            : target.key().contains(TenantSettings.EACH_TENANT);
     return configKey == null || isAmbiguous || !appliesTo(target.kind())
         ? null
         : configKey.replace("%s", target.name());

@@ -1,6 +1,6 @@
 package dev.vez.domain.config;
 
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -43,9 +43,9 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
   private static final int LIMITS_MAX = 16;
   private static final int LIMIT_BYTES_MAX = 128;
 
-  static final SettingType DECIMAL = of(Kind.DECIMAL, 0, TokenBucketRecord.RATE_MICROS_MAX);
+  static final SettingType DECIMAL = of(Kind.DECIMAL, 0, SharedLimitRecord.RATE_MICROS_MAX);
   static final SettingType HOURLY_OR_FASTER =
-      of(Kind.DECIMAL, TokenBucketRecord.MICROS / 3_600, TokenBucketRecord.RATE_MICROS_MAX);
+      of(Kind.DECIMAL, SharedLimitRecord.MICROS / 3_600, SharedLimitRecord.RATE_MICROS_MAX);
   static final SettingType BOOLEAN = of(Kind.BOOLEAN, 0, 0);
   static final SettingType LIMITS = of(Kind.LIST, 0, 0);
   static final SettingType QUEUE = of(Kind.QUEUE, 0, 0);
@@ -76,7 +76,7 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
       case DECIMAL ->
           (min == 0 ? "0, or a number from 0.000001" : "a number from " + format(min))
               + " to "
-              + max / TokenBucketRecord.MICROS;
+              + max / SharedLimitRecord.MICROS;
       case BOOLEAN -> "true or false";
       case CHOICE -> "\"" + String.join("\" or \"", choices) + "\"";
       case LIST ->

@@ -15,7 +15,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param consumer the receiver
  * @param number sequence number of the delivery to this consumer, from 1
  * @param lease the lease
- * @param fairnessKey the message's flow
+ * @param tenant the message's flow
  * @param message the message without its payload
  * @param deadlineMicros deadline of the lease, in microseconds of log time
  * @param isTimed whether the queue charges the worker time for the message
@@ -28,7 +28,7 @@ public record Deliver(
     ConsumerId consumer,
     long number,
     LeaseId lease,
-    String fairnessKey,
+    String tenant,
     MessageMetadata message,
     long deadlineMicros,
     boolean isTimed,

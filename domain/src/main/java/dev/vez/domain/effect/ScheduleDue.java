@@ -9,10 +9,10 @@ import dev.vez.domain.record.NameState;
  * answered, so the leader may discard it.
  *
  * @param queue the queue
- * @param fairnessKey the flow in which the schedule waits
+ * @param tenant the flow in which the schedule waits
  * @param message the schedule without its payload
  * @param schedule its rule and its planned time
  */
 public record ScheduleDue(
-    QueueId queue, String fairnessKey, MessageMetadata message, NameState.Schedule schedule)
+    QueueId queue, String tenant, MessageMetadata message, NameState.Schedule schedule)
     implements Effect {}

@@ -14,11 +14,11 @@ public record DelayedCounts(long retrying, long followUps, long schedules, long 
 
   /** Returns the counts after adding a row ({@code change} is 1) or removing it (-1). */
   public DelayedCounts plus(Place place, MessageMetadata message, int change) {
-    return switch (place.whenDue()) {
-      case DELIVER, DEAD_LETTER -> message.attempts() == 0 ? this : plus(change, 0, 0, 0);
-      case TIME_OUT -> plus(0, change, 0, 0);
-      case REPEAT -> plus(0, 0, change, 0);
-      case FORGET -> plus(0, 0, 0, change);
+    return switch (place.kind()) {
+      case MESSAGE, DEAD_LETTER -> message.attempts() == 0 ? this : plus(change, 0, 0, 0);
+      case FOLLOW_UP -> plus(0, change, 0, 0);
+      case SCHEDULE -> plus(0, 0, change, 0);
+      case RESULT -> plus(0, 0, 0, change);
     };
   }
 

@@ -8,12 +8,12 @@ public enum DelayedKind {
   SCHEDULE;
 
   /** Whether a listed row is of this kind. */
-  public boolean includes(WhenDue whenDue, MessageMetadata message) {
+  public boolean includes(RowKind kind, MessageMetadata message) {
     return switch (this) {
-      case SCHEDULED -> whenDue == WhenDue.DELIVER && message.attempts() == 0;
-      case RETRYING -> whenDue == WhenDue.DELIVER && message.attempts() > 0;
-      case FOLLOW_UP -> whenDue == WhenDue.TIME_OUT;
-      case SCHEDULE -> whenDue == WhenDue.REPEAT;
+      case SCHEDULED -> kind == RowKind.MESSAGE && message.attempts() == 0;
+      case RETRYING -> kind == RowKind.MESSAGE && message.attempts() > 0;
+      case FOLLOW_UP -> kind == RowKind.FOLLOW_UP;
+      case SCHEDULE -> kind == RowKind.SCHEDULE;
     };
   }
 

@@ -5,20 +5,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where to continue reading the messages of a queue that have the same state. Pending messages are
- * ordered by fairness key and position, leased ones by the deadline of the lease, and delayed ones
- * by fairness key and the end of their delay.
+ * ordered by tenant and position, leased ones by the deadline of the lease, and delayed ones by
+ * tenant and the end of their delay.
  *
- * @param fairnessKey key of the next message, null at the beginning, for leased messages, and for
- *     those that wait for their keys
+ * @param tenant key of the next message, null at the beginning, for leased messages, and for those
+ *     that wait for their keys
  * @param micros deadline of the next message's lease, or end of its delay; 0 if it is pending
  * @param position the next message has this position or lease ID, or a later one
  * @param lane lane of the next pending message; empty for the flow, which comes before its lanes
  */
 public record MessageCursor(
-    @Nullable String fairnessKey, long micros, MessagePosition position, String lane) {
+    @Nullable String tenant, long micros, MessagePosition position, String lane) {
   /** Creates a cursor outside lanes. */
-  public MessageCursor(@Nullable String fairnessKey, long micros, MessagePosition position) {
-    this(fairnessKey, micros, position, "");
+  public MessageCursor(@Nullable String tenant, long micros, MessagePosition position) {
+    this(tenant, micros, position, "");
   }
 
   /** The beginning, for each state. */

@@ -9,14 +9,14 @@ import java.util.List;
  * separately.
  *
  * @param id the message's ID
- * @param enqueued its position when it was enqueued; also the key of its payload
- * @param weight weight of its fairness key, 1 or greater
- * @param throttleKeys names of the limits that apply to it
- * @param amounts how much it takes from each of these limits, 1 to {@link ThrottleAmount#MAX};
- *     empty if it takes 1 from each
+ * @param published its position when it was enqueued; also the key of its payload
+ * @param weight weight of its tenant, 1 or greater
+ * @param sharedLimits names of the limits that apply to it
+ * @param amounts how much it takes from each of these limits, 1 to {@link LimitAmount#MAX}; empty
+ *     if it takes 1 from each
  * @param attempts number of nacks and expired leases, 0 on first delivery
- * @param enqueuedAtMillis wall clock in epoch milliseconds since which it can be delivered: that of
- *     the enqueue, or of the end of its first delay; only for display
+ * @param publishedAtMillis wall clock in epoch milliseconds since which it can be delivered: that
+ *     of the enqueue, or of the end of its first delay; only for display
  * @param payloadHash 64-bit hash of the payload, so that the payload can be removed from the digest
  *     without reading it again
  * @param failuresHash 64-bit hash of the failure history, for the same purpose; 0 if there is no
@@ -26,12 +26,12 @@ import java.util.List;
  */
 public record MessageMetadata(
     MessageId id,
-    MessagePosition enqueued,
+    MessagePosition published,
     int weight,
-    List<String> throttleKeys,
+    List<String> sharedLimits,
     List<Integer> amounts,
     int attempts,
-    long enqueuedAtMillis,
+    long publishedAtMillis,
     long payloadHash,
     long failuresHash,
     Lifetime lifetime,
@@ -40,23 +40,23 @@ public record MessageMetadata(
   /** Creates the metadata of a message without a lane. */
   public MessageMetadata(
       MessageId id,
-      MessagePosition enqueued,
+      MessagePosition published,
       int weight,
-      List<String> throttleKeys,
+      List<String> sharedLimits,
       List<Integer> amounts,
       int attempts,
-      long enqueuedAtMillis,
+      long publishedAtMillis,
       long payloadHash,
       long failuresHash,
       Lifetime lifetime) {
     this(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
+        sharedLimits,
         amounts,
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         failuresHash,
         lifetime,
@@ -66,21 +66,21 @@ public record MessageMetadata(
   /** Creates the metadata of a message that takes 1 from each of its limits. */
   public MessageMetadata(
       MessageId id,
-      MessagePosition enqueued,
+      MessagePosition published,
       int weight,
-      List<String> throttleKeys,
+      List<String> sharedLimits,
       int attempts,
-      long enqueuedAtMillis,
+      long publishedAtMillis,
       long payloadHash,
       long failuresHash) {
     this(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
+        sharedLimits,
         List.of(),
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         failuresHash,
         Lifetime.NONE);
@@ -93,29 +93,29 @@ public record MessageMetadata(
     if (attempts < 0) {
       throw new IllegalArgumentException("Expected 0 or more attempts, but got " + attempts);
     }
-    throttleKeys = List.copyOf(throttleKeys);
-    amounts = ThrottleAmount.checked(throttleKeys, amounts);
+    sharedLimits = List.copyOf(sharedLimits);
+    amounts = LimitAmount.checked(sharedLimits, amounts);
   }
 
   /** Returns the metadata of a new message, once its position is known. */
-  public MessageMetadata enqueuedAt(MessagePosition position, long newPayloadHash) {
+  public MessageMetadata publishedAt(MessagePosition position, long newPayloadHash) {
     return new MessageMetadata(
         id,
         position,
         weight,
-        throttleKeys,
+        sharedLimits,
         amounts,
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         newPayloadHash,
         failuresHash,
         lifetime,
         LaneRef.of(lane.name(), position));
   }
 
-  /** Returns how much it takes from the limit with this position in {@link #throttleKeys}. */
-  public int amount(int throttleKey) {
-    return amounts.isEmpty() ? 1 : amounts.get(throttleKey);
+  /** Returns how much it takes from the limit with this position in {@link #sharedLimits}. */
+  public int amount(int sharedLimit) {
+    return amounts.isEmpty() ? 1 : amounts.get(sharedLimit);
   }
 
   /** Returns the number of the next failed attempt. It never exceeds {@link Integer#MAX_VALUE}. */
@@ -133,17 +133,17 @@ public record MessageMetadata(
     return with(0, 0);
   }
 
-  /** Returns a copy with another weight, other throttle keys and their amounts. */
-  public MessageMetadata withKeys(
-      int newWeight, List<String> newThrottleKeys, List<Integer> newAmounts) {
+  /** Returns a copy with another weight, other shared limits and their amounts. */
+  public MessageMetadata withWeightAndLimits(
+      int newWeight, List<String> newSharedLimits, List<Integer> newAmounts) {
     return new MessageMetadata(
         id,
-        enqueued,
+        published,
         newWeight,
-        newThrottleKeys,
+        newSharedLimits,
         newAmounts,
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         failuresHash,
         lifetime,
@@ -151,15 +151,15 @@ public record MessageMetadata(
   }
 
   /** Returns a copy with another lifetime and time of enqueueing. */
-  public MessageMetadata with(Lifetime newLifetime, long newEnqueuedAtMillis) {
+  public MessageMetadata with(Lifetime newLifetime, long newPublishedAtMillis) {
     return new MessageMetadata(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
+        sharedLimits,
         amounts,
         attempts,
-        newEnqueuedAtMillis,
+        newPublishedAtMillis,
         payloadHash,
         failuresHash,
         newLifetime,
@@ -170,12 +170,12 @@ public record MessageMetadata(
   public MessageMetadata inLane(String name, MessagePosition position) {
     return new MessageMetadata(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
+        sharedLimits,
         amounts,
         attempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         failuresHash,
         lifetime,
@@ -190,12 +190,12 @@ public record MessageMetadata(
   private MessageMetadata with(int newAttempts, long newFailuresHash) {
     return new MessageMetadata(
         id,
-        enqueued,
+        published,
         weight,
-        throttleKeys,
+        sharedLimits,
         amounts,
         newAttempts,
-        enqueuedAtMillis,
+        publishedAtMillis,
         payloadHash,
         newFailuresHash,
         lifetime,

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A message as the leader proposes it, with all decisions already made.
  *
- * @param fairnessKey determines the flow
+ * @param tenant determines the flow
  * @param metadata the rest of what scheduling needs to know. Position and payload hash are added
  *     when the message is enqueued
  * @param payload what the producer has sent, encoded; not interpreted here
@@ -15,35 +15,31 @@ import java.util.List;
  * @param timing when it is delivered, and which earlier message it replaces
  */
 public record NewMessage(
-    String fairnessKey,
-    MessageMetadata metadata,
-    Bytes payload,
-    String idempotencyKey,
-    Timing timing) {
+    String tenant, MessageMetadata metadata, Bytes payload, String idempotencyKey, Timing timing) {
 
-  /** The fairness key of messages for which neither a producer nor a script has chosen one. */
-  public static final String DEFAULT_FAIRNESS_KEY = "default";
+  /** The tenant of messages for which neither a producer nor a script has chosen one. */
+  public static final String DEFAULT_TENANT = "default";
 
   /** Creates a message. {@link MessageMetadata} describes the parameters. */
   public NewMessage(
       MessageId id,
-      String fairnessKey,
+      String tenant,
       int weight,
-      List<String> throttleKeys,
+      List<String> sharedLimits,
       List<Integer> amounts,
-      long enqueuedAtMillis,
+      long publishedAtMillis,
       Bytes payload,
       String idempotencyKey) {
     this(
-        fairnessKey,
+        tenant,
         new MessageMetadata(
             id,
             MessagePosition.NONE,
             weight,
-            throttleKeys,
+            sharedLimits,
             amounts,
             0,
-            enqueuedAtMillis,
+            publishedAtMillis,
             0,
             0,
             Lifetime.NONE),
@@ -55,37 +51,29 @@ public record NewMessage(
   /** Creates a message that takes 1 from each of its limits. */
   public NewMessage(
       MessageId id,
-      String fairnessKey,
+      String tenant,
       int weight,
-      List<String> throttleKeys,
-      long enqueuedAtMillis,
+      List<String> sharedLimits,
+      long publishedAtMillis,
       Bytes payload,
       String idempotencyKey) {
-    this(
-        id,
-        fairnessKey,
-        weight,
-        throttleKeys,
-        List.of(),
-        enqueuedAtMillis,
-        payload,
-        idempotencyKey);
+    this(id, tenant, weight, sharedLimits, List.of(), publishedAtMillis, payload, idempotencyKey);
   }
 
   /** Creates a message without an idempotency key. */
   public NewMessage(
       MessageId id,
-      String fairnessKey,
+      String tenant,
       int weight,
-      List<String> throttleKeys,
-      long enqueuedAtMillis,
+      List<String> sharedLimits,
+      long publishedAtMillis,
       Bytes payload) {
-    this(id, fairnessKey, weight, throttleKeys, enqueuedAtMillis, payload, "");
+    this(id, tenant, weight, sharedLimits, publishedAtMillis, payload, "");
   }
 
   /** Returns a copy with another timing. */
   public NewMessage with(Timing newSchedule) {
-    return new NewMessage(fairnessKey, metadata, payload, idempotencyKey, newSchedule);
+    return new NewMessage(tenant, metadata, payload, idempotencyKey, newSchedule);
   }
 
   /** Returns a copy with a lane; itself if the name is empty. */
@@ -93,11 +81,7 @@ public record NewMessage(
     return name.isEmpty()
         ? this
         : new NewMessage(
-            fairnessKey,
-            metadata.inLane(name, MessagePosition.NONE),
-            payload,
-            idempotencyKey,
-            timing);
+            tenant, metadata.inLane(name, MessagePosition.NONE), payload, idempotencyKey, timing);
   }
 
   /** Returns the message's ID. */

@@ -9,20 +9,20 @@ public sealed interface Place {
   /** Returns the number by which records, commands and cursors encode this place. */
   long micros();
 
-  /** Returns the kind of a delayed row; {@link WhenDue#DELIVER} for the other places. */
-  WhenDue whenDue();
+  /** Returns the kind of a delayed row; {@link RowKind#MESSAGE} for the other places. */
+  RowKind kind();
 
   /** Decodes {@link #micros} of an ordinary message. */
   static Place of(long micros) {
-    return of(micros, WhenDue.DELIVER);
+    return of(micros, RowKind.MESSAGE);
   }
 
-  /** Decodes {@link #micros} and {@link #whenDue}. */
-  static Place of(long micros, WhenDue whenDue) {
+  /** Decodes {@link #micros} and {@link #kind}. */
+  static Place of(long micros, RowKind kind) {
     if (micros == PENDING.micros()) {
       return PENDING;
     }
-    return micros == UNKEYED.micros() ? UNKEYED : new Delayed(micros, whenDue);
+    return micros == UNKEYED.micros() ? UNKEYED : new Delayed(micros, kind);
   }
 
   /** Whether a message is pending there, in its flow or in a lane. */
@@ -35,9 +35,9 @@ public sealed interface Place {
     return place instanceof InLane(String lane) ? lane : "";
   }
 
-  /** Decodes {@link #micros}, {@link #whenDue} and {@link #laneOf}. */
-  static Place of(long micros, WhenDue whenDue, String lane) {
-    return lane.isEmpty() ? of(micros, whenDue) : new InLane(lane);
+  /** Decodes {@link #micros}, {@link #kind} and {@link #laneOf}. */
+  static Place of(long micros, RowKind kind, String lane) {
+    return lane.isEmpty() ? of(micros, kind) : new InLane(lane);
   }
 
   /** Returns where a message waits while it is pending. */
@@ -50,8 +50,8 @@ public sealed interface Place {
    */
   record InLane(String lane) implements Place {
     @Override
-    public WhenDue whenDue() {
-      return WhenDue.DELIVER;
+    public RowKind kind() {
+      return RowKind.MESSAGE;
     }
 
     @Override
@@ -68,8 +68,8 @@ public sealed interface Place {
     }
 
     @Override
-    public WhenDue whenDue() {
-      return WhenDue.DELIVER;
+    public RowKind kind() {
+      return RowKind.MESSAGE;
     }
   }
 
@@ -77,9 +77,9 @@ public sealed interface Place {
    * Outside its flow, until a delay ends.
    *
    * @param micros log time at which the delay ends, in microseconds
-   * @param whenDue what happens then
+   * @param kind what happens then
    */
-  record Delayed(long micros, WhenDue whenDue) implements Place {}
+  record Delayed(long micros, RowKind kind) implements Place {}
 
   /** Outside its flow, until the leader has run the new script of its queue. Counts as delayed. */
   record Unkeyed() implements Place {
@@ -89,8 +89,8 @@ public sealed interface Place {
     }
 
     @Override
-    public WhenDue whenDue() {
-      return WhenDue.DELIVER;
+    public RowKind kind() {
+      return RowKind.MESSAGE;
     }
   }
 }

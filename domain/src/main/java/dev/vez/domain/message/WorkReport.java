@@ -7,11 +7,11 @@ import java.util.List;
  * which affect only scheduling.
  *
  * @param workedMillis how long it worked on the message, in milliseconds, or {@link #UNKNOWN}
- * @param used the amounts that it has really used; throttle keys that are not mentioned keep the
+ * @param used the amounts that it has really used; shared limits that are not mentioned keep the
  *     amount that was taken at the delivery
  * @param result what a successful job returns, at most {@link #RESULT_BYTES_MAX} bytes
  */
-public record WorkReport(long workedMillis, List<ThrottleAmount> used, Bytes result) {
+public record WorkReport(long workedMillis, List<LimitAmount> used, Bytes result) {
 
   /** Maximum size of a result in bytes. */
   public static final int RESULT_BYTES_MAX = 64 << 10;
@@ -19,7 +19,7 @@ public record WorkReport(long workedMillis, List<ThrottleAmount> used, Bytes res
   /** The consumer has not reported its working time. */
   public static final long UNKNOWN = -1;
 
-  /** Maximum number of throttle keys in one report. */
+  /** Maximum number of shared limits in one report. */
   public static final int USED_MAX = 100;
 
   /** Nothing is reported. */
@@ -34,7 +34,7 @@ public record WorkReport(long workedMillis, List<ThrottleAmount> used, Bytes res
   }
 
   /** Creates a report without a result. */
-  public WorkReport(long workedMillis, List<ThrottleAmount> used) {
+  public WorkReport(long workedMillis, List<LimitAmount> used) {
     this(workedMillis, used, Bytes.EMPTY);
   }
 }

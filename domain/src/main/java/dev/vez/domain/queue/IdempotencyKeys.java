@@ -1,6 +1,6 @@
 package dev.vez.domain.queue;
 
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
@@ -74,15 +74,15 @@ final class IdempotencyKeys {
    *
    * @param refusal why the message is rejected unless it is a duplicate, or null
    */
-  EnqueueMessages.MessageOutcome decide(
-      MessageQueue queue, NewMessage message, EnqueueMessages.@Nullable MessageOutcome refusal) {
+  PublishMessages.MessageOutcome decide(
+      MessageQueue queue, NewMessage message, PublishMessages.@Nullable MessageOutcome refusal) {
     IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
     if (earlier != null
-        && earlier.enqueued().compareTo(of(queue).validFrom) >= 0
+        && earlier.published().compareTo(of(queue).validFrom) >= 0
         && (earlier.isInWindow(group.logTimeMicros()) || outlastsWindow(queue, earlier))) {
-      return new EnqueueMessages.MessageOutcome.Repeated(earlier.message());
+      return new PublishMessages.MessageOutcome.DuplicateKey(earlier.message());
     }
-    return refusal == null ? EnqueueMessages.MessageOutcome.Accepted.INSTANCE : refusal;
+    return refusal == null ? PublishMessages.MessageOutcome.Accepted.INSTANCE : refusal;
   }
 
   /**
@@ -96,7 +96,7 @@ final class IdempotencyKeys {
   }
 
   /** Stores the idempotency key of a message that was accepted. */
-  void add(MessageQueue queue, NewMessage message, MessagePosition enqueued) {
+  void add(MessageQueue queue, NewMessage message, MessagePosition published) {
     IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
     long end = group.logTimeMicros() + windowMicros(queue);
     if (earlier != null && earlier.isInWindow(group.logTimeMicros())) {
@@ -110,7 +110,7 @@ final class IdempotencyKeys {
             queue.id,
             message.idempotencyKey(),
             message.id(),
-            enqueued,
+            published,
             end,
             /* checks= */ 0,
             /* page= */ List.of()));
@@ -175,7 +175,7 @@ final class IdempotencyKeys {
   private boolean outlastsWindow(MessageQueue queue, IdempotencyKeyRecord used) {
     return used.page().isEmpty()
         && !hasFixedWindow(queue)
-        && group.reader.hasPayload(used.queue(), used.enqueued());
+        && group.reader.hasPayload(used.queue(), used.published());
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.vez.domain.queue;
 
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.queue.flow.GroupState;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class PublishingAcks {
   private final GroupState group;
   private final Settlements settlements;
-  private final Enqueues enqueues;
+  private final Publisher publisher;
   private final BatchMembers members;
 
   PublishingAcks(
-      GroupState group, Settlements settlements, Enqueues enqueues, BatchMembers members) {
+      GroupState group, Settlements settlements, Publisher publisher, BatchMembers members) {
     this.group = group;
     this.settlements = settlements;
-    this.enqueues = enqueues;
+    this.publisher = publisher;
     this.members = members;
   }
 
@@ -69,14 +69,13 @@ final class PublishingAcks {
             .anyMatch(each -> each.timing().name().equals(lease.message.lifetime().name()));
   }
 
-  private AckAndPublish.@Nullable Refused refusal(List<EnqueueMessages> publish) {
+  private AckAndPublish.@Nullable Refused refusal(List<PublishMessages> publish) {
     for (int i = 0; i < publish.size(); i++) {
-      EnqueueMessages each = publish.get(i);
+      PublishMessages each = publish.get(i);
       MessageQueue target = group.queue(each.queue());
       for (NewMessage message : each.messages()) {
         if (target == null
-            || !group.fairLimits.allowsKey(
-                target, message.fairnessKey(), each.fairnessKeyBytesMax())) {
+            || !group.fairLimits.allowsTenant(target, message.tenant(), each.tenantBytesMax())) {
           return new AckAndPublish.Refused(i, target == null);
         }
       }
@@ -84,10 +83,10 @@ final class PublishingAcks {
     return null;
   }
 
-  private void publish(EnqueueMessages command) {
+  private void publish(PublishMessages command) {
     MessageQueue target = Objects.requireNonNull(group.queue(command.queue()));
     for (NewMessage message : command.messages()) {
-      enqueues.put(target, message);
+      publisher.put(target, message);
       if (message.timing().opensBatch()) {
         var _ = members.close(new BatchRef(target.id, message.timing().name(), message.id()));
       }

@@ -26,7 +26,7 @@ import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -103,11 +103,10 @@ public final class QueueQueries {
   /**
    * Returns why the messages of a queue wait, or empty if it does not exist.
    *
-   * @param fairnessKey the only key to describe, or null for the first {@code max} keys
+   * @param tenant the only key to describe, or null for the first {@code max} keys
    */
-  public Optional<DeliveryStatus> deliveryStatus(
-      QueueId id, @Nullable String fairnessKey, int max) {
-    return queue(id).map(queue -> DeliveryStatusReader.read(group, queue, fairnessKey, max));
+  public Optional<DeliveryStatus> deliveryStatus(QueueId id, @Nullable String tenant, int max) {
+    return queue(id).map(queue -> DeliveryStatusReader.read(group, queue, tenant, max));
   }
 
   /**
@@ -138,17 +137,18 @@ public final class QueueQueries {
   }
 
   /** Returns the number of pending and retrying messages of a tenant. */
-  public long backlog(QueueId id, String fairnessKey) {
+  public long backlog(QueueId id, String tenant) {
     return queue(id)
-        .map(queue -> queue.flow(fairnessKey))
+        .map(queue -> queue.flow(tenant))
         .map(flow -> flow.allPending() + flow.kinds().retrying())
         .orElse(0L);
   }
 
   /** Like {@link #messages}, for one kind of delayed rows. May also return unkeyed messages. */
   public Optional<MessagePage> delayed(
-      QueueId id, DelayedKind kind, @Nullable String onlyKey, MessageCursor from, int max) {
-    return queue(id).map(queue -> parts.messageBrowser.readKind(queue, kind, onlyKey, from, max));
+      QueueId id, DelayedKind kind, @Nullable String onlyTenant, MessageCursor from, int max) {
+    return queue(id)
+        .map(queue -> parts.messageBrowser.readKind(queue, kind, onlyTenant, from, max));
   }
 
   /** Returns the message with an ID if it is running or still at a cursor, else an empty page. */
@@ -156,23 +156,23 @@ public final class QueueQueries {
     return queue(id).map(queue -> parts.messageBrowser.at(queue, message, at));
   }
 
-  /**
-   * Returns up to {@code max} fairness keys of a queue, in order, after a key or from the start.
-   */
-  public List<String> fairnessKeys(QueueId id, @Nullable String after, int max) {
-    return group.reader.readFlows(id, after, max).stream().map(FlowRecord::fairnessKey).toList();
+  /** Returns up to {@code max} tenants of a queue, in order, after a key or from the start. */
+  public List<String> tenants(QueueId id, @Nullable String after, int max) {
+    return group.reader.readFlows(id, after, max).stream().map(FlowRecord::tenant).toList();
   }
 
   /**
    * Returns a page of a queue's messages, or empty if the queue does not exist.
    *
-   * @param onlyKey the only fairness key to read, or null for all
+   * @param onlyTenant the only tenant to read, or null for all
    * @param max maximum number of messages, 1 or greater
    */
   public Optional<MessagePage> messages(
-      QueueId id, MessageState state, @Nullable String onlyKey, MessageCursor from, int max) {
+      QueueId id, MessageState state, @Nullable String onlyTenant, MessageCursor from, int max) {
     return queue(id)
-        .map(queue -> parts.messageBrowser.read(queue, state, onlyKey, from, Long.MAX_VALUE, max));
+        .map(
+            queue ->
+                parts.messageBrowser.read(queue, state, onlyTenant, from, Long.MAX_VALUE, max));
   }
 
   /** Like {@link #messages}, but only returns messages of one lane. */
@@ -259,7 +259,7 @@ public final class QueueQueries {
    *
    * @param max maximum number of messages of each state, 1 or greater
    */
-  public Optional<RekeyBatch> nextToRekey(QueueId id, int max) {
+  public Optional<RekeyPage> nextToRekey(QueueId id, int max) {
     return queue(id)
         .map(queue -> parts.messageBrowser.nextToRekey(queue, parts.catalogueIndex, max));
   }
@@ -281,7 +281,7 @@ public final class QueueQueries {
    * Returns the levels of the first {@code max} token buckets at the current log time, ordered by
    * key.
    */
-  public List<TokenBucketLevel> buckets(int max) {
+  public List<TokenBucketLevel> sharedLimits(int max) {
     return parts.limitTable.levels(max);
   }
 
@@ -294,15 +294,15 @@ public final class QueueQueries {
   }
 
   /** Returns the number of messages in a dead-letter queue that a redrive would move now. */
-  public long redrivable(QueueId id, @Nullable String fairnessKey) {
+  public long redrivable(QueueId id, @Nullable String tenant) {
     MessageQueue queue = group.queue(id);
     if (queue == null) {
       return 0;
     }
-    if (fairnessKey == null) {
+    if (tenant == null) {
       return queue.allPending();
     }
-    Flow flow = queue.flow(fairnessKey);
+    Flow flow = queue.flow(tenant);
     return flow == null ? 0 : flow.allPending();
   }
 

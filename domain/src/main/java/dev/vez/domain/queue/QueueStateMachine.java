@@ -12,7 +12,6 @@ import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -21,6 +20,7 @@ import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.PauseLane;
 import dev.vez.domain.command.PauseRedrive;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
@@ -71,8 +71,8 @@ public class QueueStateMachine implements StateMachine {
   }
 
   /**
-   * Restores the state machine from the store. The cost depends on the number of active fairness
-   * keys and leases, not on the number of messages.
+   * Restores the state machine from the store. The cost depends on the number of active tenants and
+   * leases, not on the number of messages.
    *
    * @param reader the store, from which the state machine continues to read
    * @param cacheBytes heap for the message caches of all flows, 1 or greater; does not affect any
@@ -222,7 +222,7 @@ public class QueueStateMachine implements StateMachine {
   private CommandOutcome run(MessageCommand command) {
     return switch (command) {
       case Tick ignored -> new CommandOutcome.Applied();
-      case EnqueueMessages c -> parts.enqueues.enqueue(c);
+      case PublishMessages c -> parts.publisher.publish(c);
       case AckMessages c -> parts.settlements.ack(c);
       case AckAndPublish c -> parts.publishingAcks.run(c);
       case CloseBatch(var batch) -> parts.batchMembers.close(batch);

@@ -65,7 +65,7 @@ final class QueueStateMachineParts {
   final LeaseExpiry leaseExpiry;
   final Settlements settlements;
   final IdempotencyKeys idempotencyKeys;
-  final Enqueues enqueues;
+  final Publisher publisher;
   final PublishingAcks publishingAcks;
   final ConsumerRegistry consumers;
   final DeficitRoundRobin roundRobin;
@@ -111,9 +111,9 @@ final class QueueStateMachineParts {
         new Settlements(
             group, leases, throttler, waiting, failedDeliveries, endedMessages, results);
     idempotencyKeys = new IdempotencyKeys(group);
-    enqueues =
-        new Enqueues(group, waiting, timedMessages, schedules, idempotencyKeys, batchMembers);
-    publishingAcks = new PublishingAcks(group, settlements, enqueues, batchMembers);
+    publisher =
+        new Publisher(group, waiting, timedMessages, schedules, idempotencyKeys, batchMembers);
+    publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin =
         new DeficitRoundRobin(group, backlog, lanes, waiting, leases, throttler, workerTime);
@@ -146,18 +146,19 @@ final class QueueStateMachineParts {
     switch (change) {
       case CatalogueChange.CreateQueue(var queue) -> group.host(queue);
       case CatalogueChange.DeleteQueue(var id) -> delete(id);
-      case CatalogueChange.SetBucket(var key, var limit) ->
-          limitTable.set(key, limit.rateMicros(), limit.burstMicros());
-      case CatalogueChange.EndPause(var key) -> limitTable.endPause(key);
-      case CatalogueChange.RemoveBucket(var key) -> limitTable.remove(key);
-      case CatalogueChange.SetConcurrency(var key, var max) -> limitTable.setConcurrency(key, max);
+      case CatalogueChange.SetRate(var name, var limit) ->
+          limitTable.set(name, limit.rateMicros(), limit.burstMicros());
+      case CatalogueChange.EndPause(var name) -> limitTable.endPause(name);
+      case CatalogueChange.RemoveRate(var name) -> limitTable.remove(name);
+      case CatalogueChange.SetConcurrency(var name, var max) ->
+          limitTable.setConcurrency(name, max);
       case CatalogueChange.LinkDeadLetters(var id, var deadLetters) ->
           group.existingQueue(id).setDeadLetterQueue(deadLetters);
       case CatalogueChange.SetQueueSettings(var id, var settings) ->
           group.existingQueue(id).setSettings(settings);
       case CatalogueChange.SetGroupSetting(var setting, var value) ->
           group.setSettings(group.settings().with(setting, value));
-      case CatalogueChange.SetKeySettings(var id, var values) ->
+      case CatalogueChange.SetTenantSettings(var id, var values) ->
           parkedFlows.set(group.existingQueue(id), values);
     }
   }

@@ -4,39 +4,39 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 
 /**
  * A row that waits for a certain time: usually a message, which then becomes pending.
  *
  * @param queue the queue
- * @param fairnessKey the flow to which it belongs
+ * @param tenant the flow to which it belongs
  * @param dueMicros log time at which its delay ends, in microseconds
  * @param position orders the messages that are due at the same time; not its later position in the
  *     flow
  * @param message the message without its payload
- * @param whenDue what happens when the delay ends
+ * @param kind what happens when the delay ends
  */
 public record DelayedMessageRecord(
     QueueId queue,
-    String fairnessKey,
+    String tenant,
     long dueMicros,
     MessagePosition position,
     MessageMetadata message,
-    WhenDue whenDue)
+    RowKind kind)
     implements StateRecord {
 
   public Place place() {
-    return new Place.Delayed(dueMicros, whenDue);
+    return new Place.Delayed(dueMicros, kind);
   }
 
   /** Whether it only waits for its turn to move to the dead-letter queue. */
   public boolean isDeadLetter() {
-    return whenDue == WhenDue.DEAD_LETTER;
+    return kind == RowKind.DEAD_LETTER;
   }
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfDelayed(queue, fairnessKey, dueMicros, position);
+    return new RecordKey.OfDelayed(queue, tenant, dueMicros, position);
   }
 }

@@ -9,14 +9,14 @@ import dev.vez.domain.message.FailureHistory;
  * record exists exactly if the message has a {@code failuresHash}.
  *
  * @param queue the queue
- * @param enqueued position at which the message was enqueued
+ * @param published position at which the message was enqueued
  * @param history its failed attempts
  */
-public record FailureHistoryRecord(QueueId queue, MessagePosition enqueued, FailureHistory history)
+public record FailureHistoryRecord(QueueId queue, MessagePosition published, FailureHistory history)
     implements StateRecord {
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfFailure(queue, enqueued);
+    return new RecordKey.OfFailure(queue, published);
   }
 }

@@ -9,7 +9,7 @@ import dev.vez.domain.message.MessageMetadata;
  *
  * @param message the message without its payload, with its lane and its position there
  */
-public record LaneMessageRecord(QueueId queue, String fairnessKey, MessageMetadata message)
+public record LaneMessageRecord(QueueId queue, String tenant, MessageMetadata message)
     implements StateRecord {
 
   public MessagePosition position() {
@@ -18,6 +18,6 @@ public record LaneMessageRecord(QueueId queue, String fairnessKey, MessageMetada
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfLaneMessage(queue, fairnessKey, message.lane().name(), position());
+    return new RecordKey.OfLaneMessage(queue, tenant, message.lane().name(), position());
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LaneRecord(
     QueueId queue,
-    String fairnessKey,
+    String tenant,
     String lane,
     long waiting,
     long leased,
@@ -33,16 +33,16 @@ public record LaneRecord(
   /** The positions of the message that a lane has in the flow of its tenant. */
   public record Front(MessagePosition inLane, MessagePosition inFlow) {}
 
-  /** The contents of a token bucket, as in {@link TokenBucketRecord}. */
+  /** The contents of a token bucket, as in {@link SharedLimitRecord}. */
   public record Tokens(long micros, int remainder, long refilledAtMicros) {}
 
   /** Returns the state of a lane that has no record. */
-  public static LaneRecord empty(QueueId queue, String fairnessKey, String lane) {
-    return new LaneRecord(queue, fairnessKey, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0);
+  public static LaneRecord empty(QueueId queue, String tenant, String lane) {
+    return new LaneRecord(queue, tenant, lane, 0, 0, MessagePosition.NONE, null, 0, null, 0);
   }
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfLane(queue, fairnessKey, lane);
+    return new RecordKey.OfLane(queue, tenant, lane);
   }
 }

@@ -7,11 +7,11 @@ import dev.vez.domain.id.QueueId;
  *
  * @param micros log time in microseconds
  */
-public record LaneTimerRecord(QueueId queue, String fairnessKey, long micros, String lane)
+public record LaneTimerRecord(QueueId queue, String tenant, long micros, String lane)
     implements StateRecord {
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfLaneTimer(queue, fairnessKey, micros, lane);
+    return new RecordKey.OfLaneTimer(queue, tenant, micros, lane);
   }
 }

@@ -12,7 +12,7 @@ import dev.vez.domain.message.MessageMetadata;
  *
  * @param queue the queue
  * @param id the lease ID
- * @param fairnessKey the flow to which the message belongs
+ * @param tenant the flow to which the message belongs
  * @param position the message's position in that flow, or in its lane if it has one, to which it
  *     can return
  * @param message the message without its payload
@@ -28,7 +28,7 @@ import dev.vez.domain.message.MessageMetadata;
 public record LeaseRecord(
     QueueId queue,
     LeaseId id,
-    String fairnessKey,
+    String tenant,
     MessagePosition position,
     MessageMetadata message,
     ConsumerId consumer,
@@ -86,7 +86,7 @@ public record LeaseRecord(
   public LeaseRecord(
       QueueId queue,
       LeaseId id,
-      String fairnessKey,
+      String tenant,
       MessagePosition position,
       MessageMetadata message,
       ConsumerId consumer,
@@ -94,7 +94,7 @@ public record LeaseRecord(
     this(
         queue,
         id,
-        fairnessKey,
+        tenant,
         position,
         message,
         consumer,

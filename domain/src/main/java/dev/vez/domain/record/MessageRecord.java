@@ -8,16 +8,16 @@ import dev.vez.domain.message.MessageMetadata;
  * A pending message.
  *
  * @param queue the queue
- * @param fairnessKey the flow
+ * @param tenant the flow
  * @param position its position in the flow
  * @param message the message without its payload
  */
 public record MessageRecord(
-    QueueId queue, String fairnessKey, MessagePosition position, MessageMetadata message)
+    QueueId queue, String tenant, MessagePosition position, MessageMetadata message)
     implements StateRecord {
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfMessage(queue, fairnessKey, position);
+    return new RecordKey.OfMessage(queue, tenant, position);
   }
 }

@@ -12,7 +12,7 @@ import dev.vez.domain.message.Place;
  * @param queue the queue
  * @param name the name, not empty
  * @param message the newest message that was published with this name
- * @param fairnessKey the flow to which the message belongs
+ * @param tenant the flow to which the message belongs
  * @param place where it waits
  * @param position its position there
  * @param state what else is known about the message
@@ -21,14 +21,14 @@ public record NameRecord(
     QueueId queue,
     String name,
     MessageId message,
-    String fairnessKey,
+    String tenant,
     Place place,
     MessagePosition position,
     NameState state)
     implements StateRecord {
 
   public NameRecord with(NameState newState) {
-    return new NameRecord(queue, name, message, fairnessKey, place, position, newState);
+    return new NameRecord(queue, name, message, tenant, place, position, newState);
   }
 
   @Override

@@ -8,14 +8,14 @@ import dev.vez.domain.message.Bytes;
  * The payload of a message. Stored separately, because scheduling does not need it.
  *
  * @param queue the queue
- * @param enqueued position at which the message was enqueued
+ * @param published position at which the message was enqueued
  * @param payload what the producer has sent, encoded
  */
-public record PayloadRecord(QueueId queue, MessagePosition enqueued, Bytes payload)
+public record PayloadRecord(QueueId queue, MessagePosition published, Bytes payload)
     implements StateRecord {
 
   @Override
   public RecordKey key() {
-    return new RecordKey.OfPayload(queue, enqueued);
+    return new RecordKey.OfPayload(queue, published);
   }
 }

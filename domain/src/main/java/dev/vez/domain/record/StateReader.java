@@ -20,18 +20,17 @@ public interface StateReader {
    * Returns at most {@code limit} pending messages of a flow in order of position, starting at
    * {@code from} (inclusive). The cost depends on the limit, not on the number of messages.
    */
-  List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit);
+  List<MessageRecord> readMessages(QueueId queue, String tenant, MessagePosition from, int limit);
 
   /** Returns the payload of a message, by the position at which it was enqueued. */
-  Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued);
+  Optional<Bytes> readPayload(QueueId queue, MessagePosition published);
 
   /** Returns the failed attempts of a message, by the position at which it was enqueued. */
-  Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued);
+  Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published);
 
   /** Whether {@link #readPayload} would find a payload. May cost less. */
-  default boolean hasPayload(QueueId queue, MessagePosition enqueued) {
-    return readPayload(queue, enqueued).isPresent();
+  default boolean hasPayload(QueueId queue, MessagePosition published) {
+    return readPayload(queue, published).isPresent();
   }
 
   /**
@@ -42,7 +41,7 @@ public interface StateReader {
    */
   List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
@@ -58,13 +57,13 @@ public interface StateReader {
   Optional<NameRecord> readName(QueueId queue, String name);
 
   /**
-   * Returns at most {@code limit} flows of a queue, ordered by key. If {@code afterKey} is not
+   * Returns at most {@code limit} flows of a queue, ordered by key. If {@code afterTenant} is not
    * null, only flows with greater keys are returned. The cost depends on the limit.
    */
-  List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit);
+  List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit);
 
   /** Returns the record of a lane, if it exists. */
-  Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane);
+  Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane);
 
   /**
    * Returns at most {@code limit} records in order of keys, starting at {@code from} (inclusive):
@@ -73,25 +72,24 @@ public interface StateReader {
   List<StateRecord> readLaneRecords(RecordKey.OfLanes from, int limit);
 
   /** Returns lanes of a flow, ordered by name and starting at {@code from} (inclusive). */
-  default List<LaneRecord> readLanes(QueueId queue, String fairnessKey, String from, int limit) {
-    return as(
-        LaneRecord.class, readLaneRecords(new RecordKey.OfLane(queue, fairnessKey, from), limit));
+  default List<LaneRecord> readLanes(QueueId queue, String tenant, String from, int limit) {
+    return as(LaneRecord.class, readLaneRecords(new RecordKey.OfLane(queue, tenant, from), limit));
   }
 
   /** Returns messages of a lane, ordered by position and starting at {@code from} (inclusive). */
   default List<LaneMessageRecord> readLaneMessages(
-      QueueId queue, String fairnessKey, String lane, MessagePosition from, int limit) {
+      QueueId queue, String tenant, String lane, MessagePosition from, int limit) {
     return as(
         LaneMessageRecord.class,
-        readLaneRecords(new RecordKey.OfLaneMessage(queue, fairnessKey, lane, from), limit));
+        readLaneRecords(new RecordKey.OfLaneMessage(queue, tenant, lane, from), limit));
   }
 
   /** Returns timers of a flow's lanes, ordered by time and starting at {@code fromMicros}. */
   default List<LaneTimerRecord> readLaneTimers(
-      QueueId queue, String fairnessKey, long fromMicros, int limit) {
+      QueueId queue, String tenant, long fromMicros, int limit) {
     return as(
         LaneTimerRecord.class,
-        readLaneRecords(new RecordKey.OfLaneTimer(queue, fairnessKey, fromMicros, ""), limit));
+        readLaneRecords(new RecordKey.OfLaneTimer(queue, tenant, fromMicros, ""), limit));
   }
 
   private static <R> List<R> as(Class<R> type, List<StateRecord> records) {

@@ -43,16 +43,16 @@ public record Sweep(
   }
 
   /** Only messages with this key are concerned; null for all. */
-  public @Nullable String fairnessKey() {
-    return task.fairnessKey();
+  public @Nullable String tenant() {
+    return task.tenant();
   }
 
-  /** Whether it is in progress and cancels all messages of this fairness key. */
-  public boolean isCancelling(String key) {
+  /** Whether it is in progress and cancels all messages of this tenant. */
+  public boolean isCancelling(String tenant) {
     return isRunning()
         && task instanceof SweepTask.Purge purge
         && purge.isCancellation()
-        && (purge.isReset() || key.equals(purge.fairnessKey()));
+        && (purge.isReset() || tenant.equals(purge.tenant()));
   }
 
   /** Whether a message had this position before the sweep started. */

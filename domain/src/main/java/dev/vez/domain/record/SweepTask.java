@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link Sweep} does with the messages of a queue. */
 public sealed interface SweepTask {
 
-  /** Only messages with this fairness key are concerned; null for all. */
-  default @Nullable String fairnessKey() {
+  /** Only messages with this tenant are concerned; null for all. */
+  default @Nullable String tenant() {
     return null;
   }
 
@@ -28,24 +28,24 @@ public sealed interface SweepTask {
   /**
    * Removes the pending and delayed messages that have arrived before.
    *
-   * @param fairnessKey only removes messages with this key; null for all
-   * @param enqueuedBeforeMillis only removes messages that were enqueued before this wall-clock
+   * @param tenant only removes messages with this key; null for all
+   * @param publishedBeforeMillis only removes messages that were enqueued before this wall-clock
    *     time in epoch milliseconds; {@link Long#MAX_VALUE} for all
    * @param isCancellation whether none of these messages may be delivered meanwhile, and leased
    *     ones are cancelled, too. Otherwise, leased messages remain
    * @param lane only removes messages of this lane of {@code fairnessKey}; empty for all
    */
   record Purge(
-      @Nullable String fairnessKey, long enqueuedBeforeMillis, boolean isCancellation, String lane)
+      @Nullable String tenant, long publishedBeforeMillis, boolean isCancellation, String lane)
       implements SweepTask {
     /** Creates a purge of all lanes, and of the messages without a lane. */
-    public Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis, boolean isCancellation) {
-      this(fairnessKey, enqueuedBeforeMillis, isCancellation, "");
+    public Purge(@Nullable String tenant, long publishedBeforeMillis, boolean isCancellation) {
+      this(tenant, publishedBeforeMillis, isCancellation, "");
     }
 
     /** Creates a purge that leaves leased messages alone. */
-    public Purge(@Nullable String fairnessKey, long enqueuedBeforeMillis) {
-      this(fairnessKey, enqueuedBeforeMillis, false);
+    public Purge(@Nullable String tenant, long publishedBeforeMillis) {
+      this(tenant, publishedBeforeMillis, false);
     }
 
     /** Returns the task for which {@link #isReset} is true. */
@@ -55,7 +55,7 @@ public sealed interface SweepTask {
 
     @Override
     public boolean isReset() {
-      return isCancellation && fairnessKey == null;
+      return isCancellation && tenant == null;
     }
 
     /** Returns the task that cancels all messages of a tenant. */
@@ -64,27 +64,27 @@ public sealed interface SweepTask {
     }
 
     public Purge {
-      if (enqueuedBeforeMillis < 0) {
+      if (publishedBeforeMillis < 0) {
         throw new IllegalArgumentException(
-            "Expected a time of 0 or more, but got " + enqueuedBeforeMillis);
+            "Expected a time of 0 or more, but got " + publishedBeforeMillis);
       }
     }
 
     @Override
     public Purge withoutTexts() {
-      return new Purge(null, enqueuedBeforeMillis, isCancellation);
+      return new Purge(null, publishedBeforeMillis, isCancellation);
     }
   }
 
   /**
    * Moves the pending messages of a dead-letter queue back to their sources, if they have arrived
-   * before: one fairness key after another, the oldest message of each key first. A moved message
-   * loses its failed attempts and keeps everything else.
+   * before: one tenant after another, the oldest message of each key first. A moved message loses
+   * its failed attempts and keeps everything else.
    *
    * @param parent the queue that receives the messages that name no source, or {@link
    *     QueueId#NONE}. If it is deleted, the redrive ends
    * @param count maximum number of messages to move, 0 for all
-   * @param fairnessKey only moves messages with this key; null for all
+   * @param tenant only moves messages with this key; null for all
    * @param error only moves messages whose last attempt failed with this error or error pattern;
    *     null for all
    * @param ratePerSecond maximum number of messages moved per second, 0 to {@link
@@ -94,7 +94,7 @@ public sealed interface SweepTask {
   record Redrive(
       QueueId parent,
       long count,
-      @Nullable String fairnessKey,
+      @Nullable String tenant,
       @Nullable String error,
       int ratePerSecond,
       boolean isForAll)
@@ -107,10 +107,10 @@ public sealed interface SweepTask {
     public Redrive(
         QueueId parent,
         long count,
-        @Nullable String fairnessKey,
+        @Nullable String tenant,
         @Nullable String error,
         int ratePerSecond) {
-      this(parent, count, fairnessKey, error, ratePerSecond, false);
+      this(parent, count, tenant, error, ratePerSecond, false);
     }
 
     public Redrive {
@@ -130,9 +130,9 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Gives messages the fairness keys, weights and throttle keys of the queue's present {@code
-   * on_enqueue} script and shared limits. The leader runs the script and proposes its verdicts.
-   * Replaces a rekey that is in progress.
+   * Gives messages the tenants, weights and shared limits of the queue's present {@code on_enqueue}
+   * script and shared limits. The leader runs the script and proposes its verdicts. Replaces a
+   * rekey that is in progress.
    */
   record Rekey() implements SweepTask {}
 }

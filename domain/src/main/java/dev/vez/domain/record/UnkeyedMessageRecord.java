@@ -9,11 +9,11 @@ import dev.vez.domain.message.MessageMetadata;
  *
  * @param queue the queue
  * @param position its position in the flow of its new key
- * @param fairnessKey its present key
+ * @param tenant its present key
  * @param message the message without its payload
  */
 public record UnkeyedMessageRecord(
-    QueueId queue, MessagePosition position, String fairnessKey, MessageMetadata message)
+    QueueId queue, MessagePosition position, String tenant, MessageMetadata message)
     implements StateRecord {
 
   @Override

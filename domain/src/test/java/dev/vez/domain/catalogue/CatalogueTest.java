@@ -9,17 +9,17 @@ import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeleteQueue;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.MessageId;
@@ -31,11 +31,11 @@ import dev.vez.domain.queue.MapStore;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -50,7 +50,7 @@ class CatalogueTest {
       Settings.of(Setting.ON_ENQUEUE, "script").with(Setting.VISIBILITY_TIMEOUT, 5_000);
   private static final Target ORDERS = Target.ofQueue("orders");
   private static final Target ACME = Target.ofTenant("orders", "acme");
-  private static final long TOKEN = TokenBucketRecord.MICROS;
+  private static final long TOKEN = SharedLimitRecord.MICROS;
 
   private final MapStore store = new MapStore();
   private QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
@@ -171,7 +171,7 @@ class CatalogueTest {
     assertThat(settings(ORDERS).own())
         .isEqualTo(Settings.of(Setting.TTL, 9).with(Setting.ON_ENQUEUE, "script"));
     assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.TTL, 9));
-    assertThat(enforced("*")).isEqualTo(KeySettings.NONE);
+    assertThat(enforced("*")).isEqualTo(TenantSettings.NONE);
 
     declare(ORDERS, Settings.of(Setting.ON_ENQUEUE, ""));
     assertThat(store.all(SettingsRecord.class)).isEmpty();
@@ -192,7 +192,7 @@ class CatalogueTest {
     override(ORDERS, Settings.NONE, Setting.PER_TENANT_CONCURRENCY);
     assertThat(enforced("acme").concurrency()).isEqualTo(2);
     declare(ACME, Settings.NONE);
-    assertThat(enforced("acme")).isEqualTo(KeySettings.NONE);
+    assertThat(enforced("acme")).isEqualTo(TenantSettings.NONE);
     assertThat(enforced("*").concurrency()).isEqualTo(1);
   }
 
@@ -240,7 +240,7 @@ class CatalogueTest {
         delivered(
                 apply(
                     new AttachConsumer(orders, new ConsumerId(1, 1), 10),
-                    new EnqueueMessages(orders, List.of(message))))
+                    new PublishMessages(orders, List.of(message))))
             .getFirst();
 
     for (Target target : List.of(ACME, Target.ofLimit("llm"))) {
@@ -323,7 +323,7 @@ class CatalogueTest {
 
     assertThat(queue(idOf("orders")).settings()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
     assertThat(settings(ORDERS).own()).isEqualTo(Settings.of(Setting.MAX_ATTEMPTS, 5));
-    assertThat(enforced("acme")).isEqualTo(KeySettings.NONE.with(Setting.CONCURRENCY, 3));
+    assertThat(enforced("acme")).isEqualTo(TenantSettings.NONE.with(Setting.CONCURRENCY, 3));
   }
 
   @Test
@@ -381,7 +381,7 @@ class CatalogueTest {
   }
 
   @Test
-  void shouldSetAndRemoveTheLimitsOfAThrottleKey() {
+  void shouldSetAndRemoveTheLimitsOfASharedLimit() {
     Target key = Target.ofLimit("k");
     override(key, Settings.of(Setting.RATE, 3 * TOKEN).with(Setting.BURST, 7 * TOKEN));
     override(key, Settings.of(Setting.CONCURRENCY, 5));
@@ -390,18 +390,18 @@ class CatalogueTest {
     assertThat(limit("k").concurrency()).isEqualTo(5);
 
     override(key, Settings.NONE, Setting.RATE, Setting.BURST, Setting.CONCURRENCY);
-    assertThat(store.all(TokenBucketRecord.class)).isEmpty();
+    assertThat(store.all(SharedLimitRecord.class)).isEmpty();
     assertThat(store.all(SettingsRecord.class)).isEmpty();
   }
 
   @Test
-  void shouldAlsoLimitAThrottleKeyWithASlashAsFilaDoes() {
+  void shouldAlsoLimitASharedLimitWithASlashAsFilaDoes() {
     setConfig(ACME, Settings.of(Setting.RATE, TOKEN).with(Setting.BURST, TOKEN), "1,1");
     assertThat(limit("orders/acme").rateMicros()).isEqualTo(TOKEN);
 
     create("orders");
     override(ACME, Settings.of(Setting.RATE, 2 * TOKEN));
-    assertThat(store.all(TokenBucketRecord.class)).isEmpty();
+    assertThat(store.all(SharedLimitRecord.class)).isEmpty();
   }
 
   @Test
@@ -426,8 +426,8 @@ class CatalogueTest {
 
     assertThat(queue(orders).settings().get(Setting.MAX_ATTEMPTS)).isEqualTo(5L);
     assertThat(queue(idOf("orders.dlq")).settings()).isEqualTo(Settings.NONE);
-    assertThat(store.all(KeySettingsRecord.class))
-        .extracting(record -> record.queue() + " " + record.fairnessKey())
+    assertThat(store.all(TenantSettingsRecord.class))
+        .extracting(record -> record.queue() + " " + record.tenant())
         .containsExactlyInAnyOrder(orders + " acme", orders + " *", idOf("orders.dlq") + " b");
   }
 
@@ -439,11 +439,11 @@ class CatalogueTest {
         apply(
             creation("orders"),
             new AttachConsumer(orders, new ConsumerId(1, 1), 10),
-            new EnqueueMessages(
+            new PublishMessages(
                 orders,
                 List.of(new NewMessage(new MessageId(1, 1), "a", 1, List.of(), 0, Bytes.EMPTY))));
     assertThat(applied.outcomes())
-        .endsWith(new AttachConsumer.Attached(), new EnqueueMessages.Enqueued());
+        .endsWith(new AttachConsumer.Attached(), new PublishMessages.Published());
     assertThat(applied.effects()).noneMatch(Deliver.class::isInstance);
   }
 
@@ -514,17 +514,17 @@ class CatalogueTest {
   }
 
   /** Returns what the scheduler has stored for a tenant, or for each tenant. */
-  private KeySettings enforced(String key) {
-    return store.all(KeySettingsRecord.class).stream()
-        .filter(each -> each.fairnessKey().equals(key))
-        .map(KeySettingsRecord::settings)
+  private TenantSettings enforced(String key) {
+    return store.all(TenantSettingsRecord.class).stream()
+        .filter(each -> each.tenant().equals(key))
+        .map(TenantSettingsRecord::settings)
         .findFirst()
-        .orElse(KeySettings.NONE);
+        .orElse(TenantSettings.NONE);
   }
 
-  private TokenBucketRecord limit(String name) {
-    return store.all(TokenBucketRecord.class).stream()
-        .filter(each -> each.throttleKey().equals(name))
+  private SharedLimitRecord limit(String name) {
+    return store.all(SharedLimitRecord.class).stream()
+        .filter(each -> each.sharedLimit().equals(name))
         .findFirst()
         .orElseThrow();
   }

@@ -20,7 +20,7 @@ import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -82,18 +82,18 @@ class RecordCodecTest {
   void shouldTellBucketsApartThatDifferInOneComponent() {
     Set<Digest> hashes = new LinkedHashSet<>();
     QueueId turn = new QueueId(9, 1);
-    TokenBucketRecord[] buckets = {
-      new TokenBucketRecord("a", 1, 3, 2, 4, 5, QueueId.NONE, false),
-      new TokenBucketRecord("b", 1, 3, 2, 4, 5, QueueId.NONE, false),
-      new TokenBucketRecord("a", 2, 3, 2, 4, 5, QueueId.NONE, false),
-      new TokenBucketRecord("a", 1, 4, 2, 4, 5, QueueId.NONE, false),
-      new TokenBucketRecord("a", 1, 3, 3, 4, 5, QueueId.NONE, false),
-      new TokenBucketRecord("a", 1, 3, 2, 5, 5, QueueId.NONE, false),
-      new TokenBucketRecord("a", 1, 3, 2, 4, 6, QueueId.NONE, false),
-      new TokenBucketRecord("a", 1, 3, 2, 4, 5, turn, false),
-      new TokenBucketRecord("a", 1, 3, 2, 4, 5, QueueId.NONE, true)
+    SharedLimitRecord[] buckets = {
+      new SharedLimitRecord("a", 1, 3, 2, 4, 5, QueueId.NONE, false),
+      new SharedLimitRecord("b", 1, 3, 2, 4, 5, QueueId.NONE, false),
+      new SharedLimitRecord("a", 2, 3, 2, 4, 5, QueueId.NONE, false),
+      new SharedLimitRecord("a", 1, 4, 2, 4, 5, QueueId.NONE, false),
+      new SharedLimitRecord("a", 1, 3, 3, 4, 5, QueueId.NONE, false),
+      new SharedLimitRecord("a", 1, 3, 2, 5, 5, QueueId.NONE, false),
+      new SharedLimitRecord("a", 1, 3, 2, 4, 6, QueueId.NONE, false),
+      new SharedLimitRecord("a", 1, 3, 2, 4, 5, turn, false),
+      new SharedLimitRecord("a", 1, 3, 2, 4, 5, QueueId.NONE, true)
     };
-    for (TokenBucketRecord bucket : buckets) {
+    for (SharedLimitRecord bucket : buckets) {
       hashes.add(codec.hash(bucket));
     }
     assertThat(hashes).hasSize(buckets.length);
@@ -177,8 +177,8 @@ class RecordCodecTest {
 
   @Test
   void shouldRejectValuesThatNoRecordCanHave() {
-    Bytes body = new FieldWriter().number(1, TokenBucketRecord.RATE_MICROS_MAX + 1).toBytes();
-    assertThatThrownBy(() -> RecordCodec.decode(new RecordKey.OfBucket("key"), body))
+    Bytes body = new FieldWriter().number(1, SharedLimitRecord.RATE_MICROS_MAX + 1).toBytes();
+    assertThatThrownBy(() -> RecordCodec.decode(new RecordKey.OfSharedLimit("key"), body))
         .isInstanceOf(RecordFormatException.class);
     assertThatThrownBy(() -> RecordCodec.decode(new RecordKey.OfMember(1), Bytes.EMPTY))
         .isInstanceOf(RecordFormatException.class);

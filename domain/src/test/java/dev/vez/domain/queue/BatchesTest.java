@@ -12,9 +12,9 @@ import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.command.PublishMessages.MessageOutcome;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.Settings;
@@ -90,7 +90,7 @@ class BatchesTest {
     assertThat(last.effects()).contains(new BatchEnded(QUEUE, false));
     Deliver followUp = take(QUEUE, 1).getFirst();
     assertThat(followUp.message().lifetime().counts()).isEqualTo(new BatchCounts(0, 2, 1, 1));
-    assertThat(followUp.message().enqueuedAtMillis()).isEqualTo(group.nowMicros / 1_000);
+    assertThat(followUp.message().publishedAtMillis()).isEqualTo(group.nowMicros / 1_000);
     assertThat(group.waiting(DEAD_LETTERS).getFirst().message().lifetime())
         .isEqualTo(Lifetime.NONE);
     group.apply(ack(followUp), new CloseBatch(batch));
@@ -127,7 +127,7 @@ class BatchesTest {
     BatchRef batch = open("b");
     group.apply(to(ROWS, member(batch)), new CloseBatch(batch));
     assertThat(group.outcome(to(ROWS, member(batch))))
-        .isEqualTo(new EnqueueMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
+        .isEqualTo(new PublishMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
 
     group.apply(then(take(ROWS, 1).getFirst(), to(ROWS, member(batch))));
     assertThat(released()).isEmpty();
@@ -145,7 +145,7 @@ class BatchesTest {
     group.apply(ack(take(ROWS, 1).getFirst()), new CloseBatch(old));
     assertThat(released()).isEmpty();
     assertThat(group.outcome(to(ROWS, member(old))))
-        .isEqualTo(new EnqueueMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
+        .isEqualTo(new PublishMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
     group.apply(new CloseBatch(current));
 
     assertThat(released()).containsExactly(BatchCounts.ZERO);
@@ -231,7 +231,7 @@ class BatchesTest {
 
     group.apply(
         to(QUEUE, followUp),
-        group.enqueue("a"),
+        group.publish("a"),
         purge(QUEUE),
         new CloseBatch(new BatchRef(QUEUE, "b", followUp.id())));
     IntStream.range(0, 3).forEach(_ -> group.apply(new Tick()));
@@ -283,15 +283,15 @@ class BatchesTest {
   void shouldPublishOnlyUnderTheCurrentLeaseAndOnlyOnce() {
     Deliver first = running("");
     group.apply(nack(first));
-    assertThat(group.outcome(then(first, group.enqueue("a"))))
+    assertThat(group.outcome(then(first, group.publish("a"))))
         .isEqualTo(new CommandOutcome.LeaseNotFound());
     Deliver second = take(ROWS, 1).getFirst();
-    assertThat(group.outcome(then(first, group.enqueue("a"))))
+    assertThat(group.outcome(then(first, group.publish("a"))))
         .isEqualTo(new CommandOutcome.LeaseLost(second.lease()));
 
     assertThat(
             group
-                .apply(then(second, group.enqueue("a")), then(second, group.enqueue("a")))
+                .apply(then(second, group.publish("a")), then(second, group.publish("a")))
                 .outcomes())
         .containsExactly(new AckAndPublish.Published(), new CommandOutcome.LeaseNotFound());
 
@@ -303,17 +303,17 @@ class BatchesTest {
   @Test
   void shouldKeepTheLeaseAndPublishNothingIfOneMessageIsRefused() {
     Deliver job = running("");
-    EnqueueMessages noMemory = new EnqueueMessages(QUEUE, List.of(group.message("new", 1)), 0);
+    PublishMessages noMemory = new PublishMessages(QUEUE, List.of(group.message("new", 1)), 0);
 
     assertThat(
             group.outcome(
-                then(job, group.enqueue("a"), to(new QueueId(9, 0), group.message("a", 1)))))
+                then(job, group.publish("a"), to(new QueueId(9, 0), group.message("a", 1)))))
         .isEqualTo(new AckAndPublish.Refused(1, true));
-    assertThat(group.outcome(then(job, group.enqueue("a"), noMemory)))
+    assertThat(group.outcome(then(job, group.publish("a"), noMemory)))
         .isEqualTo(new AckAndPublish.Refused(1, false));
 
     assertThat(group.counts().pending()).isZero();
-    assertThat(group.counts(ROWS).inFlight()).isEqualTo(1);
+    assertThat(group.counts(ROWS).leased()).isEqualTo(1);
   }
 
   @Test
@@ -321,7 +321,7 @@ class BatchesTest {
     Deliver job = running("step");
     group.apply(new CancelMessages(ROWS, List.of("step")));
 
-    assertThat(group.outcome(then(job, group.enqueue("a")))).isEqualTo(new AckAndPublish.Dropped());
+    assertThat(group.outcome(then(job, group.publish("a")))).isEqualTo(new AckAndPublish.Dropped());
 
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
   }
@@ -403,11 +403,11 @@ class BatchesTest {
     return new StartSweep(queue, new SweepTask.Purge(null, Long.MAX_VALUE));
   }
 
-  private static EnqueueMessages to(QueueId queue, NewMessage... messages) {
-    return new EnqueueMessages(queue, List.of(messages));
+  private static PublishMessages to(QueueId queue, NewMessage... messages) {
+    return new PublishMessages(queue, List.of(messages));
   }
 
-  private static AckAndPublish then(Deliver job, EnqueueMessages... publish) {
+  private static AckAndPublish then(Deliver job, PublishMessages... publish) {
     return new AckAndPublish(
         job.queue(),
         new LeasedMessage(job.message().id(), job.lease()),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.CreateApiKey;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
@@ -31,11 +31,11 @@ class ClockOffsetTest {
     long wallMillis = step(offsetMillis);
     NewMessage followUp =
         group.message("a", 1).with(new Timing(0, 0, "import", 0).withBatch(null, 60_000));
-    group.apply(new EnqueueMessages(QUEUE, List.of(followUp)));
+    group.apply(new PublishMessages(QUEUE, List.of(followUp)));
 
     group.apply(new CloseBatch(new BatchRef(QUEUE, "import", followUp.id())));
 
-    assertThat(group.waiting(QUEUE).getFirst().message().enqueuedAtMillis()).isEqualTo(wallMillis);
+    assertThat(group.waiting(QUEUE).getFirst().message().publishedAtMillis()).isEqualTo(wallMillis);
   }
 
   @ParameterizedTest

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome.Accepted;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome.TooManyFairnessKeys;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.command.PublishMessages.MessageOutcome;
+import dev.vez.domain.command.PublishMessages.MessageOutcome.Accepted;
+import dev.vez.domain.command.PublishMessages.MessageOutcome.TooManyTenants;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
@@ -31,7 +31,7 @@ class FairLimitsTest {
 
   private static final QueueId OTHER = new QueueId(9, 0);
 
-  /** Memory that a fairness key with one character counts as. */
+  /** Memory that a tenant with one character counts as. */
   private static final long KEY_BYTES = 385;
 
   private final GroupFixture group = groupWith(GroupSettings.DEFAULT);
@@ -43,13 +43,13 @@ class FairLimitsTest {
     greedy.forEach(small::createQueue);
     for (QueueId queue : greedy) {
       small.attach(queue, 1_000);
-      small.apply(enqueue(small, queue, 200));
+      small.apply(publish(small, queue, 200));
     }
     int taken = small.takeDelivered().size();
     assertThat(taken).isBetween(100, 200);
 
     small.attach(1_000);
-    small.apply(enqueue(small, QUEUE, 200));
+    small.apply(publish(small, QUEUE, 200));
 
     assertThat(small.takeDelivered()).as("an equal share of 100").hasSize(25);
     assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
@@ -57,20 +57,20 @@ class FairLimitsTest {
 
     small.applyChange(new CatalogueChange.DeleteQueue(greedy.getFirst()));
 
-    assertThat(small.counts().inFlight()).as("an equal share of 100").isEqualTo(34);
+    assertThat(small.counts().leased()).as("an equal share of 100").isEqualTo(34);
   }
 
   @Test
   void shouldLimitTheLeasesOfAnEntry() {
     GroupFixture small = groupWith(new GroupSettings(1, 100, 100, 1_000, 100, 100, 0));
-    List<Command> enqueues = new ArrayList<>();
+    List<Command> publishes = new ArrayList<>();
     for (int i = 20; i < 30; i++) {
       QueueId queue = new QueueId(i, 0);
       small.createQueue(queue);
       small.attach(queue, 1_000);
-      enqueues.add(enqueue(small, queue, 60));
+      publishes.add(publish(small, queue, 60));
     }
-    small.applyAll(enqueues);
+    small.applyAll(publishes);
     assertThat(small.takeDelivered()).hasSizeBetween(100, 200);
   }
 
@@ -80,7 +80,7 @@ class FairLimitsTest {
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 10, 1_000, 100, 100, 0));
     single.attach(1_000);
 
-    single.apply(enqueue(single, QUEUE, 20));
+    single.apply(publish(single, QUEUE, 20));
 
     assertThat(single.takeDelivered()).hasSize(10);
   }
@@ -90,11 +90,11 @@ class FairLimitsTest {
   void shouldLetTheQueuesOfAClientDivideItsShare() {
     GroupFixture small = groupWith(new GroupSettings(1, 100, 100, 1_000, 100, 100, 0));
     List<QueueId> greedy = queuesOfOneClient(small);
-    small.applyAll(greedy.stream().map(queue -> enqueue(small, queue, 100)).toList());
+    small.applyAll(greedy.stream().map(queue -> publish(small, queue, 100)).toList());
     assertThat(small.takeDelivered()).hasSizeBetween(90, 150);
 
     small.attach(1_000);
-    small.apply(enqueue(small, QUEUE, 100));
+    small.apply(publish(small, QUEUE, 100));
 
     assertThat(small.takeDelivered()).as("half of 100").hasSize(50);
   }
@@ -104,10 +104,10 @@ class FairLimitsTest {
     GroupFixture small = groupWith(new GroupSettings(1, 1_000, 1_000, 200, 100, 100, 0));
     List<QueueId> greedy = queuesOfOneClient(small);
     small.attach(1_000);
-    List<Command> enqueues = new ArrayList<>(List.of(enqueue(small, QUEUE, 100)));
-    greedy.forEach(queue -> enqueues.add(enqueue(small, queue, 100)));
+    List<Command> publishes = new ArrayList<>(List.of(publish(small, QUEUE, 100)));
+    greedy.forEach(queue -> publishes.add(publish(small, queue, 100)));
 
-    small.applyAll(enqueues);
+    small.applyAll(publishes);
 
     assertThat(small.takeDelivered().subList(0, 100))
         .filteredOn(each -> each.queue().equals(QUEUE))
@@ -137,7 +137,7 @@ class FairLimitsTest {
   void shouldLetASingleQueueHaveAllLeases() {
     GroupFixture small = groupWith(new GroupSettings(1, 100, 50, 1_000, 100, 100, 0));
     small.attach(1_000);
-    small.apply(enqueue(small, QUEUE, 200));
+    small.apply(publish(small, QUEUE, 200));
     assertThat(small.takeDelivered()).hasSize(50);
   }
 
@@ -148,14 +148,14 @@ class FairLimitsTest {
     small.attach(1_000);
     small.attach(OTHER, 1_000);
 
-    small.apply(enqueue(small, QUEUE, 200), enqueue(small, OTHER, 200));
+    small.apply(publish(small, QUEUE, 200), publish(small, OTHER, 200));
 
-    assertThat(small.counts(QUEUE).inFlight()).isEqualTo(50);
-    assertThat(small.counts(OTHER).inFlight()).isEqualTo(50);
+    assertThat(small.counts(QUEUE).leased()).isEqualTo(50);
+    assertThat(small.counts(OTHER).leased()).isEqualTo(50);
   }
 
   @Test
-  void shouldCountALeaseWithLongThrottleKeysAsSeveral() {
+  void shouldCountALeaseWithLongSharedLimitsAsSeveral() {
     GroupFixture small = groupWith(new GroupSettings(1, 10, 1_000, 1_000, 100, 100, 0));
     small.attach(1_000);
     small.apply(small.throttled(QUEUE, "a", 1, 20, "x".repeat(512)));
@@ -168,43 +168,42 @@ class FairLimitsTest {
   }
 
   @Test
-  void shouldRejectMessagesThatNeedMemoryForAnotherFairnessKey() {
+  void shouldRejectMessagesThatNeedMemoryForAnotherTenant() {
     long max = 3 * KEY_BYTES;
-    assertThat(enqueue(max, "a", "b", "a", "c")).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(publish(max, "a", "b", "a", "c")).isEqualTo(new PublishMessages.Published());
 
-    assertThat(enqueue(max, "d", "a"))
-        .isEqualTo(judged(new TooManyFairnessKeys(), Accepted.INSTANCE));
+    assertThat(publish(max, "d", "a")).isEqualTo(judged(new TooManyTenants(), Accepted.INSTANCE));
 
     group.attach(1);
     group.apply(ack(group.takeDelivered().getFirst()));
     group.attach(2);
     group.takeDelivered().forEach(each -> group.apply(ack(each)));
-    assertThat(enqueue(max, "d")).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(publish(max, "d")).isEqualTo(new PublishMessages.Published());
   }
 
   @Test
-  void shouldLeaveMemoryForTheFairnessKeysOfOtherQueues() {
+  void shouldLeaveMemoryForTheTenantsOfOtherQueues() {
     group.createQueue(OTHER);
     long max = 4 * KEY_BYTES;
-    assertThat(enqueue(max, "a", "b", "c"))
-        .isEqualTo(judged(Accepted.INSTANCE, Accepted.INSTANCE, new TooManyFairnessKeys()));
-    assertThat(group.outcome(new EnqueueMessages(OTHER, messages("a", "b", "c"), max)))
-        .isEqualTo(judged(Accepted.INSTANCE, Accepted.INSTANCE, new TooManyFairnessKeys()));
+    assertThat(publish(max, "a", "b", "c"))
+        .isEqualTo(judged(Accepted.INSTANCE, Accepted.INSTANCE, new TooManyTenants()));
+    assertThat(group.outcome(new PublishMessages(OTHER, messages("a", "b", "c"), max)))
+        .isEqualTo(judged(Accepted.INSTANCE, Accepted.INSTANCE, new TooManyTenants()));
   }
 
   @Test
-  void shouldCountFairnessKeysOfDeadLetters() {
+  void shouldCountTenantsOfDeadLetters() {
     GroupFixture failing = GroupFixture.withDeadLetters();
     long max = 2 * KEY_BYTES;
     failing.attach(10);
-    failing.apply(new EnqueueMessages(QUEUE, messages("a", "b"), max));
+    failing.apply(new PublishMessages(QUEUE, messages("a", "b"), max));
     failing
         .takeDelivered()
         .forEach(each -> failing.apply(nack(each, new NackVerdict.DeadLetter())));
     assertThat(failing.counts(DEAD_LETTERS).pending()).isEqualTo(2);
 
-    assertThat(failing.outcome(new EnqueueMessages(QUEUE, messages("c"), max)))
-        .isEqualTo(judged(new TooManyFairnessKeys()));
+    assertThat(failing.outcome(new PublishMessages(QUEUE, messages("c"), max)))
+        .isEqualTo(judged(new TooManyTenants()));
   }
 
   private static GroupFixture groupWith(GroupSettings settings) {
@@ -213,19 +212,19 @@ class FairLimitsTest {
     return fixture;
   }
 
-  private static EnqueueMessages enqueue(GroupFixture fixture, QueueId queue, int count) {
-    return new EnqueueMessages(queue, fixture.enqueueMany("a", 1, count).messages());
+  private static PublishMessages publish(GroupFixture fixture, QueueId queue, int count) {
+    return new PublishMessages(queue, fixture.publishMany("a", 1, count).messages());
   }
 
-  private CommandOutcome enqueue(long keyBytesMax, String... keys) {
-    return group.outcome(new EnqueueMessages(QUEUE, messages(keys), keyBytesMax));
+  private CommandOutcome publish(long keyBytesMax, String... keys) {
+    return group.outcome(new PublishMessages(QUEUE, messages(keys), keyBytesMax));
   }
 
   private List<NewMessage> messages(String... keys) {
-    return group.enqueue(keys).messages();
+    return group.publish(keys).messages();
   }
 
-  private static EnqueueMessages.PerMessage judged(MessageOutcome... outcomes) {
-    return new EnqueueMessages.PerMessage(List.of(outcomes));
+  private static PublishMessages.PerMessage judged(MessageOutcome... outcomes) {
+    return new PublishMessages.PerMessage(List.of(outcomes));
   }
 }

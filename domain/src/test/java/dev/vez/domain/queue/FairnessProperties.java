@@ -23,7 +23,7 @@ class FairnessProperties {
    * weight differ by at most one visit, however credit is granted.
    */
   @Property(tries = 60)
-  void shouldServeBackloggedKeysByWeight(
+  void shouldServeBackloggedTenantsByWeight(
       @ForAll @Size(min = 2, max = 6) List<@IntRange(min = 1, max = 5) Integer> weights,
       @ForAll @IntRange(min = 1, max = 4) int quantum,
       @ForAll @Size(min = 1, max = 30) List<@IntRange(min = 1, max = 9) Integer> credits,
@@ -36,7 +36,7 @@ class FairnessProperties {
     group.createQueue(GroupFixture.QUEUE);
     int total = credits.stream().mapToInt(Integer::intValue).sum();
     for (int key = 0; key < weights.size(); key++) {
-      group.apply(group.enqueueMany("k" + key, weights.get(key), total + 1));
+      group.apply(group.publishMany("k" + key, weights.get(key), total + 1));
     }
     ConsumerId consumer = group.attach(0);
     long credit = 0;
@@ -57,17 +57,17 @@ class FairnessProperties {
 
   /** A key that becomes active is served before any other key has two more full visits. */
   @Property(tries = 60)
-  void shouldServeANewKeyWithinOneRotation(
+  void shouldServeANewTenantWithinOneRotation(
       @ForAll @Size(min = 1, max = 8) List<@IntRange(min = 1, max = 5) Integer> weights,
       @ForAll @IntRange(min = 0, max = 40) int before) {
     GroupFixture group = GroupFixture.withQueue();
     int rotation = weights.stream().mapToInt(Integer::intValue).sum();
     for (int key = 0; key < weights.size(); key++) {
-      group.apply(group.enqueueMany("k" + key, weights.get(key), before + rotation + 1));
+      group.apply(group.publishMany("k" + key, weights.get(key), before + rotation + 1));
     }
     ConsumerId consumer = group.attach(before);
     group.takeDelivered();
-    group.apply(group.enqueueMany("new", 1, 1));
+    group.apply(group.publishMany("new", 1, 1));
     group.apply(group.grant(consumer, before + rotation + 1L, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys()).contains("new");
   }
@@ -77,7 +77,7 @@ class FairnessProperties {
    * reads from the store and restarts.
    */
   @Property(tries = 40)
-  void shouldKeepTheOrderWithinAKey(
+  void shouldKeepTheOrderWithinATenant(
       @ForAll @Size(min = 1, max = 12) List<@IntRange(min = 1, max = 150) Integer> batches,
       @ForAll @IntRange(min = 1, max = 40) int credit,
       @ForAll boolean isReopening) {
@@ -88,9 +88,9 @@ class FairnessProperties {
     ConsumerId consumer = group.attach(0);
     long granted = 0;
     for (int batch : batches) {
-      var command = group.enqueueMany("a", 1, batch);
+      var command = group.publishMany("a", 1, batch);
       command.messages().forEach(message -> expected.add(message.id().low()));
-      group.apply(command, group.enqueueMany("b", 1, 3));
+      group.apply(command, group.publishMany("b", 1, 3));
       granted += credit;
       group.apply(group.grant(consumer, granted, LeaseId.NONE));
     }
@@ -99,7 +99,7 @@ class FairnessProperties {
       group.apply(new Tick());
     }
     group.takeDelivered().stream()
-        .filter(deliver -> deliver.fairnessKey().equals("a"))
+        .filter(deliver -> deliver.tenant().equals("a"))
         .forEach(deliver -> actual.add(deliver.message().id().low()));
     assertThat(actual).isEqualTo(expected);
   }

@@ -10,11 +10,11 @@ import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.RateLimit;
@@ -152,11 +152,11 @@ public final class GroupFixture {
   }
 
   public void setBucket(String key, long rateMicros, long burstMicros) {
-    applyChange(new CatalogueChange.SetBucket(key, new RateLimit(rateMicros, burstMicros)));
+    applyChange(new CatalogueChange.SetRate(key, new RateLimit(rateMicros, burstMicros)));
   }
 
   public void removeBucket(String key) {
-    applyChange(new CatalogueChange.RemoveBucket(key));
+    applyChange(new CatalogueChange.RemoveRate(key));
   }
 
   /** Creates a group with a queue whose dead-letter queue is {@link #DEAD_LETTERS}. */
@@ -206,28 +206,28 @@ public final class GroupFixture {
         new MessageId(7, messages), key, weight, List.of(), 1_000, Bytes.wrap(payload));
   }
 
-  /** Creates messages of one fairness key with throttle keys. */
-  public EnqueueMessages throttled(
-      QueueId queue, String key, int weight, int count, String... throttleKeys) {
+  /** Creates messages of one tenant with shared limits. */
+  public PublishMessages throttled(
+      QueueId queue, String key, int weight, int count, String... sharedLimits) {
     List<NewMessage> batch = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       NewMessage plain = message(key, weight);
       batch.add(
-          new NewMessage(plain.id(), key, weight, List.of(throttleKeys), 1_000, plain.payload()));
+          new NewMessage(plain.id(), key, weight, List.of(sharedLimits), 1_000, plain.payload()));
     }
-    return new EnqueueMessages(queue, batch);
+    return new PublishMessages(queue, batch);
   }
 
-  public EnqueueMessages enqueue(String... keys) {
-    return new EnqueueMessages(QUEUE, Arrays.stream(keys).map(key -> message(key, 1)).toList());
+  public PublishMessages publish(String... keys) {
+    return new PublishMessages(QUEUE, Arrays.stream(keys).map(key -> message(key, 1)).toList());
   }
 
-  public EnqueueMessages enqueueMany(String key, int weight, int count) {
+  public PublishMessages publishMany(String key, int weight, int count) {
     List<NewMessage> batch = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       batch.add(message(key, weight));
     }
-    return new EnqueueMessages(QUEUE, batch);
+    return new PublishMessages(QUEUE, batch);
   }
 
   public ConsumerId attach(long credit) {
@@ -300,7 +300,7 @@ public final class GroupFixture {
   }
 
   public List<String> takeDeliveredKeys() {
-    return takeDelivered().stream().map(Deliver::fairnessKey).toList();
+    return takeDelivered().stream().map(Deliver::tenant).toList();
   }
 
   public QueueCounts counts() {
@@ -341,34 +341,33 @@ public final class GroupFixture {
   private void checkCounts() {
     Map<String, List<MessageRecord>> waiting =
         store.all(MessageRecord.class).stream()
-            .collect(Collectors.groupingBy(m -> m.queue() + " " + m.fairnessKey()));
+            .collect(Collectors.groupingBy(m -> m.queue() + " " + m.tenant()));
     Map<String, Long> leased =
         store.all(LeaseRecord.class).stream()
             .collect(
-                Collectors.groupingBy(
-                    l -> l.queue() + " " + l.fairnessKey(), Collectors.counting()));
+                Collectors.groupingBy(l -> l.queue() + " " + l.tenant(), Collectors.counting()));
     Map<String, Long> delayed =
         Stream.concat(
                 store.all(DelayedMessageRecord.class).stream()
-                    .map(d -> d.queue() + " " + d.fairnessKey()),
+                    .map(d -> d.queue() + " " + d.tenant()),
                 store.all(UnkeyedMessageRecord.class).stream()
-                    .map(u -> u.queue() + " " + u.fairnessKey()))
+                    .map(u -> u.queue() + " " + u.tenant()))
             .collect(Collectors.groupingBy(each -> each, Collectors.counting()));
     Map<String, DelayedCounts> kinds = new HashMap<>();
     for (DelayedMessageRecord row : store.all(DelayedMessageRecord.class)) {
       kinds.merge(
-          row.queue() + " " + row.fairnessKey(),
+          row.queue() + " " + row.tenant(),
           DelayedCounts.NONE.plus(row.place(), row.message(), 1),
           DelayedCounts::plus);
     }
     for (UnkeyedMessageRecord row : store.all(UnkeyedMessageRecord.class)) {
       kinds.merge(
-          row.queue() + " " + row.fairnessKey(),
+          row.queue() + " " + row.tenant(),
           DelayedCounts.NONE.plus(Place.UNKEYED, row.message(), 1),
           DelayedCounts::plus);
     }
     for (FlowRecord flow : store.all(FlowRecord.class)) {
-      String name = flow.queue() + " " + flow.fairnessKey();
+      String name = flow.queue() + " " + flow.tenant();
       assertThat(flow.kinds()).isEqualTo(kinds.getOrDefault(name, DelayedCounts.NONE));
       List<MessageRecord> messagesOfFlow = waiting.getOrDefault(name, List.of());
       assertThat(flow.pending()).isEqualTo(messagesOfFlow.size());

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome.Repeated;
-import dev.vez.domain.command.EnqueueMessages.MessageOutcome.Resent;
+import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.command.PublishMessages.MessageOutcome.DuplicateKey;
+import dev.vez.domain.command.PublishMessages.MessageOutcome.RetriedRequest;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
  */
 class IdempotencyKeysTest {
 
-  private static final EnqueueMessages.MessageOutcome ACCEPTED =
-      new EnqueueMessages.MessageOutcome.Accepted();
+  private static final PublishMessages.MessageOutcome ACCEPTED =
+      new PublishMessages.MessageOutcome.Accepted();
   private static final long WINDOW = 600 * SECOND;
   private static final long RETRY_WINDOW = 60 * SECOND;
 
@@ -44,11 +44,11 @@ class IdempotencyKeysTest {
   @Test
   void shouldAnswerARepeatWithTheFirstMessageAndDoNothingElse() {
     NewMessage first = group.keyed("k");
-    assertThat(enqueue(first)).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(publish(first)).isEqualTo(new PublishMessages.Published());
 
-    CommandOutcome repeat = enqueue(group.keyed("k"));
+    CommandOutcome repeat = publish(group.keyed("k"));
 
-    assertThat(repeat).isEqualTo(judged(new Repeated(first.id())));
+    assertThat(repeat).isEqualTo(judged(new DuplicateKey(first.id())));
     assertThat(group.counts().pending()).isEqualTo(1);
     group.attach(10);
     assertThat(group.takeDelivered())
@@ -60,12 +60,12 @@ class IdempotencyKeysTest {
   void shouldAnswerARepeatWhateverHasBecomeOfTheFirstMessage() {
     group.attach(10);
     NewMessage first = group.keyed("k");
-    enqueue(first);
+    publish(first);
     group.apply(ack(group.takeDelivered().getFirst()));
     group.term++;
     group.apply(new BecomeLeader(GroupSettings.DEFAULT, 1));
 
-    assertThat(enqueue(group.keyed("k"))).isEqualTo(judged(new Repeated(first.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
     assertThat(group.counts().pending()).isZero();
   }
 
@@ -77,61 +77,61 @@ class IdempotencyKeysTest {
 
     ApplyResult applied =
         group.apply(
-            new EnqueueMessages(QUEUE, List.of(plain, first, group.keyed("k"), other)),
-            new EnqueueMessages(QUEUE, List.of(group.keyed("other"))));
+            new PublishMessages(QUEUE, List.of(plain, first, group.keyed("k"), other)),
+            new PublishMessages(QUEUE, List.of(group.keyed("other"))));
 
     assertThat(applied.outcomes())
         .containsExactly(
-            judged(ACCEPTED, ACCEPTED, new Repeated(first.id()), ACCEPTED),
-            judged(new Repeated(other.id())));
+            judged(ACCEPTED, ACCEPTED, new DuplicateKey(first.id()), ACCEPTED),
+            judged(new DuplicateKey(other.id())));
     assertThat(group.counts().pending()).isEqualTo(3);
   }
 
   @Test
   void shouldTellTheKeysOfQueuesApart() {
-    enqueue(group.keyed("k"));
+    publish(group.keyed("k"));
 
-    assertThat(group.outcome(new EnqueueMessages(DEAD_LETTERS, List.of(group.keyed("k")))))
-        .isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(group.outcome(new PublishMessages(DEAD_LETTERS, List.of(group.keyed("k")))))
+        .isEqualTo(new PublishMessages.Published());
   }
 
   @Test
   void shouldForgetAKeyWhenItsWindowEndsAndNotAMicrosecondEarlier() {
     NewMessage first = group.keyed("k");
-    enqueue(first);
+    publish(first);
     ackAll(group);
     group.advance(WINDOW - 1);
-    assertThat(enqueue(group.keyed("k"))).isEqualTo(judged(new Repeated(first.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
 
     group.advance(1);
     NewMessage second = group.keyed("k");
-    assertThat(enqueue(second)).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(publish(second)).isEqualTo(new PublishMessages.Published());
 
-    assertThat(enqueue(group.keyed("k"))).isEqualTo(judged(new Repeated(second.id())));
+    assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(second.id())));
     assertThat(group.store.all(IdempotencyKeyCheckRecord.class)).hasSize(1);
   }
 
   @Test
   void shouldKnowARepeatAfterTheWindowForAsLongAsTheFirstMessageIsInTheQueue() {
     NewMessage first = group.keyed("k");
-    enqueue(first);
+    publish(first);
     for (int i = 0; i < 5; i++) {
       group.advance(WINDOW);
-      assertThat(enqueue(group.keyed("k"))).isEqualTo(judged(new Repeated(first.id())));
+      assertThat(publish(group.keyed("k"))).isEqualTo(judged(new DuplicateKey(first.id())));
     }
 
     group.attach(1);
-    assertThat(enqueue(group.keyed("k")))
+    assertThat(publish(group.keyed("k")))
         .as("while a consumer has it")
-        .isEqualTo(judged(new Repeated(first.id())));
+        .isEqualTo(judged(new DuplicateKey(first.id())));
 
     group.apply(ack(group.takeDelivered().getFirst()));
-    assertThat(enqueue(group.keyed("k"))).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(publish(group.keyed("k"))).isEqualTo(new PublishMessages.Published());
   }
 
   @Test
   void shouldCheckKeysOfWaitingMessagesLessAndLessOften() {
-    enqueue(group.keyed("k"));
+    publish(group.keyed("k"));
     List<Long> checks = new ArrayList<>();
     for (int i = 1; i <= 30; i++) {
       group.advance(WINDOW);
@@ -147,7 +147,7 @@ class IdempotencyKeysTest {
   @Test
   void shouldAskToBeWokenForWhatIsToBeForgottenButNotMoreThanOnceASecond() {
     group.advance(1);
-    ApplyResult applied = group.apply(new EnqueueMessages(QUEUE, List.of(group.keyed("k"))));
+    ApplyResult applied = group.apply(new PublishMessages(QUEUE, List.of(group.keyed("k"))));
 
     assertThat(applied.effects()).contains(new ScheduleTick(group.nowMicros - 1 + WINDOW + SECOND));
     ackAll(group);
@@ -161,7 +161,7 @@ class IdempotencyKeysTest {
   @Test
   void shouldReadNoMoreKeysThanHaveEnded() {
     for (int i = 0; i < 50; i++) {
-      enqueue(group.keyed("k" + i));
+      publish(group.keyed("k" + i));
       group.advance(SECOND);
     }
     ackAll(group);
@@ -180,16 +180,16 @@ class IdempotencyKeysTest {
     GroupFixture slow =
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 3, 100, 0));
     slow.apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE, IntStream.range(0, 7).mapToObj(i -> slow.keyed("k" + i)).toList()));
     ackAll(slow);
     slow.advance(WINDOW);
 
     // The windows of all have ended, and the first three are removed.
     NewMessage second = slow.keyed("k6");
-    ApplyResult one = slow.apply(new EnqueueMessages(QUEUE, List.of(second)));
+    ApplyResult one = slow.apply(new PublishMessages(QUEUE, List.of(second)));
 
-    assertThat(one.outcomes()).containsExactly(new EnqueueMessages.Enqueued());
+    assertThat(one.outcomes()).containsExactly(new PublishMessages.Published());
     assertThat(one.effects()).contains(new ScheduleTick(slow.nowMicros));
     assertThat(slow.store.all(IdempotencyKeyRecord.class)).hasSize(4);
     slow.apply(new Tick());
@@ -198,27 +198,27 @@ class IdempotencyKeysTest {
     assertThat(slow.store.all(IdempotencyKeyRecord.class))
         .singleElement()
         .satisfies(used -> assertThat(used.message()).isEqualTo(second.id()));
-    assertThat(slow.outcome(new EnqueueMessages(QUEUE, List.of(slow.keyed("k6")))))
-        .isEqualTo(judged(new Repeated(second.id())));
+    assertThat(slow.outcome(new PublishMessages(QUEUE, List.of(slow.keyed("k6")))))
+        .isEqualTo(judged(new DuplicateKey(second.id())));
   }
 
   @Test
   void shouldKeepAKeyForTheWindowWithWhichItWasAccepted() {
     NewMessage first = group.keyed("long");
-    enqueue(first);
+    publish(first);
     set(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 1_000);
-    enqueue(group.keyed("short"));
+    publish(group.keyed("short"));
     ackAll(group);
 
     group.advance(SECOND);
 
-    assertThat(enqueue(group.keyed("short"), group.keyed("long")))
-        .isEqualTo(judged(ACCEPTED, new Repeated(first.id())));
+    assertThat(publish(group.keyed("short"), group.keyed("long")))
+        .isEqualTo(judged(ACCEPTED, new DuplicateKey(first.id())));
   }
 
   @Test
   void shouldForgetTheKeysOfAQueueWithTheQueue() {
-    enqueue(group.keyed("k"));
+    publish(group.keyed("k"));
 
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
 
@@ -226,8 +226,8 @@ class IdempotencyKeysTest {
     assertThat(group.store.all(IdempotencyKeyCheckRecord.class)).isEmpty();
     QueueId other = new QueueId(9, 0);
     group.createQueue(other);
-    assertThat(group.outcome(new EnqueueMessages(other, List.of(group.keyed("k")))))
-        .isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(group.outcome(new PublishMessages(other, List.of(group.keyed("k")))))
+        .isEqualTo(new PublishMessages.Published());
     group.attach(other, 1);
     group.apply(ack(group.takeDelivered().getFirst()));
     group.advance(2 * WINDOW);
@@ -237,7 +237,7 @@ class IdempotencyKeysTest {
 
   @Test
   void shouldAnswerARetryWithTheIdsOfTheFirstAttempt() {
-    List<NewMessage> first = group.enqueueMany("a", 1, 200).messages();
+    List<NewMessage> first = group.publishMany("a", 1, 200).messages();
     group.apply(attempt(first));
 
     CommandOutcome again = group.outcome(attempt(plain(4), 0, 63, 64, 199));
@@ -245,10 +245,10 @@ class IdempotencyKeysTest {
     assertThat(again)
         .isEqualTo(
             judged(
-                new Resent(first.get(0).id()),
-                new Resent(first.get(63).id()),
-                new Resent(first.get(64).id()),
-                new Resent(first.get(199).id())));
+                new RetriedRequest(first.get(0).id()),
+                new RetriedRequest(first.get(63).id()),
+                new RetriedRequest(first.get(64).id()),
+                new RetriedRequest(first.get(199).id())));
     assertThat(group.counts().pending()).isEqualTo(200);
     assertThat(group.store.all(IdempotencyKeyRecord.class)).as("pages").hasSize(4);
   }
@@ -263,9 +263,11 @@ class IdempotencyKeysTest {
 
     assertThat(applied.outcomes())
         .containsExactly(
-            new EnqueueMessages.Enqueued(),
-            judged(ACCEPTED, new Resent(retry.getFirst().id()), ACCEPTED),
-            judged(new Resent(first.getFirst().id()), new Resent(retry.getFirst().id())));
+            new PublishMessages.Published(),
+            judged(ACCEPTED, new RetriedRequest(retry.getFirst().id()), ACCEPTED),
+            judged(
+                new RetriedRequest(first.getFirst().id()),
+                new RetriedRequest(retry.getFirst().id())));
     assertThat(group.counts().pending()).isEqualTo(3);
   }
 
@@ -276,7 +278,7 @@ class IdempotencyKeysTest {
     group.apply(attempt(first));
     group.advance(RETRY_WINDOW - 1);
     assertThat(group.outcome(attempt(plain(1))))
-        .isEqualTo(judged(new Resent(first.getFirst().id())));
+        .isEqualTo(judged(new RetriedRequest(first.getFirst().id())));
 
     group.advance(SECOND);
     group.apply(new Tick());
@@ -288,23 +290,23 @@ class IdempotencyKeysTest {
   @Test
   void shouldTellARetryFromADuplicateOfAnotherMessage() {
     NewMessage other = group.keyed("used");
-    enqueue(other);
+    publish(other);
     NewMessage own = group.keyed("new");
     group.apply(attempt(List.of(group.keyed("used"), own)));
 
     assertThat(group.outcome(attempt(List.of(group.keyed("used"), group.keyed("new")))))
-        .isEqualTo(judged(new Repeated(other.id()), new Resent(own.id())));
+        .isEqualTo(judged(new DuplicateKey(other.id()), new RetriedRequest(own.id())));
   }
 
   private List<NewMessage> plain(int count) {
-    return group.enqueueMany("a", 1, count).messages();
+    return group.publishMany("a", 1, count).messages();
   }
 
-  private static EnqueueMessages attempt(List<NewMessage> messages, Integer... positions) {
-    return new EnqueueMessages(
+  private static PublishMessages attempt(List<NewMessage> messages, Integer... positions) {
+    return new PublishMessages(
         QUEUE,
         messages,
-        EnqueueMessages.UNLIMITED,
+        PublishMessages.UNLIMITED,
         new RetryKey("retry", RETRY_WINDOW / 1_000, List.of(positions)));
   }
 
@@ -313,15 +315,15 @@ class IdempotencyKeysTest {
     group.applyAll(group.takeDelivered().stream().map(GroupFixture::ack).toList());
   }
 
-  private CommandOutcome enqueue(NewMessage... messages) {
-    return group.outcome(new EnqueueMessages(QUEUE, List.of(messages)));
+  private CommandOutcome publish(NewMessage... messages) {
+    return group.outcome(new PublishMessages(QUEUE, List.of(messages)));
   }
 
   private void set(DynamicGroupSetting setting, long value) {
     group.applyChange(new CatalogueChange.SetGroupSetting(setting, value));
   }
 
-  private static EnqueueMessages.PerMessage judged(EnqueueMessages.MessageOutcome... judgements) {
-    return new EnqueueMessages.PerMessage(List.of(judgements));
+  private static PublishMessages.PerMessage judged(PublishMessages.MessageOutcome... judgements) {
+    return new PublishMessages.PerMessage(List.of(judgements));
   }
 }

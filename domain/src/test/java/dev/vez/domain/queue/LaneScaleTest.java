@@ -10,13 +10,13 @@ import dev.vez.domain.codec.StateDigest;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -97,11 +97,11 @@ class LaneScaleTest {
     List<String> limits = sharing == Sharing.AT_SHARED_LIMIT ? List.of("provider") : List.of();
     if (sharing == Sharing.BY_TIME) {
       group.applyChange(
-          new CatalogueChange.SetKeySettings(
+          new CatalogueChange.SetTenantSettings(
               QUEUE,
               List.of(
-                  new CatalogueChange.KeyValue(
-                      KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME))));
+                  new CatalogueChange.TenantValue(
+                      TenantSettings.EACH_TENANT, Setting.FAIR_BY, TenantSettings.BY_TIME))));
     } else if (sharing == Sharing.AT_SHARED_LIMIT) {
       group.applyChange(new CatalogueChange.SetConcurrency("provider", 1));
     }
@@ -118,7 +118,7 @@ class LaneScaleTest {
     long allMillis = 0;
     for (int i = 0; i < 2_000; i++) {
       Deliver job = running.remove();
-      boolean isAcme = job.fairnessKey().equals("acme");
+      boolean isAcme = job.tenant().equals("acme");
       long millis = isAcme && sharing == Sharing.BY_TIME ? 10 : 2;
       finish(job, millis);
       acmeMillis += isAcme ? millis : 0;
@@ -136,18 +136,18 @@ class LaneScaleTest {
               .mapToObj(
                   lane ->
                       new PauseLane(
-                          QUEUE, "acme", "lane-" + lane, 1_000, EnqueueMessages.UNLIMITED))
+                          QUEUE, "acme", "lane-" + lane, 1_000, PublishMessages.UNLIMITED))
               .toList());
     }
     apply(
         List.of(
-            new EnqueueMessages(
+            new PublishMessages(
                 QUEUE, List.of(group.message("zenith", 1).with(new Timing(1_001, 0, "", 0))))));
     group.advance(2 * SECOND);
 
     start(1);
 
-    assertThat(running).extracting(Deliver::fairnessKey).containsExactly("zenith");
+    assertThat(running).extracting(Deliver::tenant).containsExactly("zenith");
     assertThat(group.store.all(LaneRecord.class)).as("one entry serves only some").isNotEmpty();
     IntStream.range(0, LANES / 100).forEach(_ -> apply(List.of(new Tick())));
     assertThat(group.store.all(LaneRecord.class)).isEmpty();
@@ -205,7 +205,7 @@ class LaneScaleTest {
               .messages()) {
         messages.add(message.inLane(lane.apply(from + messages.size())));
       }
-      apply(List.of(new EnqueueMessages(QUEUE, messages)));
+      apply(List.of(new PublishMessages(QUEUE, messages)));
     }
   }
 

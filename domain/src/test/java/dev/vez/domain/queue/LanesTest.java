@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
@@ -32,7 +32,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.FlowWait;
@@ -82,7 +82,7 @@ class LanesTest {
     group = GroupFixture.withDeadLetters(new GroupSettings(3, 100, 100, 100, 100, 100, 0, 1_000));
     publish("a1", "a2", "a3", "a4");
     assertThat(labelsOfFlow()).containsExactly("a1");
-    group.apply(group.enqueueMany("zenith", 1, 3));
+    group.apply(group.publishMany("zenith", 1, 3));
 
     group.attach(7);
 
@@ -173,13 +173,13 @@ class LanesTest {
     assertThat(labelsOf(others)).containsExactly("b1", "b2");
     others.forEach(job -> group.apply(ack(job)));
     assertThat(group.counts().pending()).isEqualTo(3);
-    assertThat(group.machine.queries().deliveryStatus(QUEUE, null, 10).orElseThrow().keys())
-        .extracting(KeyStatus::reason, KeyStatus::pending)
+    assertThat(group.machine.queries().deliveryStatus(QUEUE, null, 10).orElseThrow().tenants())
+        .extracting(TenantStatus::reason, TenantStatus::pending)
         .containsExactly(tuple(WaitReason.LANES, 3L));
 
-    assertThat(group.machine.queries().longestWaiting(QUEUE, 10).orElseThrow().keys())
-        .extracting(KeyStatus::sinceMillis)
-        .containsExactly(refused.message().enqueuedAtMillis());
+    assertThat(group.machine.queries().longestWaiting(QUEUE, 10).orElseThrow().tenants())
+        .extracting(TenantStatus::sinceMillis)
+        .containsExactly(refused.message().publishedAtMillis());
 
     tick(600 * SECOND - 1);
     assertThat(delivered()).isEmpty();
@@ -204,25 +204,25 @@ class LanesTest {
   void shouldReportTheOldestBlockedLaneOfATenantWithOtherWork() {
     group = GroupFixture.withDeadLetters(GroupSettings.DEFAULT, /* isReopening= */ false);
     group.apply(pause("a", 60_000), pause("b", 30_000));
-    group.apply(enqueue(since("b1", 100), since("a1", 200), since("c1", 300)));
+    group.apply(publishTo(since("b1", 100), since("a1", 200), since("c1", 300)));
     assertThat(blockedLanes())
-        .extracting(KeyStatus::sinceMillis, KeyStatus::waitMicros)
+        .extracting(TenantStatus::sinceMillis, TenantStatus::waitMicros)
         .containsExactly(tuple(100L, 30 * SECOND));
 
     group.apply(pause("b", 0));
     assertThat(blockedLanes()).isEmpty();
 
     publish("a2");
-    assertThat(blockedLanes()).extracting(KeyStatus::sinceMillis).containsExactly(200L);
+    assertThat(blockedLanes()).extracting(TenantStatus::sinceMillis).containsExactly(200L);
 
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(ACME, Long.MAX_VALUE, false, "a")));
     IntStream.range(0, 3).forEach(_ -> tick(1));
     assertThat(blockedLanes()).isEmpty();
   }
 
-  private List<KeyStatus> blockedLanes() {
-    return group.machine.queries().condition(QUEUE, 0).orElseThrow().keys().stream()
-        .filter(key -> key.reason() == WaitReason.LANES)
+  private List<TenantStatus> blockedLanes() {
+    return group.machine.queries().condition(QUEUE, 0).orElseThrow().tenants().stream()
+        .filter(tenant -> tenant.reason() == WaitReason.LANES)
         .toList();
   }
 
@@ -230,9 +230,9 @@ class LanesTest {
   void shouldReportTheWaitOfATenantWhoseLanesAreAllBlocked() {
     inOrder();
     group.attach(10);
-    group.apply(enqueue(since("b1", 100), since("b2", 200), since("b3", 500)));
+    group.apply(publishTo(since("b1", 100), since("b2", 200), since("b3", 500)));
     Deliver first = only();
-    group.apply(enqueue(since("a1", 300), since("a2", 400)));
+    group.apply(publishTo(since("a1", 300), since("a2", 400)));
     Deliver other = only();
     assertWaitsSince(group.machine, 200);
     assertWaitsSince(QueueStateMachine.recover(group.store, 1 << 20), 200);
@@ -250,16 +250,16 @@ class LanesTest {
     QueueQueries queries = machine.queries();
     FlowWait wait = new FlowWait(QUEUE, ACME, millis);
     assertThat(queries.longestWaits()).isEqualTo(new LongestWaits(List.of(wait), List.of(wait)));
-    assertThat(queries.flows(QUEUE, 10)).extracting(FlowCounts::fairnessKey).containsExactly(ACME);
+    assertThat(queries.flows(QUEUE, 10)).extracting(FlowCounts::tenant).containsExactly(ACME);
     assertThat(
             List.of(
-                queries.longestWaiting(QUEUE, 10).orElseThrow().keys(),
-                queries.deliveryStatus(QUEUE, ACME, 1).orElseThrow().keys(),
-                queries.conditions(0).stream().flatMap(each -> each.keys().stream()).toList()))
+                queries.longestWaiting(QUEUE, 10).orElseThrow().tenants(),
+                queries.deliveryStatus(QUEUE, ACME, 1).orElseThrow().tenants(),
+                queries.conditions(0).stream().flatMap(each -> each.tenants().stream()).toList()))
         .allSatisfy(
-            keys ->
-                assertThat(keys)
-                    .extracting(KeyStatus::reason, KeyStatus::sinceMillis)
+            tenants ->
+                assertThat(tenants)
+                    .extracting(TenantStatus::reason, TenantStatus::sinceMillis)
                     .containsExactly(tuple(WaitReason.LANES, millis)));
   }
 
@@ -281,7 +281,7 @@ class LanesTest {
     publish("a1");
 
     assertThat(group.outcome(new PauseLane(QUEUE, "other", "a", 1_000, 1)))
-        .isEqualTo(new PauseLane.TooManyFairnessKeys());
+        .isEqualTo(new PauseLane.TooManyTenants());
     assertThat(group.outcome(new PauseLane(new QueueId(9, 9), ACME, "a", 1_000, 1)))
         .isEqualTo(new CommandOutcome.QueueNotFound());
     assertThat(group.store.all(LaneRecord.class)).hasSize(1);
@@ -326,7 +326,7 @@ class LanesTest {
   @Test
   void shouldAdvanceWhenTheFrontIsCancelledOrExpires() {
     group.apply(
-        enqueue(
+        publishTo(
             named("a1", "first"),
             message("a2").with(new Timing(0, 1_000, "", 0)),
             message("a3"),
@@ -342,14 +342,14 @@ class LanesTest {
   @Test
   void shouldKeepThePositionOfAReplacementOnlyInTheSameLane() {
     group.apply(
-        enqueue(
+        publishTo(
             named("a1", "front"),
             named("a2", "second"),
             named("a3", "moves"),
             message("a4"),
             message("b1")));
 
-    group.apply(enqueue(named("a5", "front"), named("a6", "second"), named("b2", "moves")));
+    group.apply(publishTo(named("a5", "front"), named("a6", "second"), named("b2", "moves")));
 
     assertThat(labelsOfFlow()).containsExactly("a5", "b1");
     assertThat(peek(QUEUE, "a")).containsExactly("a5", "a6", "a4");
@@ -362,8 +362,8 @@ class LanesTest {
   @Test
   void shouldCountLanesInTheBacklogOfTheTenant() {
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
-            QUEUE, List.of(new CatalogueChange.KeyValue(ACME, Setting.BACKLOG, 2))));
+        new CatalogueChange.SetTenantSettings(
+            QUEUE, List.of(new CatalogueChange.TenantValue(ACME, Setting.BACKLOG, 2))));
 
     assertThat(publish("a1", "a2", "a3").outcomes().getFirst().toString())
         .containsOnlyOnce("BacklogFull");
@@ -402,7 +402,7 @@ class LanesTest {
     group = GroupFixture.withDeadLetters(SMALL_STEPS);
     publish("a1", "a2", "a3", "a4", "a5", "b1", "-1");
     group.apply(
-        enqueue(
+        publishTo(
             message("a6").with(new Timing(60_000, 0, "", 0)),
             message("b2").with(new Timing(60_000, 0, "", 0))));
 
@@ -421,7 +421,7 @@ class LanesTest {
     publish("a1", "a2", "a3", "a4", "a5", "b1", "b2", "b3");
     assertThat(labelsOfFlow()).containsExactly("a1", "b1");
 
-    group.apply(new StartSweep(QUEUE, SweepTask.Purge.cancelling(ACME)), enqueue(message("a6")));
+    group.apply(new StartSweep(QUEUE, SweepTask.Purge.cancelling(ACME)), publishTo(message("a6")));
     group.attach(100);
     IntStream.range(0, 10).forEach(_ -> tick(1));
 
@@ -482,7 +482,7 @@ class LanesTest {
     assertThat(group.store.all(LaneTimerRecord.class)).hasSize(1);
 
     group.apply(
-        enqueue(message("a3")),
+        publishTo(message("a3")),
         pause("b", 1_000),
         DirectChange.of(new CatalogueChange.DeleteQueue(QUEUE)));
 
@@ -503,10 +503,10 @@ class LanesTest {
     return message.inLane(label.startsWith("-") ? "" : label.substring(0, 1));
   }
 
-  private NewMessage since(String label, long enqueuedAtMillis) {
+  private NewMessage since(String label, long publishedAtMillis) {
     NewMessage message = message(label);
     return new NewMessage(
-            message.id(), ACME, 1, List.of(), List.of(), enqueuedAtMillis, message.payload(), "")
+            message.id(), ACME, 1, List.of(), List.of(), publishedAtMillis, message.payload(), "")
         .inLane(label.substring(0, 1));
   }
 
@@ -514,16 +514,16 @@ class LanesTest {
     return message(label).with(new Timing(0, 0, name, 0));
   }
 
-  private static EnqueueMessages enqueue(NewMessage... messages) {
-    return new EnqueueMessages(QUEUE, List.of(messages));
+  private static PublishMessages publishTo(NewMessage... messages) {
+    return new PublishMessages(QUEUE, List.of(messages));
   }
 
   private ApplyResult publish(String... all) {
-    return group.apply(new EnqueueMessages(QUEUE, Stream.of(all).map(this::message).toList()));
+    return group.apply(new PublishMessages(QUEUE, Stream.of(all).map(this::message).toList()));
   }
 
   private static PauseLane pause(String lane, long millis) {
-    return new PauseLane(QUEUE, ACME, lane, millis, EnqueueMessages.UNLIMITED);
+    return new PauseLane(QUEUE, ACME, lane, millis, PublishMessages.UNLIMITED);
   }
 
   private void tick(long micros) {

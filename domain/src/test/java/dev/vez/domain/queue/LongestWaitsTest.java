@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.queue.stats.DeliveryStatus;
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.LongestWaits;
 import dev.vez.domain.record.StateReader;
@@ -34,10 +34,10 @@ class LongestWaitsTest {
 
   @Test
   void shouldOrderFlowsByTheirFirstMessage() {
-    enqueue("a", 30);
-    enqueue("b", 10);
-    enqueue("b", 5);
-    enqueue("c", 20);
+    publish("a", 30);
+    publish("b", 10);
+    publish("b", 5);
+    publish("c", 20);
 
     LongestWaits waits = group.machine.queries().longestWaits();
 
@@ -47,10 +47,10 @@ class LongestWaitsTest {
 
   @Test
   void shouldForgetFlowsThatNoLongerWait() {
-    enqueue("a", 10);
-    enqueue("a", 40);
-    enqueue("b", 20);
-    enqueue("c", 30);
+    publish("a", 10);
+    publish("a", 40);
+    publish("b", 20);
+    publish("c", 30);
     assertThat(group.machine.queries().longestWaits().overall()).hasSize(3);
 
     group.attach(2);
@@ -69,7 +69,7 @@ class LongestWaitsTest {
   void shouldIncludeFlowsThatWaitForTokens() {
     group.setBucket("api", 0, 1_000_000);
     group.apply(group.throttled(QUEUE, "slow", 1, 3, "api"));
-    enqueue("other", 5_000);
+    publish("other", 5_000);
     group.attach(1);
     group.attach(1);
 
@@ -92,7 +92,7 @@ class LongestWaitsTest {
 
   @Test
   void shouldForgetDeletedQueues() {
-    enqueue("a", 10);
+    publish("a", 10);
     assertThat(group.machine.queries().longestWaits().perQueue()).hasSize(1);
 
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
@@ -105,7 +105,7 @@ class LongestWaitsTest {
   @Test
   void shouldFindTheLongestWaitsOfManyFlows() {
     group.apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             IntStream.range(0, MANY)
                 .mapToObj(i -> message(group, "key-" + i, i % 400 == 7 ? i : 100_000 + i))
@@ -126,7 +126,7 @@ class LongestWaitsTest {
   @Test
   void shouldReadFewMessagesFromTheStore() {
     group.apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             IntStream.range(0, 200).mapToObj(i -> message(group, "key-" + i, 1_000 - i)).toList()));
     QueueStateMachine recovered = restart();
@@ -143,10 +143,10 @@ class LongestWaitsTest {
   }
 
   @Test
-  void shouldExplainWhatTheKeysWithTheLongestWaitsWaitFor() {
-    enqueue("a", 30);
-    enqueue("b", 10);
-    enqueue("c", 20);
+  void shouldExplainWhatTheTenantsWithTheLongestWaitsWaitFor() {
+    publish("a", 30);
+    publish("b", 10);
+    publish("c", 20);
     group.setBucket("api", 0, 0);
     group.apply(group.throttled(QUEUE, "limited", 1, 1, "api"));
     group.attach(1);
@@ -154,25 +154,25 @@ class LongestWaitsTest {
     DeliveryStatus status = group.machine.queries().longestWaiting(QUEUE, 2).orElseThrow();
 
     assertThat(status.pending()).isEqualTo(3);
-    assertThat(status.inFlight()).isEqualTo(1);
-    assertThat(status.keys())
-        .extracting(KeyStatus::fairnessKey, KeyStatus::sinceMillis, KeyStatus::weight)
+    assertThat(status.leased()).isEqualTo(1);
+    assertThat(status.tenants())
+        .extracting(TenantStatus::tenant, TenantStatus::sinceMillis, TenantStatus::weight)
         .as("a was delivered first")
         .containsExactly(tuple("b", 10L, 1), tuple("c", 20L, 1));
-    assertThat(group.machine.queries().deliveryStatus(QUEUE, "limited", 1).orElseThrow().keys())
-        .extracting(KeyStatus::sinceMillis)
+    assertThat(group.machine.queries().deliveryStatus(QUEUE, "limited", 1).orElseThrow().tenants())
+        .extracting(TenantStatus::sinceMillis)
         .containsExactly(1_000L);
   }
 
   @Test
   void shouldReadOnlyTheOldestMessagesToExplainLongWaits() {
     for (int i = 0; i < 50; i++) {
-      enqueue("key-" + i, 100 + i);
+      publish("key-" + i, 100 + i);
     }
     QueueStateMachine recovered = restart();
 
-    assertThat(recovered.queries().longestWaiting(QUEUE, 3).orElseThrow().keys())
-        .extracting(KeyStatus::fairnessKey)
+    assertThat(recovered.queries().longestWaiting(QUEUE, 3).orElseThrow().tenants())
+        .extracting(TenantStatus::tenant)
         .containsExactly("key-0", "key-1", "key-2");
     assertThat(reads.get()).isBetween(3, 6);
   }
@@ -185,7 +185,7 @@ class LongestWaitsTest {
     for (QueueId id : ids) {
       group.createQueue(id);
       group.apply(
-          new EnqueueMessages(
+          new PublishMessages(
               id,
               IntStream.range(0, keys).mapToObj(i -> message(group, "key-" + i, 500)).toList()));
     }
@@ -213,13 +213,13 @@ class LongestWaitsTest {
     return DirectChange.recover(counted, Long.MAX_VALUE);
   }
 
-  private void enqueue(String key, long atMillis) {
+  private void publish(String key, long atMillis) {
     group.apply(message(group, QUEUE, key, atMillis));
   }
 
-  private static EnqueueMessages message(
+  private static PublishMessages message(
       GroupFixture group, QueueId queue, String key, long atMillis) {
-    return new EnqueueMessages(queue, List.of(message(group, key, atMillis)));
+    return new PublishMessages(queue, List.of(message(group, key, atMillis)));
   }
 
   private static NewMessage message(GroupFixture group, String key, long atMillis) {

@@ -103,16 +103,16 @@ public final class MapStore implements StateReader {
 
   @Override
   public List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+      QueueId queue, String tenant, MessagePosition from, int limit) {
     messageReads++;
     List<MessageRecord> page = new ArrayList<>();
-    RecordKey start = new RecordKey.OfMessage(queue, fairnessKey, from);
+    RecordKey start = new RecordKey.OfMessage(queue, tenant, from);
     for (StateRecord record :
         of(RecordKey.Type.MESSAGE).tailMap(SortKey.of(start), true).values()) {
       if (page.size() == limit
           || !(record instanceof MessageRecord message)
           || !message.queue().equals(queue)
-          || !message.fairnessKey().equals(fairnessKey)) {
+          || !message.tenant().equals(tenant)) {
         break;
       }
       page.add(message);
@@ -121,16 +121,16 @@ public final class MapStore implements StateReader {
   }
 
   @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
-    StateRecord record = find(new RecordKey.OfPayload(queue, enqueued));
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
+    StateRecord record = find(new RecordKey.OfPayload(queue, published));
     return record instanceof PayloadRecord payload
         ? Optional.of(payload.payload())
         : Optional.empty();
   }
 
   @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued) {
-    StateRecord record = find(new RecordKey.OfFailure(queue, enqueued));
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
+    StateRecord record = find(new RecordKey.OfFailure(queue, published));
     return record instanceof FailureHistoryRecord failure
         ? Optional.of(failure.history())
         : Optional.empty();
@@ -139,18 +139,16 @@ public final class MapStore implements StateReader {
   @Override
   public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition position,
       long untilMicros,
       int limit) {
-    RecordKey start = new RecordKey.OfDelayed(queue, fairnessKey, fromMicros, position);
+    RecordKey start = new RecordKey.OfDelayed(queue, tenant, fromMicros, position);
     List<DelayedMessageRecord> from =
         of(RecordKey.Type.DELAYED).tailMap(SortKey.of(start), true).values().stream()
             .map(DelayedMessageRecord.class::cast)
-            .takeWhile(
-                delayed ->
-                    delayed.queue().equals(queue) && delayed.fairnessKey().equals(fairnessKey))
+            .takeWhile(delayed -> delayed.queue().equals(queue) && delayed.tenant().equals(tenant))
             .toList();
     return until(untilMicros, DelayedMessageRecord::dueMicros, limit, from);
   }
@@ -166,9 +164,9 @@ public final class MapStore implements StateReader {
   }
 
   @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane) {
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     laneReads++;
-    return Optional.ofNullable((LaneRecord) find(new RecordKey.OfLane(queue, fairnessKey, lane)));
+    return Optional.ofNullable((LaneRecord) find(new RecordKey.OfLane(queue, tenant, lane)));
   }
 
   @Override
@@ -197,10 +195,10 @@ public final class MapStore implements StateReader {
   }
 
   @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit) {
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
     flowReads++;
-    RecordKey start = new RecordKey.OfFlow(queue, afterKey == null ? "" : afterKey);
-    return of(RecordKey.Type.FLOW).tailMap(SortKey.of(start), afterKey == null).values().stream()
+    RecordKey start = new RecordKey.OfFlow(queue, afterTenant == null ? "" : afterTenant);
+    return of(RecordKey.Type.FLOW).tailMap(SortKey.of(start), afterTenant == null).values().stream()
         .map(FlowRecord.class::cast)
         .takeWhile(flow -> flow.queue().equals(queue))
         .limit(limit)
@@ -271,12 +269,12 @@ public final class MapStore implements StateReader {
       case RecordKey.OfIdempotencyKey k -> k.queue();
       case RecordKey.OfKeyCheck k -> k.queue();
       case RecordKey.OfKeyDeadline k -> k.queue();
-      case RecordKey.OfKeySettings k -> k.queue();
+      case RecordKey.OfTenantSettings k -> k.queue();
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
           RecordKey.OfSettings _,
           RecordKey.OfConfig _,
-          RecordKey.OfBucket _,
+          RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
           RecordKey.OfAuthentication _,
           RecordKey.OfMember _ ->
@@ -286,19 +284,19 @@ public final class MapStore implements StateReader {
 
   private static String textOf(RecordKey key) {
     return switch (key) {
-      case RecordKey.OfFlow k -> k.fairnessKey();
-      case RecordKey.OfMessage k -> k.fairnessKey();
-      case RecordKey.OfKeySettings k -> k.fairnessKey();
-      case RecordKey.OfDelayed k -> k.fairnessKey();
+      case RecordKey.OfFlow k -> k.tenant();
+      case RecordKey.OfMessage k -> k.tenant();
+      case RecordKey.OfTenantSettings k -> k.tenant();
+      case RecordKey.OfDelayed k -> k.tenant();
       case RecordKey.OfName k -> k.name();
       case RecordKey.OfLaneTimer k ->
-          k.fairnessKey() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane();
-      case RecordKey.OfLanes k -> k.fairnessKey() + "\0" + k.lane();
+          k.tenant() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane();
+      case RecordKey.OfLanes k -> k.tenant() + "\0" + k.lane();
       case RecordKey.OfCatalogue k -> k.name();
       case RecordKey.OfSettings k -> k.target().queue() + "\0" + k.target().key();
       case RecordKey.OfConfig k -> k.name();
       case RecordKey.OfApiKey k -> k.id();
-      case RecordKey.OfBucket k -> k.throttleKey();
+      case RecordKey.OfSharedLimit k -> k.sharedLimit();
       case RecordKey.OfIdempotencyKey k -> k.idempotencyKey();
       case RecordKey.OfKeyCheck k -> k.idempotencyKey();
       case RecordKey.OfQueue _,
@@ -319,7 +317,7 @@ public final class MapStore implements StateReader {
   private static long high(RecordKey key) {
     return switch (key) {
       case RecordKey.OfMessage k -> k.position().index();
-      case RecordKey.OfPayload k -> k.enqueued().index();
+      case RecordKey.OfPayload k -> k.published().index();
       case RecordKey.OfLease k -> k.lease().index();
       case RecordKey.OfConsumer k -> k.consumer().term();
       case RecordKey.OfMember k -> k.nodeId();
@@ -327,20 +325,20 @@ public final class MapStore implements StateReader {
       case RecordKey.OfUnkeyed k -> k.position().index();
       case RecordKey.OfLaneMessage k -> k.position().index();
       case RecordKey.OfKeyCheck k -> k.checkMicros();
-      case RecordKey.OfFailure k -> k.enqueued().index();
+      case RecordKey.OfFailure k -> k.published().index();
       case RecordKey.OfQueue _,
           RecordKey.OfFlow _,
           RecordKey.OfName _,
           RecordKey.OfLanes _,
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyDeadline _,
-          RecordKey.OfKeySettings _,
+          RecordKey.OfTenantSettings _,
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
           RecordKey.OfSettings _,
           RecordKey.OfConfig _,
-          RecordKey.OfBucket _,
+          RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
           RecordKey.OfAuthentication _ ->
           0;
@@ -350,13 +348,13 @@ public final class MapStore implements StateReader {
   private static long low(RecordKey key) {
     return switch (key) {
       case RecordKey.OfMessage k -> k.position().ordinal();
-      case RecordKey.OfPayload k -> k.enqueued().ordinal();
+      case RecordKey.OfPayload k -> k.published().ordinal();
       case RecordKey.OfLease k -> k.lease().ordinal();
       case RecordKey.OfConsumer k -> k.consumer().number();
       case RecordKey.OfDelayed k -> k.position().index() * 1_000_000L + k.position().ordinal();
       case RecordKey.OfUnkeyed k -> k.position().ordinal();
       case RecordKey.OfLaneMessage k -> k.position().ordinal();
-      case RecordKey.OfFailure k -> k.enqueued().ordinal();
+      case RecordKey.OfFailure k -> k.published().ordinal();
       case RecordKey.OfMember _,
           RecordKey.OfQueue _,
           RecordKey.OfFlow _,
@@ -365,13 +363,13 @@ public final class MapStore implements StateReader {
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyCheck _,
           RecordKey.OfKeyDeadline _,
-          RecordKey.OfKeySettings _,
+          RecordKey.OfTenantSettings _,
           RecordKey.OfDigest _,
           RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
           RecordKey.OfSettings _,
           RecordKey.OfConfig _,
-          RecordKey.OfBucket _,
+          RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
           RecordKey.OfAuthentication _ ->
           0;

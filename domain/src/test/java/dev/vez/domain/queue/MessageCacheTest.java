@@ -2,7 +2,7 @@ package dev.vez.domain.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.flow.MessageCache;
@@ -23,7 +23,7 @@ class MessageCacheTest {
   @Test
   void shouldCacheMoreMessagesOfAQueueWithOneFlow() {
     restart(Long.MAX_VALUE);
-    group.apply(group.enqueueMany("a", 1, 1_000));
+    group.apply(group.publishMany("a", 1, 1_000));
 
     group.attach(1_000);
 
@@ -33,7 +33,7 @@ class MessageCacheTest {
 
   @Test
   void shouldReadLargePagesForAQueueWithOneFlow() {
-    group.apply(group.enqueueMany("a", 1, 300));
+    group.apply(group.publishMany("a", 1, 300));
     restart(Long.MAX_VALUE);
 
     group.attach(1);
@@ -44,7 +44,7 @@ class MessageCacheTest {
   /** Flows take turns, so many of them may need a page in the same entry. */
   @Test
   void shouldReadSmallPagesForAQueueWithManyFlows() {
-    group.apply(group.enqueue("a", "b", "c", "d", "e"));
+    group.apply(group.publish("a", "b", "c", "d", "e"));
     restart(Long.MAX_VALUE);
 
     group.attach(2);
@@ -55,8 +55,8 @@ class MessageCacheTest {
   @Test
   void shouldLeaveHalfOfTheMemoryToOtherFlows() {
     restart(20_000); // 128 messages need three quarters of it.
-    group.apply(group.enqueueMany("a", 1, 128));
-    group.apply(group.enqueue("a"));
+    group.apply(group.publishMany("a", 1, 128));
+    group.apply(group.publish("a"));
 
     group.attach(129);
 
@@ -67,9 +67,9 @@ class MessageCacheTest {
   @Test
   void shouldCacheFewMessagesWithNames() {
     restart(Long.MAX_VALUE);
-    group.apply(group.enqueueMany("a", 1, 128));
+    group.apply(group.publishMany("a", 1, 128));
     NewMessage named = group.message("a", 1).with(new Timing(0, 0, "name", 0));
-    group.apply(new EnqueueMessages(GroupFixture.QUEUE, List.of(named)));
+    group.apply(new PublishMessages(GroupFixture.QUEUE, List.of(named)));
 
     group.attach(129);
 

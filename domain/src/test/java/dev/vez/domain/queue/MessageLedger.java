@@ -8,7 +8,7 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
@@ -47,7 +47,7 @@ final class MessageLedger {
    */
   private record Seen(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       MessagePosition position,
       MessageMetadata message,
       boolean isExempt) {
@@ -57,7 +57,7 @@ final class MessageLedger {
     }
   }
 
-  private record Enqueue(QueueId queue, MessagePosition position) {}
+  private record Publish(QueueId queue, MessagePosition position) {}
 
   private final Set<MessageId> alive = new HashSet<>();
   private Map<MessageId, Seen> before = new HashMap<>();
@@ -88,22 +88,22 @@ final class MessageLedger {
       places.add(
           new Seen(
               r.queue(),
-              r.fairnessKey(),
+              r.tenant(),
               lane.isActive() ? lane.position() : r.position(),
               r.message(),
               false));
     }
     for (LaneMessageRecord r : store.all(LaneMessageRecord.class)) {
-      places.add(new Seen(r.queue(), r.fairnessKey(), r.position(), r.message(), false));
+      places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), false));
     }
     for (LeaseRecord r : store.all(LeaseRecord.class)) {
-      places.add(new Seen(r.queue(), r.fairnessKey(), r.position(), r.message(), true));
+      places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), true));
     }
     for (DelayedMessageRecord r : store.all(DelayedMessageRecord.class)) {
-      places.add(new Seen(r.queue(), r.fairnessKey(), r.position(), r.message(), r.isDeadLetter()));
+      places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), r.isDeadLetter()));
     }
     for (UnkeyedMessageRecord r : store.all(UnkeyedMessageRecord.class)) {
-      places.add(new Seen(r.queue(), r.fairnessKey(), r.position(), r.message(), false));
+      places.add(new Seen(r.queue(), r.tenant(), r.position(), r.message(), false));
     }
     Map<MessageId, Seen> now = new HashMap<>();
     for (Seen seen : places) {
@@ -196,9 +196,9 @@ final class MessageLedger {
     String lane = ((SweepTask.Purge) purge.task()).lane();
     return purge.isAfter(seen.position())
         && (lane.isEmpty() || lane.equals(seen.message().lane().name()))
-        && seen.message().enqueuedAtMillis()
-            < ((SweepTask.Purge) purge.task()).enqueuedBeforeMillis()
-        && (purge.fairnessKey() == null || purge.fairnessKey().equals(seen.fairnessKey()));
+        && seen.message().publishedAtMillis()
+            < ((SweepTask.Purge) purge.task()).publishedBeforeMillis()
+        && (purge.tenant() == null || purge.tenant().equals(seen.tenant()));
   }
 
   private boolean note(List<Command> commands, List<CommandOutcome> outcomes) {
@@ -208,8 +208,8 @@ final class MessageLedger {
       CommandOutcome outcome = outcomes.get(i);
       if (command instanceof CancelMessages cancel) {
         superseded.addAll(cancel.names());
-      } else if (command instanceof EnqueueMessages enqueue) {
-        for (NewMessage message : enqueue.messages()) {
+      } else if (command instanceof PublishMessages publish) {
+        for (NewMessage message : publish.messages()) {
           String name = message.timing().name();
           if (!name.isEmpty()) {
             superseded.add(name);
@@ -218,13 +218,13 @@ final class MessageLedger {
         }
       }
       switch (command) {
-        case EnqueueMessages enqueue when outcome instanceof EnqueueMessages.Enqueued ->
-            enqueue.messages().forEach(message -> alive.add(message.id()));
-        case EnqueueMessages enqueue
-            when outcome instanceof EnqueueMessages.PerMessage(var judgements) -> {
-          for (int each = 0; each < enqueue.messages().size(); each++) {
-            if (judgements.get(each) instanceof EnqueueMessages.MessageOutcome.Accepted) {
-              alive.add(enqueue.messages().get(each).id());
+        case PublishMessages publish when outcome instanceof PublishMessages.Published ->
+            publish.messages().forEach(message -> alive.add(message.id()));
+        case PublishMessages publish
+            when outcome instanceof PublishMessages.PerMessage(var judgements) -> {
+          for (int each = 0; each < publish.messages().size(); each++) {
+            if (judgements.get(each) instanceof PublishMessages.MessageOutcome.Accepted) {
+              alive.add(publish.messages().get(each).id());
             }
           }
         }
@@ -263,23 +263,23 @@ final class MessageLedger {
    * payloads or histories.
    */
   private static void assertBelongings(Iterable<Seen> messages, MapStore store) {
-    Set<Enqueue> payloads = new HashSet<>();
-    Set<Enqueue> failures = new HashSet<>();
+    Set<Publish> payloads = new HashSet<>();
+    Set<Publish> failures = new HashSet<>();
     for (Seen seen : messages) {
-      Enqueue enqueue = new Enqueue(seen.queue(), seen.message().enqueued());
-      payloads.add(enqueue);
+      Publish publish = new Publish(seen.queue(), seen.message().published());
+      payloads.add(publish);
       if (seen.message().failuresHash() != 0) {
-        failures.add(enqueue);
+        failures.add(publish);
       }
       assertThat(seen.message().failuresHash() != 0).isEqualTo(seen.message().attempts() > 0);
     }
-    Set<Enqueue> storedPayloads = new HashSet<>();
+    Set<Publish> storedPayloads = new HashSet<>();
     for (PayloadRecord payload : store.all(PayloadRecord.class)) {
-      storedPayloads.add(new Enqueue(payload.queue(), payload.enqueued()));
+      storedPayloads.add(new Publish(payload.queue(), payload.published()));
     }
-    Set<Enqueue> storedFailures = new HashSet<>();
+    Set<Publish> storedFailures = new HashSet<>();
     for (FailureHistoryRecord failure : store.all(FailureHistoryRecord.class)) {
-      storedFailures.add(new Enqueue(failure.queue(), failure.enqueued()));
+      storedFailures.add(new Publish(failure.queue(), failure.published()));
     }
     assertThat(storedPayloads.equals(payloads)).as("payloads match messages").isTrue();
     assertThat(storedFailures.equals(failures)).as("failure histories match messages").isTrue();
@@ -293,12 +293,12 @@ final class MessageLedger {
     Map<String, MessagePosition> heads = new HashMap<>();
     for (MessageRecord waiting : store.all(MessageRecord.class)) {
       heads.merge(
-          waiting.queue() + " " + waiting.fairnessKey(),
+          waiting.queue() + " " + waiting.tenant(),
           waiting.position(),
           (one, other) -> one.compareTo(other) < 0 ? one : other);
     }
     for (LeaseRecord lease : store.all(LeaseRecord.class)) {
-      MessagePosition head = heads.get(lease.queue() + " " + lease.fairnessKey());
+      MessagePosition head = heads.get(lease.queue() + " " + lease.tenant());
       if (lease.id().index() == index && head != null && !lease.message().lane().isActive()) {
         assertThat(lease.position()).isLessThan(head);
       }

@@ -13,10 +13,10 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RunSchedules;
@@ -43,7 +43,7 @@ import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -72,7 +72,7 @@ class MixedJobsTest {
     GroupFixture group = GroupFixture.withDeadLetters();
     Timing kept = new Timing(0, 0, "job", 0).withKeep(60_000);
     NewMessage first = group.message("a", 1).with(kept);
-    group.apply(new EnqueueMessages(QUEUE, List.of(first)));
+    group.apply(new PublishMessages(QUEUE, List.of(first)));
     group.attach(2);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
     group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0)));
@@ -81,7 +81,7 @@ class MixedJobsTest {
     JobStatus status = group.machine.queries().status(QUEUE, "job", group.nowMicros).orElseThrow();
 
     NewMessage second = group.message("a", 1).with(kept);
-    group.apply(new EnqueueMessages(QUEUE, List.of(second)));
+    group.apply(new PublishMessages(QUEUE, List.of(second)));
     group.apply(nack(redriven));
 
     assertThat(group.waiting(QUEUE))
@@ -183,7 +183,7 @@ class MixedJobsTest {
       };
     }
 
-    private EnqueueMessages publish() {
+    private PublishMessages publish() {
       NewMessage message = message();
       String name = any(NAMES);
       BatchRef batch = batches.isEmpty() || random.nextBoolean() ? null : recentBatch();
@@ -199,7 +199,7 @@ class MixedJobsTest {
       if (timing.opensBatch()) {
         batches.add(new BatchRef(QUEUE, name, message.id()));
       }
-      return new EnqueueMessages(QUEUE, List.of(message.with(timing)));
+      return new PublishMessages(QUEUE, List.of(message.with(timing)));
     }
 
     private Command answer(ScheduleDue question) {
@@ -226,23 +226,23 @@ class MixedJobsTest {
       return new ChangeMessage(
           queue,
           view.message().id(),
-          view.fairnessKey(),
+          view.tenant(),
           view.position(),
           view.place(),
           any(List.of(ChangeMessage.Action.values())));
     }
 
     private Command rekey() {
-      RekeyBatch batch = queries().nextToRekey(QUEUE, 4).orElse(null);
-      if (batch == null) {
+      RekeyPage page = queries().nextToRekey(QUEUE, 4).orElse(null);
+      if (page == null) {
         return new Tick();
       }
       List<RekeyMessages.Rekeyed> verdicts = new ArrayList<>();
-      for (MessageView it : batch.messages()) {
+      for (MessageView it : page.messages()) {
         verdicts.add(
             new RekeyMessages.Rekeyed(
                 it.state(),
-                it.fairnessKey(),
+                it.tenant(),
                 it.position(),
                 it.message().id(),
                 any(TENANTS),
@@ -251,7 +251,7 @@ class MixedJobsTest {
                 List.of()));
       }
       return new RekeyMessages(
-          QUEUE, batch.sweep(), verdicts, batch.next(), batch.isLast(), 0, Long.MAX_VALUE);
+          QUEUE, page.sweep(), verdicts, page.next(), page.isLast(), 0, Long.MAX_VALUE);
     }
 
     /** Each name leads to its row, and each batch counts the members that remain. */

@@ -7,9 +7,9 @@ import static dev.vez.domain.queue.GroupFixture.nack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.Setting;
@@ -40,13 +40,13 @@ class QueueLoadTest {
     group.setBucket("mail", TOKEN, 3 * TOKEN);
     group.setBucket("llm", TOKEN, 1_000 * TOKEN);
     group.apply(
-        group.enqueueMany("flood", 1, 100), // 8
-        group.enqueue("small", "paused"), // 1
+        group.publishMany("flood", 1, 100), // 8
+        group.publish("small", "paused"), // 1
         group.throttled(QUEUE, "db-1", 1, 9, "db"), // 5 together
         group.throttled(QUEUE, "db-2", 1, 9, "db", "unlimited"),
         group.throttled(QUEUE, "acme", 1, 9, "customer:acme"), // 2
         group.throttled(QUEUE, "mailer", 1, 9, "mail"), // 3
-        new EnqueueMessages(QUEUE, IntStream.range(0, 9).mapToObj(_ -> taking(300)).toList())); // 4
+        new PublishMessages(QUEUE, IntStream.range(0, 9).mapToObj(_ -> taking(300)).toList())); // 4
 
     assertThat(wanted()).as("without a worker").isEqualTo(23);
     group.reopen();
@@ -54,14 +54,14 @@ class QueueLoadTest {
     group.attach(10);
     assertThat(wanted()).as("with too few workers").isEqualTo(23);
     group.attach(1_000);
-    assertThat(group.counts().inFlight()).isEqualTo(23);
+    assertThat(group.counts().leased()).isEqualTo(23);
     assertThat(wanted()).isEqualTo(23);
   }
 
   @Test
   void shouldWantOnlyTheRunningJobsOfAPausedQueue() {
     group.attach(1);
-    group.apply(group.enqueue("a", "a", "b"));
+    group.apply(group.publish("a", "a", "b"));
 
     set("*", Setting.PAUSED, 1);
 
@@ -104,7 +104,7 @@ class QueueLoadTest {
   @Test
   void shouldExtrapolateLimitsPerTenantWithFewReads() {
     group.applyChange(new CatalogueChange.SetConcurrency("customer:*", 1));
-    enqueueTwoEach(2_500, tenant -> "customer:" + tenant);
+    publishTwoEach(2_500, tenant -> "customer:" + tenant);
     assertThat(wanted()).isEqualTo(2_500);
     group.reopen();
     long before = group.store.messageReads;
@@ -117,7 +117,7 @@ class QueueLoadTest {
   void shouldNotExtrapolateALimitThatTenantsShare() {
     group.applyChange(new CatalogueChange.SetConcurrency("db", 7));
 
-    enqueueTwoEach(2_500, _ -> "db");
+    publishTwoEach(2_500, _ -> "db");
 
     assertThat(wanted()).isEqualTo(7);
   }
@@ -125,7 +125,7 @@ class QueueLoadTest {
   @Test
   void shouldWantAWorkerIfATenantBeyondTheSampleMayStart() {
     group.setBucket("closed", 0, 0);
-    enqueueTwoEach(2_001, tenant -> tenant < 2_000 ? "closed" : "open");
+    publishTwoEach(2_001, tenant -> tenant < 2_000 ? "closed" : "open");
 
     assertThat(wanted()).isEqualTo(1);
   }
@@ -135,7 +135,7 @@ class QueueLoadTest {
     assertThat(load()).isEqualTo(QueueLoad.NONE);
     group.attach(10);
     for (int i = 0; i < 3; i++) {
-      group.apply(group.enqueue("a"));
+      group.apply(group.publish("a"));
       group.advance(SECOND);
     }
     List<Deliver> jobs = group.takeDelivered();
@@ -156,7 +156,7 @@ class QueueLoadTest {
         plain.id(), "writer", 1, List.of("llm"), List.of(tokens), 1_000, plain.payload(), "");
   }
 
-  private void enqueueTwoEach(int tenants, IntFunction<String> limit) {
+  private void publishTwoEach(int tenants, IntFunction<String> limit) {
     group.applyAll(
         IntStream.range(0, tenants)
             .mapToObj(i -> group.throttled(QUEUE, "tenant-" + i, 1, 2, limit.apply(i)))
@@ -165,8 +165,8 @@ class QueueLoadTest {
 
   private void set(String tenant, Setting setting, long value) {
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
-            QUEUE, List.of(new CatalogueChange.KeyValue(tenant, setting, value))));
+        new CatalogueChange.SetTenantSettings(
+            QUEUE, List.of(new CatalogueChange.TenantValue(tenant, setting, value))));
   }
 
   private long wanted() {

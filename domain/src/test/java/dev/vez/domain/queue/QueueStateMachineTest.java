@@ -14,11 +14,11 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
@@ -40,7 +40,7 @@ import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -56,10 +56,10 @@ class QueueStateMachineTest {
   private final GroupFixture group = GroupFixture.withQueue();
 
   @Test
-  void shouldDeliverInTheEntryThatEnqueues() {
+  void shouldDeliverInTheEntryThatPublishes() {
     group.attach(10);
-    ApplyResult applied = group.apply(group.enqueue("a"));
-    assertThat(applied.outcomes()).containsExactly(new EnqueueMessages.Enqueued());
+    ApplyResult applied = group.apply(group.publish("a"));
+    assertThat(applied.outcomes()).containsExactly(new PublishMessages.Published());
     assertThat(group.takeDelivered())
         .singleElement()
         .satisfies(
@@ -72,7 +72,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldDeliverWhatWaitedInTheEntryThatAttaches() {
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     assertThat(group.takeDelivered()).isEmpty();
     group.attach(10);
     assertThat(group.takeDelivered()).hasSize(2);
@@ -84,7 +84,7 @@ class QueueStateMachineTest {
     assertThat(
             group
                 .apply(
-                    new EnqueueMessages(OTHER, List.of(group.message("a", 1))),
+                    new PublishMessages(OTHER, List.of(group.message("a", 1))),
                     ack(OTHER, UNKNOWN, LeaseId.NONE),
                     nack(OTHER, UNKNOWN, LeaseId.NONE, RETRY),
                     new ExtendLease(OTHER, UNKNOWN, LeaseId.NONE, 1),
@@ -102,7 +102,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldServeWeightsInTurn() {
-    group.apply(group.enqueueMany("a", 3, 6), group.enqueueMany("b", 1, 3));
+    group.apply(group.publishMany("a", 3, 6), group.publishMany("b", 1, 3));
     group.attach(9);
     assertThat(group.takeDeliveredKeys())
         .containsExactly("a", "a", "a", "b", "a", "a", "a", "b", "b");
@@ -111,31 +111,31 @@ class QueueStateMachineTest {
   @Test
   void shouldServeAsManyInAVisitAsWeightAndQuantumGive() {
     GroupFixture coarse = GroupFixture.withQueue(new GroupSettings(2, 100, 100, 100, 100, 100, 0));
-    coarse.apply(coarse.enqueueMany("a", 2, 5), coarse.enqueueMany("b", 1, 3));
+    coarse.apply(coarse.publishMany("a", 2, 5), coarse.publishMany("b", 1, 3));
     coarse.attach(8);
     assertThat(coarse.takeDeliveredKeys()).containsExactly("a", "a", "a", "a", "b", "b", "a", "b");
   }
 
   @Test
   void shouldGiveANewWeightToTheBacklogToo() {
-    group.apply(group.enqueueMany("a", 1, 4), group.enqueueMany("b", 1, 4));
-    group.apply(group.enqueueMany("a", 2, 1));
+    group.apply(group.publishMany("a", 1, 4), group.publishMany("b", 1, 4));
+    group.apply(group.publishMany("a", 2, 1));
     group.attach(4);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a", "b", "a");
   }
 
   @Test
   void shouldNotGiveANewWeightToAVisitThatHasBegun() {
-    group.apply(group.enqueueMany("a", 2, 6), group.enqueueMany("b", 1, 6));
+    group.apply(group.publishMany("a", 2, 6), group.publishMany("b", 1, 6));
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueueMany("a", 4, 1));
+    group.apply(group.publishMany("a", 4, 1));
     group.apply(group.grant(consumer, 8, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a", "b", "a", "a", "a", "a", "b");
   }
 
   @Test
   void shouldGoOnWithAVisitThatCreditCutShort() {
-    group.apply(group.enqueueMany("a", 3, 6), group.enqueueMany("b", 1, 3));
+    group.apply(group.publishMany("a", 3, 6), group.publishMany("b", 1, 3));
     ConsumerId consumer = group.attach(2);
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "a");
     group.apply(group.grant(consumer, 5, LeaseId.NONE));
@@ -143,19 +143,19 @@ class QueueStateMachineTest {
   }
 
   @Test
-  void shouldServeANewlyActiveKeyWithinOneRotation() {
+  void shouldServeANewlyActiveTenantWithinOneRotation() {
     ConsumerId consumer = group.attach(0);
-    group.apply(group.enqueueMany("noisy", 1, 1_000), group.enqueueMany("other", 1, 1_000));
+    group.apply(group.publishMany("noisy", 1, 1_000), group.publishMany("other", 1, 1_000));
     group.apply(group.grant(consumer, 11, LeaseId.NONE));
     group.takeDelivered();
-    group.apply(group.enqueue("quiet"));
+    group.apply(group.publish("quiet"));
     group.apply(group.grant(consumer, 14, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys()).contains("quiet");
   }
 
   @Test
   void shouldForgetTheDeficitOfAFlowThatEmpties() {
-    group.apply(group.enqueueMany("a", 5, 1));
+    group.apply(group.publishMany("a", 5, 1));
     group.attach(1);
     assertThat(group.store.all(FlowRecord.class))
         .singleElement()
@@ -166,7 +166,7 @@ class QueueStateMachineTest {
   void shouldLetConsumersTakeTurns() {
     ConsumerId one = group.attach(10);
     ConsumerId two = group.attach(10);
-    group.apply(group.enqueue("a", "a", "a", "a"));
+    group.apply(group.publish("a", "a", "a", "a"));
     assertThat(group.takeDelivered())
         .extracting(Deliver::consumer)
         .containsExactly(one, two, one, two);
@@ -175,7 +175,7 @@ class QueueStateMachineTest {
   @Test
   void shouldDeliverNoMoreThanTheCredit() {
     ConsumerId consumer = group.attach(2);
-    group.apply(group.enqueueMany("a", 1, 5));
+    group.apply(group.publishMany("a", 1, 5));
     assertThat(group.takeDelivered()).extracting(Deliver::number).containsExactly(1L, 2L);
     assertThat(group.outcome(group.grant(consumer, 3, LeaseId.NONE)))
         .isEqualTo(new GrantCredit.Granted(3));
@@ -188,7 +188,7 @@ class QueueStateMachineTest {
   @Test
   void shouldAttachAndDetachOnce() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a", "a", "a"));
+    group.apply(group.publish("a", "a", "a"));
     LeaseId lease = group.takeDelivered().getFirst().lease();
     group.apply(new AttachConsumer(QUEUE, consumer, 3));
     assertThat(group.takeDelivered()).as("already attached, credit unchanged").isEmpty();
@@ -203,7 +203,7 @@ class QueueStateMachineTest {
   @Test
   void shouldSettleOnAck() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
     assertThat(group.outcome(ack(deliver))).isEqualTo(each(new AckMessages.Acked()));
     assertThat(group.outcome(ack(deliver))).isEqualTo(each(new CommandOutcome.LeaseNotFound()));
@@ -215,7 +215,7 @@ class QueueStateMachineTest {
   @Test
   void shouldSettleWhicheverLeaseIsAliveWhereNoneIsNamed() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     MessageId message = group.takeDelivered().getFirst().message().id();
     assertThat(group.outcome(ack(QUEUE, message, LeaseId.NONE)))
         .isEqualTo(each(new AckMessages.Acked()));
@@ -224,7 +224,7 @@ class QueueStateMachineTest {
   @Test
   void shouldSettleEachOfSeveralMessagesByItself() {
     ConsumerId consumer = group.attach(3);
-    group.apply(group.enqueue("a", "b", "c"));
+    group.apply(group.publish("a", "b", "c"));
     List<Deliver> delivered = group.takeDelivered();
     group.apply(nack(delivered.get(1)));
     group.apply(group.grant(consumer, 4, LeaseId.NONE));
@@ -237,7 +237,7 @@ class QueueStateMachineTest {
                 new AckMessages.Acked(),
                 new CommandOutcome.LeaseLost(again.lease()),
                 new CommandOutcome.LeaseNotFound()));
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
     assertThat(group.outcome(new AckMessages(new QueueId(99, 0), leased(delivered))))
         .isEqualTo(new CommandOutcome.QueueNotFound());
   }
@@ -245,11 +245,11 @@ class QueueStateMachineTest {
   @Test
   void shouldReleaseLeasesToTheirPlacesWithoutAnAttempt() {
     ConsumerId consumer = group.attach(3);
-    group.apply(group.enqueue("a", "a", "a", "a"));
+    group.apply(group.publish("a", "a", "a", "a"));
     List<Deliver> before = group.takeDelivered();
     group.apply(ack(before.get(1)));
     group.apply(group.detach(consumer, before.getLast().lease()));
-    assertThat(group.counts().inFlight()).isEqualTo(2);
+    assertThat(group.counts().leased()).isEqualTo(2);
 
     ReleaseLeases release = new ReleaseLeases(QUEUE, leased(before));
     assertThat(group.outcome(release)).isEqualTo(new ReleaseLeases.Released(2));
@@ -265,19 +265,19 @@ class QueueStateMachineTest {
   @Test
   void shouldNotReleaseALeaseThatIsNotTheOneThatIsAlive() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     List<Deliver> first = group.takeDelivered();
     group.apply(nack(first.getFirst()));
     group.apply(group.grant(consumer, 2, LeaseId.NONE));
 
     assertThat(group.outcome(new ReleaseLeases(QUEUE, leased(first))))
         .isEqualTo(new ReleaseLeases.Released(0));
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
   }
 
   @Test
   void shouldRefuseAMessageThatWasNeverDelivered() {
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     MessageId waiting = group.store.all(MessageRecord.class).getFirst().message().id();
     assertThat(group.outcome(ack(QUEUE, waiting, LeaseId.NONE)))
         .isEqualTo(each(new CommandOutcome.LeaseNotFound()));
@@ -288,7 +288,7 @@ class QueueStateMachineTest {
   @Test
   void shouldPutANackedMessageAtTheTailWithOneMoreAttempt() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a", "a", "a"));
+    group.apply(group.publish("a", "a", "a"));
     Deliver first = group.takeDelivered().getFirst();
     assertThat(group.outcome(nack(first))).isEqualTo(new NackMessage.Retried(1, false));
     group.apply(group.grant(consumer, 4, first.lease()));
@@ -300,7 +300,7 @@ class QueueStateMachineTest {
   @Test
   void shouldRefuseTheLeaseOfAnEarlierDelivery() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver first = group.takeDelivered().getFirst();
     group.apply(nack(first));
     group.apply(group.grant(consumer, 2, first.lease()));
@@ -317,14 +317,14 @@ class QueueStateMachineTest {
   @Test
   void shouldExpireALeaseAtItsDeadlineAndNotBefore() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
     group.advance(30 * SECOND - 1);
     group.expire();
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
     group.advance(1);
     group.expire();
-    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.counts().leased()).isZero();
     assertThat(group.outcome(ack(deliver))).isEqualTo(each(new CommandOutcome.LeaseNotFound()));
     group.attach(1);
     assertThat(group.takeDelivered())
@@ -335,7 +335,7 @@ class QueueStateMachineTest {
   @Test
   void shouldPutAnExpiredMessageAtTheTail() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a", "a", "a"));
+    group.apply(group.publish("a", "a", "a"));
     group.advance(30 * SECOND);
     group.expire();
     group.apply(group.grant(consumer, 4, LeaseId.NONE));
@@ -347,7 +347,7 @@ class QueueStateMachineTest {
   @Test
   void shouldAcceptAnAckAfterTheDeadlineUntilTheLeaderHasDecided() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.advance(60 * SECOND);
     group.apply(new Tick());
     assertThat(group.outcome(ack(group.takeDelivered().getFirst())))
@@ -357,7 +357,7 @@ class QueueStateMachineTest {
   @Test
   void shouldLeaveNothingToExpireAfterAnAck() {
     ConsumerId consumer = group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.apply(ack(group.takeDelivered().getFirst()));
     group.advance(60 * SECOND);
     group.apply(new Tick());
@@ -368,7 +368,7 @@ class QueueStateMachineTest {
   @Test
   void shouldEndALeaseEarlierIfTheConsumerWants() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
     assertThat(
             group.outcome(
@@ -376,13 +376,13 @@ class QueueStateMachineTest {
         .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 2 * SECOND, false));
     group.advance(3 * SECOND);
     group.expire();
-    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.counts().leased()).isZero();
   }
 
   @Test
   void shouldExtendALeaseAndNeverShortenIt() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
     MessageId message = deliver.message().id();
     assertThat(group.outcome(new ExtendLease(QUEUE, message, deliver.lease(), 60_000)))
@@ -391,27 +391,27 @@ class QueueStateMachineTest {
         .isEqualTo(new ExtendLease.Extended(deliver.lease(), group.nowMicros + 60 * SECOND, false));
     group.advance(31 * SECOND);
     group.expire();
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
     group.advance(29 * SECOND);
     group.expire();
-    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.counts().leased()).isZero();
   }
 
   @Test
   void shouldAskToBeWokenAtTheNextDeadline() {
     group.attach(1);
-    ApplyResult applied = group.apply(group.enqueue("a"));
+    ApplyResult applied = group.apply(group.publish("a"));
     assertThat(applied.effects()).contains(new ScheduleTick(group.nowMicros + 30 * SECOND));
   }
 
   @Test
   void shouldReturnWhatWasNeverSentToItsPlaceWithoutAnAttempt() {
     ConsumerId slow = group.attach(3);
-    group.apply(group.enqueue("a", "a", "a", "a"));
+    group.apply(group.publish("a", "a", "a", "a"));
     List<Deliver> before = group.takeDelivered();
     assertThat(group.outcome(group.detach(slow, before.getFirst().lease())))
         .isEqualTo(new DetachConsumer.Detached(2));
-    assertThat(group.counts().inFlight()).as("sent messages keep their lease").isEqualTo(1);
+    assertThat(group.counts().leased()).as("sent messages keep their lease").isEqualTo(1);
     group.attach(10);
     assertThat(group.takeDelivered())
         .extracting(Deliver::message)
@@ -422,7 +422,7 @@ class QueueStateMachineTest {
   @Test
   void shouldKeepLeasesAcrossALeaderChangeUntilTheirDeadline() {
     ConsumerId consumer = group.attach(2);
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     List<Deliver> before = group.takeDelivered();
     group.apply(group.grant(consumer, 2, before.getFirst().lease()));
     group.term = 2;
@@ -441,7 +441,7 @@ class QueueStateMachineTest {
   @Test
   void shouldAcceptAnAckAfterALeaderChange() {
     group.attach(1);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver deliver = group.takeDelivered().getFirst();
     group.term = 2;
     group.apply(new BecomeLeader(GroupSettings.DEFAULT, 1));
@@ -462,7 +462,7 @@ class QueueStateMachineTest {
         new LogEntry(
             group.index + 1,
             2,
-            new Proposal(1, 1, group.nowMicros + SECOND, List.of(group.enqueue("a"))));
+            new Proposal(1, 1, group.nowMicros + SECOND, List.of(group.publish("a"))));
     ApplyResult applied = group.machine.apply(stale);
     assertThat(applied.staleTerm()).isTrue();
     assertThat(applied.mutations()).isEmpty();
@@ -491,7 +491,7 @@ class QueueStateMachineTest {
   void shouldStopDeliveringAtTheQueuesLimitUntilALeaseEnds() {
     GroupFixture small = GroupFixture.withQueue(new GroupSettings(1, 2, 100, 100, 100, 100, 0));
     small.attach(10);
-    small.apply(small.enqueueMany("a", 1, 5));
+    small.apply(small.publishMany("a", 1, 5));
     List<Deliver> first = small.takeDelivered();
     assertThat(first).hasSize(2);
     assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
@@ -514,7 +514,7 @@ class QueueStateMachineTest {
     assertThat(ofOther).hasSize(4);
     small.attach(10);
     for (int i = 0; i < 5; i++) {
-      small.apply(small.enqueue("a"));
+      small.apply(small.publish("a"));
     }
     assertThat(small.takeDelivered()).as("an equal share of 8").hasSize(3);
     assertThat(small.machine.queries().isFull(QUEUE)).isTrue();
@@ -530,8 +530,8 @@ class QueueStateMachineTest {
     small.apply(new AttachConsumer(OTHER, new ConsumerId(1, 50), 10));
     ApplyResult applied =
         small.apply(
-            small.enqueueMany("a", 1, 5),
-            new EnqueueMessages(OTHER, List.of(small.message("b", 1))));
+            small.publishMany("a", 1, 5),
+            new PublishMessages(OTHER, List.of(small.message("b", 1))));
     assertThat(small.takeDelivered()).hasSize(3);
     assertThat(applied.effects()).contains(new ScheduleTick(small.nowMicros));
     small.apply(new Tick());
@@ -545,7 +545,7 @@ class QueueStateMachineTest {
   void shouldContinueWhatTheLimitOnExpiriesCutShort() {
     GroupFixture small = GroupFixture.withQueue(new GroupSettings(1, 100, 100, 100, 2, 100, 0));
     small.attach(5);
-    small.apply(small.enqueueMany("a", 1, 5));
+    small.apply(small.publishMany("a", 1, 5));
     small.advance(30 * SECOND);
     small.apply(new Tick());
     small.apply(new Tick());
@@ -565,11 +565,11 @@ class QueueStateMachineTest {
   @Test
   void shouldDeleteAQueueWithAllThatIsInIt() {
     ConsumerId consumer = group.attach(2);
-    group.apply(group.enqueueMany("a", 1, 5));
+    group.apply(group.publishMany("a", 1, 5));
     Deliver deliver = group.takeDelivered().getFirst();
     ApplyResult applied =
         group.apply(
-            group.enqueue("b"),
+            group.publish("b"),
             DirectChange.of(new CatalogueChange.DeleteQueue(QUEUE)),
             ack(deliver));
     assertThat(applied.outcomes().getLast()).isEqualTo(new CommandOutcome.QueueNotFound());
@@ -587,7 +587,7 @@ class QueueStateMachineTest {
 
   @Test
   void shouldReportFlowsInRingOrder() {
-    group.apply(group.enqueueMany("a", 2, 3), group.enqueueMany("b", 1, 1));
+    group.apply(group.publishMany("a", 2, 3), group.publishMany("b", 1, 1));
     group.attach(1);
     assertThat(group.machine.queries().flows(QUEUE, 10))
         .containsExactly(new FlowCounts("a", 2, 1, 2), new FlowCounts("b", 1, 0, 1));
@@ -598,7 +598,7 @@ class QueueStateMachineTest {
   void shouldShowItsBucketsAsOfLogTime() {
     group.setBucket("b", 2_000_000, 5_000_000);
     group.setBucket("a", 0, 1_500_000);
-    assertThat(group.machine.queries().buckets(10))
+    assertThat(group.machine.queries().sharedLimits(10))
         .containsExactly(
             new TokenBucketLevel("a", 1_500_000, 0, 1_500_000),
             new TokenBucketLevel("b", 5_000_000, 2_000_000, 5_000_000));
@@ -608,18 +608,18 @@ class QueueStateMachineTest {
     group.advance(SECOND / 2);
     group.apply(new Tick());
     group.reopen();
-    assertThat(group.machine.queries().buckets(10))
+    assertThat(group.machine.queries().sharedLimits(10))
         .contains(new TokenBucketLevel("b", 4_000_000, 2_000_000, 9_000_000));
-    assertThat(group.machine.queries().buckets(1))
-        .extracting(TokenBucketLevel::throttleKey)
+    assertThat(group.machine.queries().sharedLimits(1))
+        .extracting(TokenBucketLevel::sharedLimit)
         .containsOnly("a");
 
     group.removeBucket("b");
     group.removeBucket("b");
-    assertThat(group.store.all(TokenBucketRecord.class))
-        .extracting(TokenBucketRecord::throttleKey)
+    assertThat(group.store.all(SharedLimitRecord.class))
+        .extracting(SharedLimitRecord::sharedLimit)
         .containsExactly("a");
-    assertThat(group.machine.queries().buckets(10)).hasSize(1);
+    assertThat(group.machine.queries().sharedLimits(10)).hasSize(1);
   }
 
   private static List<LeasedMessage> leased(List<Deliver> delivered) {

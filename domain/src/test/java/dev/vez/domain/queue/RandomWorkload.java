@@ -9,7 +9,6 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.KeepLeases;
@@ -17,16 +16,17 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
 import dev.vez.domain.command.PauseRedrive;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.DynamicGroupSetting;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
 import dev.vez.domain.id.ConsumerId;
@@ -35,14 +35,14 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -78,7 +78,7 @@ final class RandomWorkload {
   private final List<QueueId> consumersOf = new ArrayList<>();
   private final int keys;
   private final int lanes;
-  final Map<String, CatalogueChange.SetBucket> limits = new TreeMap<>();
+  final Map<String, CatalogueChange.SetRate> limits = new TreeMap<>();
   private final boolean changesBuckets;
 
   /** The dead-letter queue of the last redrive. */
@@ -139,15 +139,14 @@ final class RandomWorkload {
     List<Command> commands = new ArrayList<>();
     for (QueueId queue : machine.queries().queuesToRekey()) {
       if (random.nextInt(3) > 0) {
-        RekeyBatch batch =
-            machine.queries().nextToRekey(queue, 1 + random.nextInt(5)).orElseThrow();
+        RekeyPage page = machine.queries().nextToRekey(queue, 1 + random.nextInt(5)).orElseThrow();
         commands.add(
             new RekeyMessages(
                 queue,
-                batch.sweep(),
-                batch.messages().stream().map(this::rekeyed).toList(),
-                batch.next(),
-                batch.isLast(),
+                page.sweep(),
+                page.messages().stream().map(this::rekeyed).toList(),
+                page.next(),
+                page.isLast(),
                 0,
                 keyBytesMax()));
       }
@@ -158,7 +157,7 @@ final class RandomWorkload {
   private RekeyMessages.Rekeyed rekeyed(MessageView view) {
     return new RekeyMessages.Rekeyed(
         view.state(),
-        view.fairnessKey(),
+        view.tenant(),
         view.position(),
         view.message().id(),
         "key" + random.nextInt(keys),
@@ -178,13 +177,13 @@ final class RandomWorkload {
         case Mutation.Put(MessageRecord it, _) ->
             stored.add(
                 new AckReturnedMessage(
-                    it.queue(), it.message().id(), it.fairnessKey(), it.position(), Place.PENDING));
+                    it.queue(), it.message().id(), it.tenant(), it.position(), Place.PENDING));
         case Mutation.Put(LaneMessageRecord it, _) ->
             stored.add(
                 new AckReturnedMessage(
                     it.queue(),
                     it.message().id(),
-                    it.fairnessKey(),
+                    it.tenant(),
                     it.position(),
                     Place.pendingOf(it.message())));
         case Mutation.Put(DelayedMessageRecord it, _) ->
@@ -192,7 +191,7 @@ final class RandomWorkload {
                 new AckReturnedMessage(
                     it.queue(),
                     it.message().id(),
-                    it.fairnessKey(),
+                    it.tenant(),
                     it.position(),
                     Place.of(it.dueMicros())));
         default -> {}
@@ -206,7 +205,7 @@ final class RandomWorkload {
     return new ChangeMessage(
         at.queue(),
         at.message(),
-        at.fairnessKey(),
+        at.tenant(),
         at.position(),
         at.place(),
         actions[random.nextInt(actions.length)]);
@@ -215,7 +214,7 @@ final class RandomWorkload {
   private Command draw() {
     int die = random.nextInt(changesBuckets ? 104 : 100);
     if (die < 38) {
-      return enqueue();
+      return publish();
     } else if (die < 55 && !received.isEmpty()) {
       Deliver deliver = take();
       switch (random.nextInt(4)) {
@@ -283,12 +282,12 @@ final class RandomWorkload {
         default -> redrive();
       };
     } else if (die == 100) {
-      return DirectChange.of(new CatalogueChange.RemoveBucket(anyBucket()));
+      return DirectChange.of(new CatalogueChange.RemoveRate(anyBucket()));
     } else if (die > 100) {
       return DirectChange.of(setBucket(anyBucket()));
     } else if (random.nextInt(4) == 0) {
       return DirectChange.of(
-          new CatalogueChange.SetBucket(
+          new CatalogueChange.SetRate(
               "bucket:*",
               new RateLimit(random.nextInt(9) * 500_000L, random.nextInt(9) * 500_000L)));
     } else if (random.nextBoolean()) {
@@ -296,7 +295,7 @@ final class RandomWorkload {
           new CatalogueChange.SetConcurrency(
               random.nextInt(3) == 0 ? "bucket:*" : anyBucket(), random.nextInt(9) - 1));
     } else if (random.nextBoolean()) {
-      return DirectChange.of(keySettings());
+      return DirectChange.of(tenantSettings());
     }
     return new Tick();
   }
@@ -318,7 +317,7 @@ final class RandomWorkload {
     return random.nextBoolean()
         ? WorkReport.NONE
         : new WorkReport(
-            random.nextInt(500), List.of(new ThrottleAmount(anyBucket(), random.nextInt(9))));
+            random.nextInt(500), List.of(new LimitAmount(anyBucket(), random.nextInt(9))));
   }
 
   private NackVerdict verdict() {
@@ -370,8 +369,8 @@ final class RandomWorkload {
   List<Command> setBuckets() {
     List<Command> commands = new ArrayList<>();
     for (int i = 0; i < BUCKETS; i++) {
-      CatalogueChange.SetBucket set = setBucket("bucket:" + i);
-      limits.put(set.throttleKey(), set);
+      CatalogueChange.SetRate set = setBucket("bucket:" + i);
+      limits.put(set.sharedLimit(), set);
       commands.add(DirectChange.of(set));
     }
     return commands;
@@ -382,13 +381,13 @@ final class RandomWorkload {
         DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 1_000 + random.nextInt(4_000));
   }
 
-  private CatalogueChange keySettings() {
-    List<CatalogueChange.KeyValue> values = new ArrayList<>();
+  private CatalogueChange tenantSettings() {
+    List<CatalogueChange.TenantValue> values = new ArrayList<>();
     for (int i = random.nextInt(3); i >= 0; i--) {
-      Setting setting = KeySettings.SETTINGS.get(random.nextInt(KeySettings.SETTINGS.size()));
+      Setting setting = TenantSettings.SETTINGS.get(random.nextInt(TenantSettings.SETTINGS.size()));
       String key =
           setting == Setting.FAIR_BY || (setting != Setting.WEIGHT && random.nextBoolean())
-              ? KeySettings.EACH_KEY
+              ? TenantSettings.EACH_TENANT
               : "key" + random.nextInt(keys);
       long value =
           switch (setting) {
@@ -397,15 +396,15 @@ final class RandomWorkload {
             default -> setting.type().min() + random.nextInt(6);
           };
       values.add(
-          new CatalogueChange.KeyValue(
+          new CatalogueChange.TenantValue(
               key, setting, random.nextInt(3) == 0 ? Setting.UNSET : value));
     }
-    return new CatalogueChange.SetKeySettings(anyQueue(), values);
+    return new CatalogueChange.SetTenantSettings(anyQueue(), values);
   }
 
-  private CatalogueChange.SetBucket setBucket(String key) {
+  private CatalogueChange.SetRate setBucket(String key) {
     long burst = random.nextInt(8) == 0 ? random.nextInt(1_000_000) : random.nextInt(6_000_000);
-    return new CatalogueChange.SetBucket(key, new RateLimit(random.nextInt(30_000_000), burst));
+    return new CatalogueChange.SetRate(key, new RateLimit(random.nextInt(30_000_000), burst));
   }
 
   private String anyBucket() {
@@ -431,14 +430,14 @@ final class RandomWorkload {
     return received.remove(random.nextInt(received.size()));
   }
 
-  private Command enqueue() {
+  private Command publish() {
     QueueId queue = queues.get(random.nextInt(queues.size()));
     List<NewMessage> batch = new ArrayList<>();
     int count = 1 + random.nextInt(random.nextInt(10) == 0 ? 150 : 4);
     for (int i = 0; i < count; i++) {
       byte[] payload = new byte[random.nextInt(40)];
       random.nextBytes(payload);
-      List<String> throttleKeys =
+      List<String> sharedLimits =
           random.nextInt(3) == 0
               ? List.of(anyBucket(), anyBucket(), "unlimited")
               : random.nextBoolean() ? List.of(anyBucket()) : List.of();
@@ -447,9 +446,9 @@ final class RandomWorkload {
                   new MessageId(1, ++numbers),
                   "key" + random.nextInt(keys),
                   1 + random.nextInt(4),
-                  throttleKeys,
+                  sharedLimits,
                   random.nextInt(3) == 0
-                      ? throttleKeys.stream().map(_ -> 1 + random.nextInt(9)).toList()
+                      ? sharedLimits.stream().map(_ -> 1 + random.nextInt(9)).toList()
                       : List.of(),
                   nowMicros / 1_000,
                   Bytes.wrap(payload),
@@ -457,7 +456,7 @@ final class RandomWorkload {
               .with(timing())
               .inLane(anyLane()));
     }
-    return new EnqueueMessages(
+    return new PublishMessages(
         queue, batch, keyBytesMax(), random.nextInt(4) == 0 ? retryKey(batch.size()) : null);
   }
 
@@ -492,7 +491,7 @@ final class RandomWorkload {
   }
 
   private long keyBytesMax() {
-    return random.nextBoolean() ? EnqueueMessages.UNLIMITED : 1 + random.nextInt(20_000);
+    return random.nextBoolean() ? PublishMessages.UNLIMITED : 1 + random.nextInt(20_000);
   }
 
   private Command attach() {

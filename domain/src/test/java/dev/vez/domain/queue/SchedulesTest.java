@@ -6,7 +6,7 @@ import static dev.vez.domain.queue.GroupFixture.ack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.effect.ScheduleDue;
@@ -25,7 +25,7 @@ class SchedulesTest {
   @Test
   void shouldSkipEveryRunUntilThePreviousOneHasEnded() {
     Timing everySecond = Timing.ofSchedule("sync", Recurrence.every(1_000), 1_000, -1);
-    group.apply(new EnqueueMessages(QUEUE, List.of(group.message("a", 1).with(everySecond))));
+    group.apply(new PublishMessages(QUEUE, List.of(group.message("a", 1).with(everySecond))));
     group.attach(10);
     assertThat(nextRun()).isEqualTo(STARTED);
 

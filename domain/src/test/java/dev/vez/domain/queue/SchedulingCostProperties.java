@@ -4,11 +4,11 @@ import static dev.vez.domain.queue.GroupFixture.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.catalogue.CatalogueChange.KeyValue;
+import dev.vez.domain.catalogue.CatalogueChange.TenantValue;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ class SchedulingCostProperties {
 
   /** Other keys are served at the same cost, however many keys wait. */
   @Property(tries = 60)
-  void shouldNotDependOnTheNumberOfBlockedKeys(
+  void shouldNotDependOnTheNumberOfBlockedTenants(
       @ForAll Obstacle obstacle,
       @ForAll @IntRange(min = 2, max = 100) int keys,
       @ForAll @Size(min = 1, max = 6) List<@IntRange(min = 1, max = 20) Integer> batches) {
@@ -55,7 +55,7 @@ class SchedulingCostProperties {
     List<Integer> writes = new ArrayList<>();
     for (int batch : batches) {
       group.advance(1_000);
-      writes.add(group.apply(group.enqueueMany("free", 1, batch)).mutations().size());
+      writes.add(group.apply(group.publishMany("free", 1, batch)).mutations().size());
       List<Deliver> delivered = group.takeDelivered();
       assertThat(delivered).hasSize(batch);
       Command[] acks = delivered.stream().map(GroupFixture::ack).toArray(Command[]::new);
@@ -69,15 +69,15 @@ class SchedulingCostProperties {
       case CONCURRENCY ->
           set(
               group,
-              new KeyValue(KeySettings.EACH_KEY, Setting.CONCURRENCY, 1),
-              new KeyValue("free", Setting.CONCURRENCY, 1_000));
+              new TenantValue(TenantSettings.EACH_TENANT, Setting.CONCURRENCY, 1),
+              new TenantValue("free", Setting.CONCURRENCY, 1_000));
       case RATE ->
           set(
               group,
-              new KeyValue(KeySettings.EACH_KEY, Setting.RATE, 0),
-              new KeyValue(KeySettings.EACH_KEY, Setting.BURST, TOKEN),
-              new KeyValue("free", Setting.RATE, 1_000 * TOKEN),
-              new KeyValue("free", Setting.BURST, 1_000 * TOKEN));
+              new TenantValue(TenantSettings.EACH_TENANT, Setting.RATE, 0),
+              new TenantValue(TenantSettings.EACH_TENANT, Setting.BURST, TOKEN),
+              new TenantValue("free", Setting.RATE, 1_000 * TOKEN),
+              new TenantValue("free", Setting.BURST, 1_000 * TOKEN));
       case SHARED_RATE -> group.setBucket("a", 0, TOKEN);
       case SHARED_CONCURRENCY -> group.applyChange(new CatalogueChange.SetConcurrency("a", 1));
       case SEVERAL_LIMITS -> {
@@ -87,7 +87,7 @@ class SchedulingCostProperties {
     }
   }
 
-  private static void set(GroupFixture group, KeyValue... values) {
-    group.applyChange(new CatalogueChange.SetKeySettings(QUEUE, List.of(values)));
+  private static void set(GroupFixture group, TenantValue... values) {
+    group.applyChange(new CatalogueChange.SetTenantSettings(QUEUE, List.of(values)));
   }
 }

@@ -7,9 +7,9 @@ import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.config.RateLimit;
@@ -25,7 +25,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.QueueRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.domain.statemachine.Proposal;
@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What users of shared limits experience over minutes of log time. */
 class SharedLimitsScenarioTest {
 
-  private static final long TOKEN = TokenBucketRecord.MICROS;
+  private static final long TOKEN = SharedLimitRecord.MICROS;
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
 
@@ -60,14 +60,14 @@ class SharedLimitsScenarioTest {
   @Test
   void shouldUseAProviderWithoutExceedingWhatItAllows() {
     Broker broker = new Broker();
-    broker.change(new CatalogueChange.SetBucket("llm", new RateLimit(8 * TOKEN, 20 * TOKEN)));
+    broker.change(new CatalogueChange.SetRate("llm", new RateLimit(8 * TOKEN, 20 * TOKEN)));
     broker.change(new CatalogueChange.SetConcurrency("llm", 20));
     broker.change(
-        new CatalogueChange.SetBucket("llm:tokens", new RateLimit(3_000 * TOKEN, 20_000 * TOKEN)));
+        new CatalogueChange.SetRate("llm:tokens", new RateLimit(3_000 * TOKEN, 20_000 * TOKEN)));
     for (int message = 0; message < 200; message++) {
       for (int tenant = 0; tenant < 20; tenant++) {
         int tokens = 100 + (message * 37 + tenant * 101) % 900;
-        broker.enqueue("tenant-" + tenant, List.of("llm", "llm:tokens"), List.of(1, tokens));
+        broker.publish("tenant-" + tenant, List.of("llm", "llm:tokens"), List.of(1, tokens));
       }
     }
     record Call(long atMicros, int tokens) {}
@@ -98,12 +98,12 @@ class SharedLimitsScenarioTest {
   @Test
   void shouldMoveFewListsWhileManyTenantsWait() {
     Broker broker = new Broker();
-    broker.change(new CatalogueChange.SetBucket("calls", new RateLimit(50 * TOKEN, 20 * TOKEN)));
-    broker.change(new CatalogueChange.SetBucket("tokens", new RateLimit(50 * TOKEN, 20 * TOKEN)));
+    broker.change(new CatalogueChange.SetRate("calls", new RateLimit(50 * TOKEN, 20 * TOKEN)));
+    broker.change(new CatalogueChange.SetRate("tokens", new RateLimit(50 * TOKEN, 20 * TOKEN)));
     broker.change(new CatalogueChange.SetConcurrency("slots", 20));
     int tenants = 10_000;
     for (int tenant = 0; tenant < tenants; tenant++) {
-      broker.enqueue("t" + tenant, List.of("calls", "slots", "tokens"), List.of());
+      broker.publish("t" + tenant, List.of("calls", "slots", "tokens"), List.of());
     }
     broker.attach(1_000_000);
     // Each of them starts to wait once.
@@ -116,15 +116,15 @@ class SharedLimitsScenarioTest {
     broker.run(
         20 * SECOND,
         deliver -> {
-          if (deliver.message().throttleKeys().isEmpty()) {
-            others.add(deliver.fairnessKey());
+          if (deliver.message().sharedLimits().isEmpty()) {
+            others.add(deliver.tenant());
             return 1;
           }
           deliveries[0]++;
           if (deliveries[0] % 100 == 0) {
             // A tenant that does not use the provider is served in the entry of its enqueue.
-            broker.enqueue("other", List.of(), List.of());
-            assertThat(broker.delivered.peekLast().fairnessKey()).isEqualTo("other");
+            broker.publish("other", List.of(), List.of());
+            assertThat(broker.delivered.peekLast().tenant()).isEqualTo("other");
           }
           return deliveries[0] % 4 == 0 ? 1_500_000 : 20_000;
         });
@@ -139,19 +139,19 @@ class SharedLimitsScenarioTest {
   @Test
   void shouldNotStarveAFlowThatNeedsSeveralLimits() {
     Broker broker = new Broker();
-    broker.change(new CatalogueChange.SetBucket("a", new RateLimit(10 * TOKEN, TOKEN)));
-    broker.change(new CatalogueChange.SetBucket("b", new RateLimit(7 * TOKEN, TOKEN)));
+    broker.change(new CatalogueChange.SetRate("a", new RateLimit(10 * TOKEN, TOKEN)));
+    broker.change(new CatalogueChange.SetRate("b", new RateLimit(7 * TOKEN, TOKEN)));
     for (int i = 0; i < 1_200; i++) {
-      broker.enqueue("needs a", List.of("a"), List.of());
-      broker.enqueue("needs b", List.of("b"), List.of());
-      broker.enqueue("needs both", List.of("a", "b"), List.of());
+      broker.publish("needs a", List.of("a"), List.of());
+      broker.publish("needs b", List.of("b"), List.of());
+      broker.publish("needs both", List.of("a", "b"), List.of());
     }
     Map<String, Integer> served = new TreeMap<>();
     broker.attach(1_000_000);
     broker.run(
         100 * SECOND,
         deliver -> {
-          served.merge(deliver.fairnessKey(), 1, Integer::sum);
+          served.merge(deliver.tenant(), 1, Integer::sum);
           return 1_000;
         });
     int both = served.getOrDefault("needs both", 0);
@@ -172,7 +172,7 @@ class SharedLimitsScenarioTest {
     List<String> limits = List.of("a", "b", "c");
     for (int i = 0; i < limits.size(); i++) {
       broker.change(
-          new CatalogueChange.SetBucket(
+          new CatalogueChange.SetRate(
               limits.get(i), new RateLimit(rates.get(i) * TOKEN, burst * TOKEN)));
     }
     List<List<String>> needs =
@@ -185,7 +185,7 @@ class SharedLimitsScenarioTest {
             List.of("b", "c"),
             List.of("a", "b", "c"));
     for (int i = 0; i < 600; i++) {
-      needs.forEach(keys -> broker.enqueue(String.join("+", keys), keys, List.of()));
+      needs.forEach(keys -> broker.publish(String.join("+", keys), keys, List.of()));
     }
     broker.attach(1_000_000);
     for (int span = 0; span < 3; span++) {
@@ -193,7 +193,7 @@ class SharedLimitsScenarioTest {
       broker.run(
           15 * SECOND,
           deliver -> {
-            served.add(deliver.fairnessKey());
+            served.add(deliver.tenant());
             return 1_000;
           });
       assertThat(served).as("served in 15 s").hasSize(needs.size());
@@ -219,7 +219,7 @@ class SharedLimitsScenarioTest {
         100 * jobMicros,
         deliver -> {
           boolean isFirst = served.isEmpty();
-          served.merge(deliver.fairnessKey(), 1, Integer::sum);
+          served.merge(deliver.tenant(), 1, Integer::sum);
           return isFirst ? jobMicros / 3 : jobMicros;
         });
     assertThat(served.getOrDefault("needs both", 0)).isGreaterThan(10);
@@ -235,7 +235,7 @@ class SharedLimitsScenarioTest {
     broker.run(
         10 * MINUTE,
         deliver -> {
-          boolean needsOnlyB = deliver.fairnessKey().equals("needs b");
+          boolean needsOnlyB = deliver.tenant().equals("needs b");
           served[needsOnlyB ? 1 : 0]++;
           if (needsOnlyB && served[1] == 30) {
             return 20 * MINUTE;
@@ -255,7 +255,7 @@ class SharedLimitsScenarioTest {
     for (int i = 0; i < 10; i++) {
       String tenant = "tenant:" + i;
       broker.change(new CatalogueChange.SetConcurrency(tenant, 1));
-      broker.enqueue(tenant, List.of("a", "b", tenant), List.of());
+      broker.publish(tenant, List.of("a", "b", tenant), List.of());
     }
     broker.attach(1_000_000);
     // They lack A and B alternately, until all of them have waited long enough to get help.
@@ -267,13 +267,13 @@ class SharedLimitsScenarioTest {
     broker.change(new CatalogueChange.SetConcurrency("b", 0));
     broker.change(new CatalogueChange.SetConcurrency("a", 1));
     for (int i = 0; i < 7_200; i++) {
-      broker.enqueue("needs a", List.of("a"), List.of());
+      broker.publish("needs a", List.of("a"), List.of());
     }
     int[] served = {0};
     broker.run(
         120 * MINUTE,
         deliver -> {
-          assertThat(deliver.fairnessKey()).isEqualTo("needs a");
+          assertThat(deliver.tenant()).isEqualTo("needs a");
           served[0]++;
           return SECOND;
         });
@@ -286,9 +286,9 @@ class SharedLimitsScenarioTest {
     broker.change(new CatalogueChange.SetConcurrency("a", 1));
     broker.change(new CatalogueChange.SetConcurrency("b", 1));
     for (int i = 0; i < 7_000; i++) {
-      broker.enqueue("needs a", List.of("a"), List.of());
-      broker.enqueue("needs b", List.of("b"), List.of());
-      broker.enqueue("needs both", List.of("a", "b"), List.of());
+      broker.publish("needs a", List.of("a"), List.of());
+      broker.publish("needs b", List.of("b"), List.of());
+      broker.publish("needs both", List.of("a", "b"), List.of());
     }
     broker.attach(1_000_000);
     return broker;
@@ -298,29 +298,29 @@ class SharedLimitsScenarioTest {
   @Test
   void shouldHelpAnotherFlowIfTheStarvedOneIsBlocked() {
     Broker broker = new Broker();
-    broker.change(new CatalogueChange.SetBucket("a", new RateLimit(10 * TOKEN, TOKEN)));
-    broker.change(new CatalogueChange.SetBucket("b", new RateLimit(10 * TOKEN, TOKEN)));
-    broker.change(new CatalogueChange.SetBucket("c", new RateLimit(7 * TOKEN, TOKEN)));
+    broker.change(new CatalogueChange.SetRate("a", new RateLimit(10 * TOKEN, TOKEN)));
+    broker.change(new CatalogueChange.SetRate("b", new RateLimit(10 * TOKEN, TOKEN)));
+    broker.change(new CatalogueChange.SetRate("c", new RateLimit(7 * TOKEN, TOKEN)));
     for (int i = 0; i < 700; i++) {
       for (String key : List.of("a", "b", "c")) {
-        broker.enqueue("needs " + key, List.of(key), List.of());
+        broker.publish("needs " + key, List.of(key), List.of());
       }
-      broker.enqueue("needs a and c", List.of("a", "c"), List.of());
+      broker.publish("needs a and c", List.of("a", "c"), List.of());
     }
     broker.attach(1_000_000);
     for (int i = 0; !broker.isStarvedAt("needs a and c", "a"); i++) {
       assertThat(i).as("steps").isLessThan(1_000);
       broker.run(Math.max(1_000, broker.wakeMicros - broker.nowMicros), _ -> 1_000);
     }
-    broker.change(new CatalogueChange.SetBucket("a", new RateLimit(0, 0)));
+    broker.change(new CatalogueChange.SetRate("a", new RateLimit(0, 0)));
     for (int i = 0; i < 200; i++) {
-      broker.enqueue("needs b and c", List.of("b", "c"), List.of());
+      broker.publish("needs b and c", List.of("b", "c"), List.of());
     }
     int[] served = {0};
     broker.run(
         60 * SECOND,
         deliver -> {
-          served[0] += deliver.fairnessKey().equals("needs b and c") ? 1 : 0;
+          served[0] += deliver.tenant().equals("needs b and c") ? 1 : 0;
           return 1_000;
         });
     assertThat(served[0]).isGreaterThan(50);
@@ -332,7 +332,7 @@ class SharedLimitsScenarioTest {
     Broker broker = new Broker();
     int messages = 5_000;
     for (int i = 0; i < messages; i++) {
-      broker.enqueue("down", List.of(), List.of());
+      broker.publish("down", List.of(), List.of());
     }
     broker.attach(10);
     List<Long> delivered = new ArrayList<>();
@@ -395,12 +395,12 @@ class SharedLimitsScenarioTest {
       apply(DirectChange.of(change));
     }
 
-    void enqueue(String key, List<String> throttleKeys, List<Integer> amounts) {
+    void publish(String key, List<String> sharedLimits, List<Integer> amounts) {
       MessageId id = new MessageId(1, ++messages);
       apply(
-          new EnqueueMessages(
+          new PublishMessages(
               QUEUE,
-              List.of(new NewMessage(id, key, 1, throttleKeys, amounts, 0, Bytes.EMPTY, ""))));
+              List.of(new NewMessage(id, key, 1, sharedLimits, amounts, 0, Bytes.EMPTY, ""))));
     }
 
     void attach(long firstCredit) {
@@ -422,17 +422,17 @@ class SharedLimitsScenarioTest {
     }
 
     /** Whether limits keep capacity for a flow that waits at this limit. */
-    boolean isStarvedAt(String fairnessKey, String throttleKey) {
+    boolean isStarvedAt(String tenant, String sharedLimit) {
       return store.all(FlowRecord.class).stream()
           .anyMatch(
               flow ->
-                  flow.fairnessKey().equals(fairnessKey)
+                  flow.tenant().equals(tenant)
                       && flow.limits().isStarved()
-                      && flow.bucket().equals(throttleKey));
+                      && flow.waitsAt().equals(sharedLimit));
     }
 
     int inFlight() {
-      return machine.queries().counts(QUEUE).orElseThrow().inFlight();
+      return machine.queries().counts(QUEUE).orElseThrow().leased();
     }
 
     /**

@@ -9,26 +9,26 @@ import static dev.vez.domain.queue.GroupFixture.nack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.catalogue.CatalogueChange.KeyValue;
+import dev.vez.domain.catalogue.CatalogueChange.TenantValue;
 import dev.vez.domain.command.AckMessages;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.record.FlowRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Limits of throttle keys and rates of fairness keys, with a restart after every entry. */
+/** Limits of shared limits and rates of tenants, with a restart after every entry. */
 class SharedLimitsTest {
 
   private static final QueueId OTHER = new QueueId(77, 0);
-  private static final long TOKEN = TokenBucketRecord.MICROS;
+  private static final long TOKEN = SharedLimitRecord.MICROS;
 
   private final GroupFixture group = groupWith(GroupSettings.DEFAULT);
 
@@ -112,7 +112,7 @@ class SharedLimitsTest {
         group.throttled(OTHER, "a", 1, 2, "calls"), group.throttled(OTHER, "b", 1, 2, "slots"));
     group.apply(group.throttled(QUEUE, "c", 1, 1, "calls", "slots"));
     List<Deliver> first = group.takeDelivered();
-    assertThat(first).extracting(Deliver::fairnessKey).containsExactly("a", "b");
+    assertThat(first).extracting(Deliver::tenant).containsExactly("a", "b");
 
     group.apply(ack(first.get(0)), ack(first.get(1)));
     assertThat(group.takeDeliveredKeys()).containsExactly("c");
@@ -128,7 +128,7 @@ class SharedLimitsTest {
     assertThat(group.takeDelivered()).hasSize(2);
     concurrency("llm", Setting.UNSET);
     assertThat(group.takeDelivered()).hasSize(3);
-    assertThat(group.store.all(TokenBucketRecord.class)).isEmpty();
+    assertThat(group.store.all(SharedLimitRecord.class)).isEmpty();
   }
 
   @Test
@@ -169,7 +169,7 @@ class SharedLimitsTest {
     assertThat(tokens("tokens")).isEqualTo(40);
 
     group.apply(
-        nack(failed, new WorkReport(WorkReport.UNKNOWN, List.of(new ThrottleAmount("tokens", 5)))));
+        nack(failed, new WorkReport(WorkReport.UNKNOWN, List.of(new LimitAmount("tokens", 5)))));
 
     assertThat(tokens("tokens")).isEqualTo(95);
   }
@@ -184,7 +184,7 @@ class SharedLimitsTest {
     group.apply(done(earlier, "tokens", 0));
     assertThat(tokens("tokens")).isEqualTo(70);
     group.apply(done(group.takeDelivered().getFirst(), "other", 0));
-    assertThat(tokens("tokens")).as("the message has no such throttle key").isEqualTo(70);
+    assertThat(tokens("tokens")).as("the message has no such shared limit").isEqualTo(70);
   }
 
   @Test
@@ -206,15 +206,15 @@ class SharedLimitsTest {
     group.setBucket("tenant:*", TOKEN, 3 * TOKEN);
     group.attach(100);
     group.apply(group.throttled(QUEUE, "a", 1, 1, "tenant:a"));
-    assertThat(group.store.all(TokenBucketRecord.class)).hasSize(2);
+    assertThat(group.store.all(SharedLimitRecord.class)).hasSize(2);
     group.apply(ack(group.takeDelivered().getFirst()));
-    assertThat(group.store.all(TokenBucketRecord.class)).as("it is not full yet").hasSize(2);
+    assertThat(group.store.all(SharedLimitRecord.class)).as("it is not full yet").hasSize(2);
     group.advance(SECOND);
     group.apply(new Tick());
-    assertThat(group.store.all(TokenBucketRecord.class)).hasSize(1);
+    assertThat(group.store.all(SharedLimitRecord.class)).hasSize(1);
   }
 
-  /** Otherwise, a script that invents throttle keys could fill the memory. */
+  /** Otherwise, a script that invents shared limits could fill the memory. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldLetOnlyThatQueueWaitWhichUsesTooManyLimitsOfAPattern(boolean isReopening) {
@@ -265,13 +265,13 @@ class SharedLimitsTest {
   }
 
   @Test
-  void shouldLimitTheRateOfEachFairnessKey() {
-    rate(KeySettings.EACH_KEY, TOKEN, 2 * TOKEN);
+  void shouldLimitTheRateOfEachTenant() {
+    rate(TenantSettings.EACH_TENANT, TOKEN, 2 * TOKEN);
     rate("vip", 10 * TOKEN, 3 * TOKEN);
     group.attach(100);
-    group.apply(group.enqueueMany("a", 1, 9), group.enqueueMany("vip", 1, 9));
+    group.apply(group.publishMany("a", 1, 9), group.publishMany("vip", 1, 9));
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "vip", "a", "vip", "vip");
-    assertThat(reason("a")).isEqualTo(WaitReason.KEY_RATE_LIMIT);
+    assertThat(reason("a")).isEqualTo(WaitReason.TENANT_RATE_LIMIT);
 
     group.advance(SECOND);
     ApplyResult applied = group.apply(new Tick());
@@ -280,14 +280,14 @@ class SharedLimitsTest {
   }
 
   @Test
-  void shouldRememberTheRateOfAFairnessKeyWithoutMessages() {
-    rate(KeySettings.EACH_KEY, TOKEN, 2 * TOKEN);
+  void shouldRememberTheRateOfATenantWithoutMessages() {
+    rate(TenantSettings.EACH_TENANT, TOKEN, 2 * TOKEN);
     group.attach(100);
     for (int i = 0; i < 2; i++) {
-      group.apply(group.enqueue("a"));
+      group.apply(group.publish("a"));
       group.apply(ack(group.takeDelivered().getFirst()));
     }
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     assertThat(group.takeDelivered()).isEmpty();
     group.advance(SECOND);
     group.apply(new Tick());
@@ -300,15 +300,15 @@ class SharedLimitsTest {
   }
 
   @Test
-  void shouldPauseAFairnessKeyAndKeepItsOrder() {
+  void shouldPauseATenantAndKeepItsOrder() {
     GroupFixture dead = GroupFixture.withDeadLetters();
     dead.attach(3);
-    dead.apply(dead.enqueueMany("down", 1, 40), dead.enqueue("up"));
+    dead.apply(dead.publishMany("down", 1, 40), dead.publish("up"));
     List<Deliver> failing = new ArrayList<>(dead.takeDelivered());
-    failing.removeIf(each -> each.fairnessKey().equals("up"));
+    failing.removeIf(each -> each.tenant().equals("up"));
     dead.attach(100_000);
     List<Deliver> rest = dead.takeDelivered();
-    failing.addAll(rest.stream().filter(each -> each.fairnessKey().equals("down")).toList());
+    failing.addAll(rest.stream().filter(each -> each.tenant().equals("down")).toList());
 
     for (int round = 1; round <= 30; round++) { // The group allows 20 attempts.
       for (Deliver each : failing) {
@@ -322,21 +322,21 @@ class SharedLimitsTest {
     }
     assertThat(dead.counts(DEAD_LETTERS).pending()).isZero();
     assertThat(failing).hasSize(40);
-    assertThat(failing).extracting(each -> each.message().enqueued()).isSorted();
+    assertThat(failing).extracting(each -> each.message().published()).isSorted();
   }
 
   @Test
-  void shouldPauseAThrottleKeyWithoutCountingTheAttempt() {
+  void shouldPauseASharedLimitWithoutCountingTheAttempt() {
     group.attach(100);
     group.apply(group.throttled(QUEUE, "a", 1, 1, "llm"));
     Deliver refused = group.takeDelivered().getFirst();
     assertThat(group.outcome(nack(refused, new NackVerdict.Pause(3_000, "llm"))))
         .isEqualTo(new NackMessage.Paused(0));
-    group.apply(group.throttled(QUEUE, "b", 1, 1, "llm"), group.enqueue("c"));
+    group.apply(group.throttled(QUEUE, "b", 1, 1, "llm"), group.publish("c"));
     assertThat(group.takeDeliveredKeys())
         .as("other messages are not affected")
         .containsExactly("c");
-    assertThat(reason("b")).isEqualTo(WaitReason.THROTTLE_KEY_PAUSED);
+    assertThat(reason("b")).isEqualTo(WaitReason.SHARED_LIMIT_PAUSED);
 
     group.advance(3 * SECOND - 1);
     group.apply(new Tick());
@@ -344,13 +344,13 @@ class SharedLimitsTest {
     group.advance(1);
     group.apply(new Tick());
     assertThat(group.takeDeliveredKeys()).containsExactly("a", "b");
-    assertThat(group.store.all(TokenBucketRecord.class)).isEmpty();
+    assertThat(group.store.all(SharedLimitRecord.class)).isEmpty();
   }
 
-  /** Scripts that invent throttle keys could otherwise fill the memory of all nodes. */
+  /** Scripts that invent shared limits could otherwise fill the memory of all nodes. */
   @Test
   @Tag("long")
-  void shouldPauseTheFairnessKeyIfAQueueHasPausedTooManyThrottleKeys() {
+  void shouldPauseTheTenantIfAQueueHasPausedTooManySharedLimits() {
     GroupSettings settings = new GroupSettings(1, 10_000, 16_000, 10_000, 1_000, 1_000, 0);
     GroupFixture running = GroupFixture.withQueue(settings);
     running.createQueue(OTHER);
@@ -361,7 +361,7 @@ class SharedLimitsTest {
     assertThat(pauseKeys(running, OTHER, 1)).isEqualTo(1);
   }
 
-  /** Returns how many of these attempts to pause a new throttle key were successful. */
+  /** Returns how many of these attempts to pause a new shared limit were successful. */
   private static long pauseKeys(GroupFixture running, QueueId queue, int keys) {
     running.applyAll(
         IntStream.range(0, keys)
@@ -375,11 +375,11 @@ class SharedLimitsTest {
   }
 
   private static NackVerdict pause(Deliver delivered) {
-    return new NackVerdict.Pause(60_000, delivered.message().throttleKeys().getFirst());
+    return new NackVerdict.Pause(60_000, delivered.message().sharedLimits().getFirst());
   }
 
   @Test
-  void shouldEndThePauseOfAThrottleKeyWhenALimitIsRemoved() {
+  void shouldEndThePauseOfASharedLimitWhenALimitIsRemoved() {
     group.attach(100);
     for (int i = 0; i < 2; i++) {
       group.apply(group.throttled(QUEUE, "a", 1, 1, "llm"));
@@ -390,7 +390,7 @@ class SharedLimitsTest {
       assertThat(group.takeDelivered()).as("the groups may only have moved shares").isEmpty();
 
       if (i == 0) {
-        group.applyChange(new CatalogueChange.RemoveBucket("llm"));
+        group.applyChange(new CatalogueChange.RemoveRate("llm"));
       } else {
         concurrency("llm", Setting.UNSET);
       }
@@ -401,14 +401,14 @@ class SharedLimitsTest {
   }
 
   @Test
-  void shouldNotPauseAThrottleKeyThatTheMessageDoesNotHave() {
+  void shouldNotPauseASharedLimitThatTheMessageDoesNotHave() {
     group.attach(100);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.outcome(nack(group.takeDelivered().getFirst(), new NackVerdict.Pause(3_000, "llm")));
 
     group.apply(group.throttled(QUEUE, "b", 1, 1, "llm"));
     assertThat(group.takeDeliveredKeys()).containsExactly("b");
-    assertThat(reason("a")).as("its fairness key pauses instead").isEqualTo(WaitReason.PAUSED);
+    assertThat(reason("a")).as("its tenant pauses instead").isEqualTo(WaitReason.PAUSED);
   }
 
   @Test
@@ -428,7 +428,7 @@ class SharedLimitsTest {
     assertThat(reason("k29")).isEqualTo(WaitReason.RATE_LIMIT);
 
     group.setBucket("b", 0, 0);
-    group.applyChange(new CatalogueChange.RemoveBucket("b"));
+    group.applyChange(new CatalogueChange.RemoveRate("b"));
     assertThat(group.takeDeliveredKeys()).containsExactly("k1");
   }
 
@@ -442,9 +442,11 @@ class SharedLimitsTest {
     GroupFixture small = groupWith(new GroupSettings(1, 100, 100, 1, 100, 100, 0));
     small.createQueue(OTHER);
     small.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             OTHER,
-            List.of(new KeyValue(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME))));
+            List.of(
+                new TenantValue(
+                    TenantSettings.EACH_TENANT, Setting.FAIR_BY, TenantSettings.BY_TIME))));
     small.applyChange(new CatalogueChange.SetConcurrency("llm", 1));
     small.attach(QUEUE, 100);
     small.attach(OTHER, 100);
@@ -472,7 +474,7 @@ class SharedLimitsTest {
     assertThat(group.takeDelivered()).as("the slot is kept").isEmpty();
 
     ApplyResult applied =
-        group.apply(new EnqueueMessages(OTHER, List.of(group.message("plain", 1))));
+        group.apply(new PublishMessages(OTHER, List.of(group.message("plain", 1))));
     assertThat(group.takeDeliveredKeys()).containsExactly("plain");
     assertThat(applied.effects()).contains(new ScheduleTick(group.nowMicros));
     group.apply(new Tick());
@@ -514,71 +516,69 @@ class SharedLimitsTest {
     return fixture;
   }
 
-  private void concurrency(String throttleKey, long max) {
-    group.applyChange(new CatalogueChange.SetConcurrency(throttleKey, max));
+  private void concurrency(String sharedLimit, long max) {
+    group.applyChange(new CatalogueChange.SetConcurrency(sharedLimit, max));
   }
 
-  private void rate(String fairnessKey, long rateMicros, long burstMicros) {
+  private void rate(String tenant, long rateMicros, long burstMicros) {
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             QUEUE,
             List.of(
-                new KeyValue(fairnessKey, Setting.RATE, rateMicros),
-                new KeyValue(fairnessKey, Setting.BURST, burstMicros))));
+                new TenantValue(tenant, Setting.RATE, rateMicros),
+                new TenantValue(tenant, Setting.BURST, burstMicros))));
   }
 
   /** A message that takes this amount from each of its limits. */
-  private EnqueueMessages amounts(String key, int amount, String... throttleKeys) {
+  private PublishMessages amounts(String key, int amount, String... sharedLimits) {
     NewMessage plain = group.message(key, 1);
-    return new EnqueueMessages(
+    return new PublishMessages(
         QUEUE,
         List.of(
             new NewMessage(
                 plain.id(),
                 key,
                 1,
-                List.of(throttleKeys),
-                Arrays.stream(throttleKeys).map(_ -> amount).toList(),
+                List.of(sharedLimits),
+                Arrays.stream(sharedLimits).map(_ -> amount).toList(),
                 1_000,
                 plain.payload(),
                 "")));
   }
 
-  private static AckMessages done(Deliver deliver, String throttleKey, long used) {
+  private static AckMessages done(Deliver deliver, String sharedLimit, long used) {
     return new AckMessages(
         deliver.queue(),
         List.of(new LeasedMessage(deliver.message().id(), deliver.lease())),
-        List.of(
-            new WorkReport(WorkReport.UNKNOWN, List.of(new ThrottleAmount(throttleKey, used)))));
+        List.of(new WorkReport(WorkReport.UNKNOWN, List.of(new LimitAmount(sharedLimit, used)))));
   }
 
-  private long tokens(String throttleKey) {
-    return group.machine.queries().buckets(99).stream()
-            .filter(bucket -> bucket.throttleKey().equals(throttleKey))
+  private long tokens(String sharedLimit) {
+    return group.machine.queries().sharedLimits(99).stream()
+            .filter(bucket -> bucket.sharedLimit().equals(sharedLimit))
             .findFirst()
             .orElseThrow()
             .tokensMicros()
         / TOKEN;
   }
 
-  private long slots(String throttleKey) {
+  private long slots(String sharedLimit) {
     return group.machine.queries().deliveryStatus(QUEUE, null, 99).orElseThrow().waiting().stream()
-        .filter(waiting -> waiting.limit().throttleKey().equals(throttleKey))
+        .filter(waiting -> waiting.limit().sharedLimit().equals(sharedLimit))
         .findFirst()
         .orElseThrow()
         .limit()
         .inFlight();
   }
 
-  private WaitReason reason(String fairnessKey) {
-    DeliveryStatus status =
-        group.machine.queries().deliveryStatus(QUEUE, fairnessKey, 1).orElseThrow();
-    return status.keys().getFirst().reason();
+  private WaitReason reason(String tenant) {
+    DeliveryStatus status = group.machine.queries().deliveryStatus(QUEUE, tenant, 1).orElseThrow();
+    return status.tenants().getFirst().reason();
   }
 
   private List<String> waitingAt() {
     return group.store.all(FlowRecord.class).stream()
-        .map(FlowRecord::bucket)
+        .map(FlowRecord::waitsAt)
         .filter(bucket -> !bucket.isEmpty())
         .toList();
   }

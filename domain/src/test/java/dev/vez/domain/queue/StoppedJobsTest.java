@@ -12,11 +12,11 @@ import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
@@ -32,7 +32,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
@@ -89,7 +89,7 @@ class StoppedJobsTest {
     group.apply(new KeepLeases(QUEUE, leased(job), HOUR_MILLIS, false));
     group.apply(new KeepLeases(QUEUE, leased(job), HOUR_MILLIS, true));
     group.apply(new FailLeases(QUEUE, leased(job), FailedAttempt.Kind.DISCONNECTED, true));
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
     group.advance(1);
 
     assertThat(group.apply(new Tick()).effects())
@@ -160,17 +160,17 @@ class StoppedJobsTest {
 
   @Test
   void shouldCancelMessagesInAllStatesButNoLaterOnesAndNoOtherTenant() {
-    group.apply(group.enqueueMany("a", 1, 30));
+    group.apply(group.publishMany("a", 1, 30));
     group.attach(11);
     List<Deliver> running = group.takeDelivered();
     group.apply(nack(running.getFirst(), new NackVerdict.Retry(1)));
     for (int i = 0; i < 9; i++) {
       group.apply(publish("a", new Timing(i % 2 == 0 ? 1 : HOUR_MILLIS, 0, "", 0)));
     }
-    group.apply(group.enqueue("b"));
+    group.apply(group.publish("b"));
     long last = group.message("a", 1).id().low() - 2;
 
-    group.apply(CANCEL_ALL, group.enqueue("a"));
+    group.apply(CANCEL_ALL, group.publish("a"));
     group.advance(SECOND); // Delays end while the cancellation is still busy with the leases.
     assertThat(group.outcome(CANCEL_ALL)).isEqualTo(new StartSweep.AlreadyRunning());
     group.attach(100);
@@ -188,7 +188,7 @@ class StoppedJobsTest {
   /** The cancellation visits leases in the order of their deadlines. */
   @Test
   void shouldCancelALeaseThatMovesBehindTheCursorInBoundedSteps() {
-    group.apply(group.enqueueMany("a", 1, 20));
+    group.apply(group.publishMany("a", 1, 20));
     group.attach(20);
     Deliver last = group.takeDelivered().getLast();
     group.apply(CANCEL_ALL);
@@ -201,19 +201,19 @@ class StoppedJobsTest {
 
   @Test
   void shouldNotCancelOlderMessagesThatARekeyMovesToTheTenant() {
-    group.apply(group.enqueue("b", "b"), group.enqueueMany("a", 1, 12));
+    group.apply(group.publish("b", "b"), group.publishMany("a", 1, 12));
     group.apply(new StartSweep(QUEUE, new SweepTask.Rekey()));
-    RekeyBatch batch = group.machine.queries().nextToRekey(QUEUE, 100).orElseThrow();
+    RekeyPage page = group.machine.queries().nextToRekey(QUEUE, 100).orElseThrow();
     RekeyMessages allToA =
         new RekeyMessages(
             QUEUE,
-            batch.sweep(),
-            batch.messages().stream()
+            page.sweep(),
+            page.messages().stream()
                 .map(
                     view ->
                         new RekeyMessages.Rekeyed(
                             view.state(),
-                            view.fairnessKey(),
+                            view.tenant(),
                             view.position(),
                             view.message().id(),
                             "a",
@@ -221,10 +221,10 @@ class StoppedJobsTest {
                             List.of(),
                             List.of()))
                 .toList(),
-            batch.next(),
-            batch.isLast(),
+            page.next(),
+            page.isLast(),
             0,
-            EnqueueMessages.UNLIMITED);
+            PublishMessages.UNLIMITED);
 
     group.apply(CANCEL_ALL, allToA);
     assertThat(finishCancellation()).isEqualTo(12);
@@ -232,7 +232,7 @@ class StoppedJobsTest {
 
     group.attach(100);
     List<Deliver> moved = group.takeDelivered();
-    assertThat(moved).extracting(Deliver::fairnessKey).containsExactly("a", "a");
+    assertThat(moved).extracting(Deliver::tenant).containsExactly("a", "a");
     assertThat(moved).noneMatch(each -> extend(each).isStopped());
   }
 
@@ -243,8 +243,8 @@ class StoppedJobsTest {
     return group.takeDelivered().getFirst();
   }
 
-  private EnqueueMessages publish(String tenant, Timing timing) {
-    return new EnqueueMessages(QUEUE, List.of(group.message(tenant, 1).with(timing)));
+  private PublishMessages publish(String tenant, Timing timing) {
+    return new PublishMessages(QUEUE, List.of(group.message(tenant, 1).with(timing)));
   }
 
   private static Command command(Stop stop, Deliver job) {
@@ -282,7 +282,7 @@ class StoppedJobsTest {
       assertNothingLeft();
       return;
     }
-    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.counts().leased()).isZero();
     group.advance(10 * SECOND);
     group.attach(1);
     Deliver again = group.takeDelivered().getFirst();

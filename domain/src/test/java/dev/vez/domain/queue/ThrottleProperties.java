@@ -3,12 +3,12 @@ package dev.vez.domain.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.catalogue.CatalogueChange.SetBucket;
+import dev.vez.domain.catalogue.CatalogueChange.SetRate;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.QueueId;
@@ -20,7 +20,7 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.QueueRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -73,10 +73,10 @@ class ThrottleProperties {
           last[0] = workload.nowMicros;
           for (Deliver deliver : run.deliveries(applied)) {
             MessageMetadata message = deliver.message();
-            for (String key : Set.copyOf(message.throttleKeys())) {
-              SetBucket limit = workload.limits.get(key);
+            for (String key : Set.copyOf(message.sharedLimits())) {
+              SetRate limit = workload.limits.get(key);
               if (limit != null) {
-                long amount = message.amount(message.throttleKeys().indexOf(key));
+                long amount = message.amount(message.sharedLimits().indexOf(key));
                 assertThat(levels.get(key)).as(key).isGreaterThanOrEqualTo(TOKEN * TOKEN);
                 long debtMax =
                     Math.max(limit.limit().burstMicros(), 60 * limit.limit().rateMicros()) * TOKEN;
@@ -90,9 +90,9 @@ class ThrottleProperties {
         });
   }
 
-  /** The same holds for the rate of fairness keys, also if they have no messages at times. */
+  /** The same holds for the rate of tenants, also if they have no messages at times. */
   @Property
-  void shouldNeverExceedTheRateOfAFairnessKey(
+  void shouldNeverExceedTheRateOfATenant(
       @ForAll @IntRange(min = 0, max = 20) int rate,
       @ForAll @IntRange(min = 1, max = 5) int burst,
       @ForAll @Size(min = 1, max = 60) List<@IntRange(min = 0, max = 1_500) Integer> millis,
@@ -100,23 +100,25 @@ class ThrottleProperties {
     GroupFixture group = new GroupFixture(GroupSettings.DEFAULT, 4_000, isReopening);
     group.createQueue(GroupFixture.QUEUE);
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             GroupFixture.QUEUE,
             List.of(
-                new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.RATE, rate * TOKEN),
-                new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.BURST, burst * TOKEN))));
+                new CatalogueChange.TenantValue(
+                    TenantSettings.EACH_TENANT, Setting.RATE, rate * TOKEN),
+                new CatalogueChange.TenantValue(
+                    TenantSettings.EACH_TENANT, Setting.BURST, burst * TOKEN))));
     group.attach(100_000);
     long full = burst * TOKEN * TOKEN;
     Map<String, Long> levels = new TreeMap<>();
     for (int pause : millis) {
       group.advance(pause * 1_000L);
       levels.replaceAll((_, level) -> Math.min(full, level + rate * TOKEN * pause * 1_000));
-      group.apply(group.enqueueMany("a", 1, 1 + pause % 7), group.enqueue("b"));
+      group.apply(group.publishMany("a", 1, 1 + pause % 7), group.publish("b"));
       List<Deliver> delivered = group.takeDelivered();
       for (Deliver deliver : delivered) {
-        long left = levels.getOrDefault(deliver.fairnessKey(), full) - TOKEN * TOKEN;
-        assertThat(left).as(deliver.fairnessKey()).isNotNegative();
-        levels.put(deliver.fairnessKey(), left);
+        long left = levels.getOrDefault(deliver.tenant(), full) - TOKEN * TOKEN;
+        assertThat(left).as(deliver.tenant()).isNotNegative();
+        levels.put(deliver.tenant(), left);
       }
       group.apply(delivered.stream().map(GroupFixture::ack).toArray(Command[]::new));
       assertThat(group.takeDelivered()).as("deliveries without new tokens").isEmpty();
@@ -124,7 +126,7 @@ class ThrottleProperties {
   }
 
   /**
-   * No lease starts that exceeds the concurrency limit of a throttle key, even with leader changes,
+   * No lease starts that exceeds the concurrency limit of a shared limit, even with leader changes,
    * expired leases, restarts and changes of the limit.
    */
   @Property
@@ -133,9 +135,9 @@ class ThrottleProperties {
     run.go(
         (applied, settings) -> {
           Set<String> served = new LinkedHashSet<>();
-          run.deliveries(applied).forEach(each -> served.addAll(each.message().throttleKeys()));
-          for (TokenBucketRecord limit : run.store.all(TokenBucketRecord.class)) {
-            if (limit.concurrency() != Setting.UNSET && served.contains(limit.throttleKey())) {
+          run.deliveries(applied).forEach(each -> served.addAll(each.message().sharedLimits()));
+          for (SharedLimitRecord limit : run.store.all(SharedLimitRecord.class)) {
+            if (limit.concurrency() != Setting.UNSET && served.contains(limit.sharedLimit())) {
               assertThat(run.occupied(limit))
                   .as("messages of %s in flight", limit)
                   .isLessThanOrEqualTo(limit.concurrency());
@@ -295,16 +297,16 @@ class ThrottleProperties {
       if (store.all(FlowRecord.class).stream().anyMatch(flow -> flow.limits().isStarved())) {
         return;
       }
-      Map<String, TokenBucketRecord> limits = new TreeMap<>();
-      store.all(TokenBucketRecord.class).forEach(each -> limits.put(each.throttleKey(), each));
+      Map<String, SharedLimitRecord> limits = new TreeMap<>();
+      store.all(SharedLimitRecord.class).forEach(each -> limits.put(each.sharedLimit(), each));
       for (FlowRecord flow : store.all(FlowRecord.class)) {
         if (flow.pending() > 0
             && deliverable.contains(flow.queue())
             && flow.limits().checkAtMicros() == 0
-            && !KeySettingsTest.isAtLimit(store, flow)) {
+            && !TenantSettingsTest.isAtLimit(store, flow)) {
           MessageRecord head =
-              store.readMessages(flow.queue(), flow.fairnessKey(), flow.first(), 1).getFirst();
-          assertThat(head.message().throttleKeys())
+              store.readMessages(flow.queue(), flow.tenant(), flow.first(), 1).getFirst();
+          assertThat(head.message().sharedLimits())
               .as("limits of the first message of %s, out of %s", flow, limits)
               .anyMatch(key -> limits.containsKey(key) && isFull(limits.get(key)));
         }
@@ -313,19 +315,19 @@ class ThrottleProperties {
 
     /** Whether a queue can certainly have another lease. */
     private boolean mayLease(long ofQueue, int ofGroup, GroupSettings settings) {
-      int max = settings.inFlightPerGroupMax();
+      int max = settings.leasesPerGroupMax();
       return (2 * ofQueue < max - ofGroup || ofQueue * store.all(QueueRecord.class).size() < max)
-          && ofQueue < settings.inFlightPerQueueMax();
+          && ofQueue < settings.leasesPerQueueMax();
     }
 
-    private boolean isFull(TokenBucketRecord limit) {
+    private boolean isFull(SharedLimitRecord limit) {
       return !StoredLimits.hasCapacity(limit, machine.logTimeMicros(), occupied(limit));
     }
 
-    long occupied(TokenBucketRecord limit) {
+    long occupied(SharedLimitRecord limit) {
       return store.all(LeaseRecord.class).stream()
           .filter(lease -> lease.id().index() >= limit.slotsSince())
-          .filter(lease -> lease.message().throttleKeys().contains(limit.throttleKey()))
+          .filter(lease -> lease.message().sharedLimits().contains(limit.sharedLimit()))
           .count();
     }
   }

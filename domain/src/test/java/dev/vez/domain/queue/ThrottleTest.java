@@ -18,7 +18,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.FlowRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,7 @@ class ThrottleTest {
     for (int key = 0; key < 50; key++) {
       group.apply(group.throttled(QUEUE, "k" + key, 1, 1, "b"));
     }
-    ApplyResult applied = group.apply(group.enqueueMany("fast", 1, 3));
+    ApplyResult applied = group.apply(group.publishMany("fast", 1, 3));
     assertThat(group.takeDeliveredKeys()).containsExactly("fast", "fast", "fast");
     assertThat(applied.effects())
         .contains(new SchedulingRounds(QUEUE, 3, 3))
@@ -109,7 +109,7 @@ class ThrottleTest {
     group.attach(100);
     group.apply(
         group.throttled(QUEUE, "slow", 1, 5, "b"),
-        group.enqueueMany("fast", 1, 5),
+        group.publishMany("fast", 1, 5),
         group.throttled(QUEUE, "other", 1, 3, "no-such-bucket"));
     assertThat(group.takeDeliveredKeys())
         .containsExactly("slow", "fast", "other", "fast", "other", "fast", "other", "fast", "fast");
@@ -119,7 +119,7 @@ class ThrottleTest {
   void shouldLookAtTheHeadOfAFlowOnly() {
     group.setBucket("b", 0, 0);
     group.attach(100);
-    group.apply(group.throttled(QUEUE, "a", 1, 1, "b"), group.enqueue("a"));
+    group.apply(group.throttled(QUEUE, "a", 1, 1, "b"), group.publish("a"));
     assertThat(group.takeDelivered()).isEmpty();
   }
 
@@ -130,7 +130,7 @@ class ThrottleTest {
     group.attach(100);
     group.apply(group.throttled(QUEUE, "f", 1, 5, "a", "b", "a", "none"));
     assertThat(group.takeDelivered()).hasSize(2);
-    assertThat(group.machine.queries().buckets(9))
+    assertThat(group.machine.queries().sharedLimits(9))
         .extracting(TokenBucketLevel::tokensMicros)
         .containsExactly(TOKEN, 0L);
   }
@@ -231,7 +231,7 @@ class ThrottleTest {
   void shouldServeAFlowWhoseTokenCameBeforeTheRing() {
     group.setBucket("b", TOKEN, TOKEN);
     ConsumerId consumer = group.attach(2);
-    group.apply(group.throttled(QUEUE, "slow", 1, 9, "b"), group.enqueueMany("fast", 1, 50));
+    group.apply(group.throttled(QUEUE, "slow", 1, 9, "b"), group.publishMany("fast", 1, 50));
     group.apply(group.grant(consumer, 6, LeaseId.NONE));
     group.takeDelivered();
     group.advance(SECOND);
@@ -255,7 +255,7 @@ class ThrottleTest {
     group.setBucket("b", 0, TOKEN);
     ConsumerId consumer = group.attach(100);
     ConsumerId other = group.attach(100);
-    group.apply(group.enqueue("a"), group.throttled(QUEUE, "a", 1, 2, "b"));
+    group.apply(group.publish("a"), group.throttled(QUEUE, "a", 1, 2, "b"));
     Deliver plain = group.takeDelivered().getFirst();
     assertThat(waitingAt()).containsExactly("b");
     ConsumerId holder = plain.consumer().equals(consumer) ? consumer : other;
@@ -275,13 +275,13 @@ class ThrottleTest {
     }
     small.removeBucket("b");
     assertThat(small.takeDelivered()).hasSize(2);
-    assertThat(small.machine.queries().buckets(9)).isEmpty();
-    assertThat(small.store.all(TokenBucketRecord.class)).hasSize(1);
+    assertThat(small.machine.queries().sharedLimits(9)).isEmpty();
+    assertThat(small.store.all(SharedLimitRecord.class)).hasSize(1);
     small.reopen();
     small.apply(new Tick());
     small.apply(new Tick());
     assertThat(small.takeDelivered()).hasSize(3);
-    assertThat(small.store.all(TokenBucketRecord.class)).isEmpty();
+    assertThat(small.store.all(SharedLimitRecord.class)).isEmpty();
   }
 
   @Test
@@ -299,7 +299,7 @@ class ThrottleTest {
     group.setBucket("b", 0, 2 * TOKEN);
     group.apply(group.grant(consumer, 50, LeaseId.NONE));
     group.apply(new GrantCredit(OTHER, second, 50, LeaseId.NONE));
-    assertThat(group.machine.queries().buckets(9))
+    assertThat(group.machine.queries().sharedLimits(9))
         .extracting(TokenBucketLevel::tokensMicros)
         .containsOnly(0L);
   }
@@ -342,7 +342,7 @@ class ThrottleTest {
   void shouldListFlowsThatWaitBehindThoseInTheRing() {
     group.setBucket("b", 0, 0);
     ConsumerId consumer = group.attach(1);
-    group.apply(group.throttled(QUEUE, "slow", 4, 2, "b"), group.enqueueMany("fast", 1, 5));
+    group.apply(group.throttled(QUEUE, "slow", 4, 2, "b"), group.publishMany("fast", 1, 5));
     group.apply(group.grant(consumer, 1, LeaseId.NONE));
     assertThat(group.machine.queries().flows(QUEUE, 9))
         .containsExactly(new FlowCounts("fast", 4, 0, 1), new FlowCounts("slow", 2, 4, 4));
@@ -352,7 +352,7 @@ class ThrottleTest {
 
   private List<String> waitingAt() {
     return group.store.all(FlowRecord.class).stream()
-        .map(FlowRecord::bucket)
+        .map(FlowRecord::waitsAt)
         .filter(bucket -> !bucket.isEmpty())
         .toList();
   }

@@ -11,15 +11,15 @@ import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CancelMessages.Result;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.MessagesDropped.Reason;
@@ -47,9 +47,9 @@ class TimedMessagesTest {
   @Test
   void shouldDeliverADelayedMessageWhenItsDelayEndsAndNotAMicrosecondEarlier() {
     group.attach(9);
-    ApplyResult enqueued = group.apply(enqueue("a", delayed(5_000)));
+    ApplyResult published = group.apply(publish("a", delayed(5_000)));
 
-    assertThat(enqueued.effects()).contains(new ScheduleTick(group.nowMicros + 5 * SECOND));
+    assertThat(published.effects()).contains(new ScheduleTick(group.nowMicros + 5 * SECOND));
     assertThat(group.counts().delayed()).isEqualTo(1);
     group.advance(5 * SECOND - 1);
     group.apply(new Tick());
@@ -60,14 +60,14 @@ class TimedMessagesTest {
         .singleElement()
         .satisfies(
             it ->
-                assertThat(it.message().enqueuedAtMillis())
+                assertThat(it.message().publishedAtMillis())
                     .as("its age counts from the end of the delay")
                     .isEqualTo(6_000));
   }
 
   @Test
-  void shouldJoinTheEndOfItsKeyAfterItsDelay() {
-    group.apply(enqueue("a", delayed(1_000)), enqueue("a", Timing.NONE));
+  void shouldJoinTheEndOfItsTenantAfterItsDelay() {
+    group.apply(publish("a", delayed(1_000)), publish("a", Timing.NONE));
     group.advance(SECOND);
     group.apply(new Tick());
 
@@ -76,29 +76,29 @@ class TimedMessagesTest {
 
   @Test
   void shouldSayWhenTheFirstDelayEnds() {
-    group.apply(enqueue("a", delayed(9_000)), enqueue("a", delayed(4_000)));
+    group.apply(publish("a", delayed(9_000)), publish("a", delayed(4_000)));
 
     DeliveryStatus status = group.machine.queries().deliveryStatus(QUEUE, "a", 1).orElseThrow();
 
-    assertThat(status.keys())
+    assertThat(status.tenants())
         .singleElement()
         .satisfies(
-            key -> {
-              assertThat(key.reason()).isEqualTo(DeliveryStatus.WaitReason.DELAY);
-              assertThat(key.waitMicros()).isEqualTo(4 * SECOND);
+            tenant -> {
+              assertThat(tenant.reason()).isEqualTo(DeliveryStatus.WaitReason.DELAY);
+              assertThat(tenant.waitMicros()).isEqualTo(4 * SECOND);
             });
   }
 
   /** With a common order of all delayed messages, it would wait for 20 entries. */
   @Test
-  void shouldNotLetAKeyWaitForMessagesOfAnotherThatAreDueAtTheSameTime() {
+  void shouldNotLetATenantWaitForMessagesOfAnotherThatAreDueAtTheSameTime() {
     List<NewMessage> burst =
         IntStream.range(0, 10_000)
             .mapToObj(_ -> group.message("noisy", 1).with(delayed(1_000)))
             .toList();
-    group.apply(new EnqueueMessages(QUEUE, burst));
+    group.apply(new PublishMessages(QUEUE, burst));
     group.advance(1);
-    group.apply(enqueue("quiet", delayed(1_000)));
+    group.apply(publish("quiet", delayed(1_000)));
     group.advance(SECOND);
 
     group.apply(new Tick());
@@ -109,7 +109,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldRemoveAMessageThatHasExpired() {
-    group.apply(enqueue("a", expiring(2_000)), enqueue("b", Timing.NONE));
+    group.apply(publish("a", expiring(2_000)), publish("b", Timing.NONE));
     group.advance(2 * SECOND);
     ApplyResult applied = group.apply(new Tick());
 
@@ -120,7 +120,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldLetTheTimeToLiveBeginAfterTheDelay() {
-    group.apply(enqueue("a", new Timing(3_000, 2_000, "", 0)));
+    group.apply(publish("a", new Timing(3_000, 2_000, "", 0)));
     group.advance(3 * SECOND);
     group.apply(new Tick());
     group.advance(2 * SECOND - 1);
@@ -131,7 +131,7 @@ class TimedMessagesTest {
   @Test
   void shouldRemoveAnExpiredMessageBehindAnotherWhenItsTurnComes() {
     group.apply(
-        enqueue("a", Timing.NONE), enqueue("a", expiring(1_000)), enqueue("a", Timing.NONE));
+        publish("a", Timing.NONE), publish("a", expiring(1_000)), publish("a", Timing.NONE));
     group.advance(5 * SECOND);
     group.apply(new Tick());
     assertThat(group.counts().pending()).isEqualTo(3);
@@ -142,7 +142,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldLetAConsumerAckAMessageThatExpiresMeanwhile() {
-    group.apply(enqueue("a", expiring(1_000)));
+    group.apply(publish("a", expiring(1_000)));
     group.attach(1);
     group.advance(2 * SECOND);
 
@@ -153,7 +153,7 @@ class TimedMessagesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldNotReturnAnExpiredMessageWhenItsLeaseEnds(boolean hasFailed) {
-    group.apply(enqueue("a", expiring(1_000)));
+    group.apply(publish("a", expiring(1_000)));
     group.attach(1);
     Deliver delivered = group.takeDelivered().getFirst();
     group.advance(2 * SECOND);
@@ -168,8 +168,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldReplaceAWaitingMessageAndKeepItsPlace() {
-    group.apply(enqueue("a", named("n")), enqueue("a", Timing.NONE));
-    ApplyResult applied = group.apply(enqueue("a", named("n")));
+    group.apply(publish("a", named("n")), publish("a", Timing.NONE));
+    ApplyResult applied = group.apply(publish("a", named("n")));
 
     assertThat(applied.effects()).contains(new MessagesDropped(QUEUE, Reason.REPLACED, 1));
     assertThat(deliveredNow()).containsExactly(3L, 2L);
@@ -179,17 +179,17 @@ class TimedMessagesTest {
   void shouldDeliverAMessageThatIsReplacedAgainAndAgain() {
     group.attach(1);
     for (int i = 0; i < 4; i++) {
-      group.apply(group.enqueue("b" + i, "b" + i, "b" + i));
+      group.apply(group.publish("b" + i, "b" + i, "b" + i));
     }
-    group.apply(enqueue("a", named("n")));
+    group.apply(publish("a", named("n")));
     List<Deliver> received = new ArrayList<>(group.takeDelivered());
     for (int i = 0; i < 6; i++) {
-      group.apply(enqueue("a", named("n")));
+      group.apply(publish("a", named("n")));
       group.attach(1);
       received.addAll(group.takeDelivered());
     }
 
-    assertThat(received).extracting(Deliver::fairnessKey).contains("a");
+    assertThat(received).extracting(Deliver::tenant).contains("a");
   }
 
   @Test
@@ -198,8 +198,8 @@ class TimedMessagesTest {
     NewMessage first = group.message("a", 1).with(named("n"));
     NewMessage second = group.message("b", 1).with(named("n"));
 
-    assertThat(group.outcome(new EnqueueMessages(QUEUE, List.of(first, second))))
-        .isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(group.outcome(new PublishMessages(QUEUE, List.of(first, second))))
+        .isEqualTo(new PublishMessages.Published());
 
     assertThat(group.takeDelivered())
         .extracting(it -> it.message().id())
@@ -212,7 +212,7 @@ class TimedMessagesTest {
     group.attach(9);
     long accepted = group.nowMicros;
     while (group.delivered.isEmpty()) {
-      group.apply(enqueue("a", debounce));
+      group.apply(publish("a", debounce));
       group.advance(SECOND);
       group.apply(new Tick());
     }
@@ -223,10 +223,10 @@ class TimedMessagesTest {
 
   @Test
   void shouldLetTheConsumerOfAReplacedMessageFinishButNotRetryIt() {
-    group.apply(enqueue("a", named("n")));
+    group.apply(publish("a", named("n")));
     group.attach(1);
     Deliver old = group.takeDelivered().getFirst();
-    group.apply(enqueue("a", named("n")));
+    group.apply(publish("a", named("n")));
 
     assertThat(group.outcome(nack(old))).isEqualTo(new NackMessage.Dropped(1));
 
@@ -237,10 +237,10 @@ class TimedMessagesTest {
   @Test
   void shouldNotReturnACancelledMessageHoweverItsLeaseEnds() {
     for (int i = 0; i < 3; i++) {
-      group.apply(enqueue("a", named("n")));
+      group.apply(publish("a", named("n")));
       group.attach(1);
       Deliver delivered = group.takeDelivered().getFirst();
-      assertThat(cancel("n")).containsExactly(Result.IN_FLIGHT);
+      assertThat(cancel("n")).containsExactly(Result.RUNNING);
       assertThat(cancel("n")).containsExactly(Result.NOT_FOUND);
       switch (i) {
         case 0 ->
@@ -255,16 +255,16 @@ class TimedMessagesTest {
         }
       }
       assertThat(group.counts().pending() + group.counts().delayed()).isZero();
-      assertThat(group.counts().inFlight()).isZero();
+      assertThat(group.counts().leased()).isZero();
     }
   }
 
   @Test
   void shouldCancelMessagesByName() {
     group.apply(
-        enqueue("a", named("ready")),
-        enqueue("a", new Timing(9_000, 0, "delayed", 0)),
-        enqueue("a", new Timing(0, 1_000, "expired", 0)));
+        publish("a", named("ready")),
+        publish("a", new Timing(9_000, 0, "delayed", 0)),
+        publish("a", new Timing(0, 1_000, "expired", 0)));
     group.advance(SECOND);
 
     assertThat(cancel("ready", "delayed", "expired", "unknown", "ready"))
@@ -280,7 +280,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldFindAMessageByNameAfterARetry() {
-    group.apply(enqueue("a", named("n")));
+    group.apply(publish("a", named("n")));
     group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(5_000)));
 
@@ -292,7 +292,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldForgetNameAndExpiryOfADeadLetter() {
-    group.apply(enqueue("a", new Timing(0, 60_000, "n", 0)));
+    group.apply(publish("a", new Timing(0, 60_000, "n", 0)));
     group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
 
@@ -306,18 +306,19 @@ class TimedMessagesTest {
   @Test
   void shouldAcceptAReplacementAtAFullBacklogAndKeepTheOldMessageIfItIsRejected() {
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.BACKLOG, 2))));
-    group.apply(enqueue("a", new Timing(9_000, 0, "n", 0)), enqueue("a", Timing.NONE));
+            List.of(
+                new CatalogueChange.TenantValue(TenantSettings.EACH_TENANT, Setting.BACKLOG, 2))));
+    group.apply(publish("a", new Timing(9_000, 0, "n", 0)), publish("a", Timing.NONE));
 
-    assertThat(group.outcome(enqueue("a", Timing.NONE)))
+    assertThat(group.outcome(publish("a", Timing.NONE)))
         .as("delayed messages count, too")
-        .isInstanceOf(EnqueueMessages.PerMessage.class);
-    assertThat(group.outcome(enqueue("a", named("n")))).isEqualTo(new EnqueueMessages.Enqueued());
-    group.apply(group.enqueue("b", "b"));
-    assertThat(group.outcome(enqueue("b", named("n"))))
-        .isInstanceOf(EnqueueMessages.PerMessage.class);
+        .isInstanceOf(PublishMessages.PerMessage.class);
+    assertThat(group.outcome(publish("a", named("n")))).isEqualTo(new PublishMessages.Published());
+    group.apply(group.publish("b", "b"));
+    assertThat(group.outcome(publish("b", named("n"))))
+        .isInstanceOf(PublishMessages.PerMessage.class);
     assertThat(cancel("n")).containsExactly(Result.CANCELLED);
   }
 
@@ -326,12 +327,12 @@ class TimedMessagesTest {
     GroupFixture slow =
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 100, 1, 0));
     for (int i = 0; i < 5; i++) {
-      slow.apply(slow.enqueue("a"));
+      slow.apply(slow.publish("a"));
     }
-    slow.apply(new EnqueueMessages(QUEUE, List.of(slow.message("a", 1).with(named("n")))));
+    slow.apply(new PublishMessages(QUEUE, List.of(slow.message("a", 1).with(named("n")))));
     slow.apply(new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)));
     NewMessage newer = slow.message("a", 1).with(named("n"));
-    slow.apply(new EnqueueMessages(QUEUE, List.of(newer)));
+    slow.apply(new PublishMessages(QUEUE, List.of(newer)));
     for (int i = 0; i < 20; i++) {
       slow.apply(new Tick());
     }
@@ -340,17 +341,17 @@ class TimedMessagesTest {
   }
 
   @Test
-  void shouldNotLetOtherKeysWaitForExpiredMessages() {
-    group.apply(enqueue("noisy", Timing.NONE)); // So that the timer finds nothing to remove.
+  void shouldNotLetOtherTenantsWaitForExpiredMessages() {
+    group.apply(publish("noisy", Timing.NONE)); // So that the timer finds nothing to remove.
     for (int i = 0; i < 20; i++) {
       group.apply(
-          new EnqueueMessages(
+          new PublishMessages(
               QUEUE,
               IntStream.range(0, 100)
                   .mapToObj(_ -> group.message("noisy", 1).with(expiring(1_000)))
                   .toList()));
     }
-    group.apply(group.enqueue("quiet", "quiet", "quiet"));
+    group.apply(group.publish("quiet", "quiet", "quiet"));
     group.advance(2 * SECOND);
     group.apply(new Tick());
     group.attach(100);
@@ -370,8 +371,8 @@ class TimedMessagesTest {
     return new Timing(0, 0, name, 0);
   }
 
-  private EnqueueMessages enqueue(String key, Timing timing) {
-    return new EnqueueMessages(QUEUE, List.of(group.message(key, 1).with(timing)));
+  private PublishMessages publish(String key, Timing timing) {
+    return new PublishMessages(QUEUE, List.of(group.message(key, 1).with(timing)));
   }
 
   private List<Result> cancel(String... names) {

@@ -11,7 +11,7 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.effect.Deliver;
@@ -61,7 +61,7 @@ class WaitingQueuesTest {
     for (int i = 0; i < limits; i++) {
       String key = "endpoint:" + i;
       for (int queue = 0; queue < 10; queue++) {
-        broker.apply(broker.enqueue(new QueueId(1, queue), key, key));
+        broker.apply(broker.publish(new QueueId(1, queue), key, key));
       }
     }
     broker.delivered.clear();
@@ -96,7 +96,7 @@ class WaitingQueuesTest {
       detaches.add(new DetachConsumer(queue, consumer, new LeaseId(Long.MAX_VALUE, 0)));
       group.apply(group.throttled(queue, "a", 1, 2, "llm"));
     }
-    group.apply(group.enqueueMany("a", 1, 2_000));
+    group.apply(group.publishMany("a", 1, 2_000));
     group.applyAll(detaches);
     group.apply(ack(group.takeDelivered().getFirst()));
     if (isRestarted) {
@@ -141,8 +141,8 @@ class WaitingQueuesTest {
       for (QueueRecord queue : records) {
         apply(
             new AttachConsumer(queue.id(), new ConsumerId(1, queue.id().ordinal() + 1), 1_000_000),
-            enqueue(queue.id()),
-            enqueue(queue.id()));
+            publish(queue.id()),
+            publish(queue.id()));
       }
     }
 
@@ -153,19 +153,19 @@ class WaitingQueuesTest {
         apply(
             new AckMessages(
                 last.queue(), List.of(new LeasedMessage(last.message().id(), last.lease()))),
-            enqueue(last.queue()));
+            publish(last.queue()));
         assertThat(delivered.getLast().queue()).isNotEqualTo(last.queue());
       }
     }
 
-    private EnqueueMessages enqueue(QueueId queue) {
-      return enqueue(queue, "a", "llm");
+    private PublishMessages publish(QueueId queue) {
+      return publish(queue, "a", "llm");
     }
 
-    private EnqueueMessages enqueue(QueueId queue, String key, String throttleKey) {
+    private PublishMessages publish(QueueId queue, String key, String sharedLimit) {
       MessageId id = new MessageId(1, ++messages);
-      return new EnqueueMessages(
-          queue, List.of(new NewMessage(id, key, 1, List.of(throttleKey), 0, Bytes.EMPTY)));
+      return new PublishMessages(
+          queue, List.of(new NewMessage(id, key, 1, List.of(sharedLimit), 0, Bytes.EMPTY)));
     }
 
     private void change(CatalogueChange change) {

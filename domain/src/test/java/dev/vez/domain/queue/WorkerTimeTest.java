@@ -12,8 +12,8 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -43,14 +43,16 @@ class WorkerTimeTest {
 
   private void fairBy(long unit) {
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.FAIR_BY, unit))));
+            List.of(
+                new CatalogueChange.TenantValue(
+                    TenantSettings.EACH_TENANT, Setting.FAIR_BY, unit))));
   }
 
   private FlowRecord flow(String key) {
     return group.store.all(FlowRecord.class).stream()
-        .filter(flow -> flow.fairnessKey().equals(key))
+        .filter(flow -> flow.tenant().equals(key))
         .findFirst()
         .orElseThrow();
   }
@@ -66,8 +68,8 @@ class WorkerTimeTest {
 
   @Test
   void shouldChargeARunningMessageTwiceAsMuchEachTime() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "a"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "a"));
     group.attach(1);
     assertThat(lease().chargedMicros()).isEqualTo(10 * MILLI);
     tickAfter(9 * MILLI);
@@ -83,8 +85,8 @@ class WorkerTimeTest {
   /** A leader change or a pause of the whole node is charged once. */
   @Test
   void shouldChargeNothingBeyondTheDeadline() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "a"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "a"));
     ConsumerId consumer = group.attach(1);
     tickAfter(29 * SECOND);
     assertThat(lease().chargedMicros()).isEqualTo(30 * SECOND);
@@ -100,8 +102,8 @@ class WorkerTimeTest {
 
   @Test
   void shouldCorrectTheChargeByTheReportedWorkingTime() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "a", "a"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
     group.advance(100 * MILLI);
@@ -111,8 +113,8 @@ class WorkerTimeTest {
 
   @Test
   void shouldCorrectTheChargeForAFailedAttempt() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "a", "a"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
     group.advance(100 * MILLI);
@@ -123,8 +125,8 @@ class WorkerTimeTest {
   /** The consumer may claim anything. */
   @Test
   void shouldCountAReportUpToTheDurationOfTheLease() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "a", "a"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "a", "a"));
     group.attach(1);
     Deliver delivery = group.takeDelivered().getFirst();
     group.advance(18 * MILLI);
@@ -141,8 +143,8 @@ class WorkerTimeTest {
 
   @Test
   void shouldChargeNothingForAMessageThatWasNeverSent() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueueMany("a", 1, 5), group.enqueueMany("b", 1, 5));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publishMany("a", 1, 5), group.publishMany("b", 1, 5));
     ConsumerId consumer = group.attach(1);
     Deliver unsent = group.takeDelivered().getFirst();
     tickAfter(20 * SECOND);
@@ -155,26 +157,26 @@ class WorkerTimeTest {
 
   /** Otherwise, a key could avoid its debt by sending one message at a time. */
   @Test
-  void shouldRememberTheDebtOfAKeyWithoutMessages() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("slow"), group.enqueueMany("other", 1, 50));
+  void shouldRememberTheDebtOfATenantWithoutMessages() {
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("slow"), group.publishMany("other", 1, 50));
     ConsumerId consumer = group.attach(1);
     Deliver slow = group.takeDelivered().getFirst();
-    assertThat(slow.fairnessKey()).isEqualTo("slow");
+    assertThat(slow.tenant()).isEqualTo("slow");
     group.advance(SECOND);
     group.apply(ack(slow));
     assertThat(flow("slow").pending()).isZero();
     assertThat(group.counts().activeFlows()).isOne();
-    group.apply(group.enqueue("slow"));
+    group.apply(group.publish("slow"));
     group.apply(group.grant(consumer, 21, LeaseId.NONE));
     assertThat(group.takeDeliveredKeys()).hasSize(20).containsOnly("other");
   }
 
   @Test
   void shouldForgetDebtsOnceAWorkerIsFree() {
-    fairBy(KeySettings.BY_TIME);
+    fairBy(TenantSettings.BY_TIME);
     for (int i = 0; i < 300; i++) {
-      group.apply(group.enqueue("key-" + i));
+      group.apply(group.publish("key-" + i));
     }
     ConsumerId consumer = group.attach(300);
     List<Deliver> delivered = group.takeDelivered();
@@ -189,12 +191,12 @@ class WorkerTimeTest {
   /** Returning to the ring takes several entries, and no key waits for its old debt. */
   @Test
   void shouldReturnToTurnsByMessages() {
-    fairBy(KeySettings.BY_TIME);
-    IntStream.range(0, 300).forEach(i -> group.apply(group.enqueueMany("key-" + i, 1, 3)));
+    fairBy(TenantSettings.BY_TIME);
+    IntStream.range(0, 300).forEach(i -> group.apply(group.publishMany("key-" + i, 1, 3)));
     ConsumerId consumer = group.attach(300);
     tickAfter(20 * SECOND);
     assertThat(group.takeDelivered()).hasSize(300);
-    fairBy(KeySettings.BY_MESSAGES);
+    fairBy(TenantSettings.BY_MESSAGES);
     for (int i = 0; i < 3; i++) {
       group.apply(new Tick());
     }
@@ -210,7 +212,7 @@ class WorkerTimeTest {
   /** The first setting starts from a queue that has never stored any of the new fields. */
   @Test
   void shouldStoreNothingNewWhileTheQueueIsFairByMessages() {
-    group.apply(group.enqueue("a", "a", "b"));
+    group.apply(group.publish("a", "a", "b"));
     group.attach(2);
     tickAfter(SECOND);
     assertThat(group.store.all(FlowRecord.class))
@@ -225,8 +227,8 @@ class WorkerTimeTest {
 
   @Test
   void shouldDeleteAQueueWithRunningMessages() {
-    fairBy(KeySettings.BY_TIME);
-    group.apply(group.enqueue("a", "b", "c"));
+    fairBy(TenantSettings.BY_TIME);
+    group.apply(group.publish("a", "b", "c"));
     group.attach(2);
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
     tickAfter(100 * SECOND);

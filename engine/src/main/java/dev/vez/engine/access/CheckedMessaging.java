@@ -6,13 +6,13 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -27,19 +27,18 @@ import org.jspecify.annotations.Nullable;
 record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging {
 
   @Override
-  public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch) {
+  public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input) {
     return AccessControl.ifPermitted(
         caller,
-        permissions -> mayPublish(permissions, batch),
+        permissions -> mayPublish(permissions, input),
         () ->
-            messaging.enqueueBatch(
-                caller.tenant().isEmpty() ? batch : batch.boundTo(caller.tenant())));
+            messaging.publish(caller.tenant().isEmpty() ? input : input.boundTo(caller.tenant())));
   }
 
   /** A member of a batch of jobs also needs the permission for the queue of the follow-up. */
-  private static @Nullable Rejection mayPublish(Permissions permissions, EnqueueBatch batch) {
-    Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, batch.queue());
-    for (EnqueueBatch.Message message : batch.messages()) {
+  private static @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
+    Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
+    for (PublishInput.Message message : input.messages()) {
       BatchName joined = message.timing().batch();
       if (denial == null && joined != null) {
         denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, joined.queue());
@@ -113,10 +112,10 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
     return AccessControl.ifPermitted(
         caller,
-        permissions -> QueuePermission.check(permissions, Grant.Kind.CONSUME, batch.queue()),
-        () -> messaging.settleBatch(CheckedSubscription.checked(caller, batch)));
+        permissions -> QueuePermission.check(permissions, Grant.Kind.CONSUME, input.queue()),
+        () -> messaging.settle(CheckedSubscription.checked(caller, input)));
   }
 }

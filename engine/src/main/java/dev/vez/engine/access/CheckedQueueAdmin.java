@@ -63,7 +63,7 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
   }
 
   @Override
-  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
+  public CompletionStage<Result<List<QueueStats.SharedLimitStats>>> sharedLimits() {
     return access.run(caller, RequiredRole.GLOBAL_VIEWER::check, admin::sharedLimits);
   }
 
@@ -76,12 +76,12 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
                 ? admin.queueStats(queue)
                 : admin
                     .queueStats(queue)
-                    .thenApply(stats -> stats.map(QueueStats::withoutThrottles)));
+                    .thenApply(stats -> stats.map(QueueStats::withoutSharedLimits)));
   }
 
   @Override
-  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String fairnessKey) {
-    return viewing(queue, () -> visible(queue, admin.explain(queue, fairnessKey)));
+  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant) {
+    return viewing(queue, () -> visible(queue, admin.explain(queue, tenant)));
   }
 
   @Override

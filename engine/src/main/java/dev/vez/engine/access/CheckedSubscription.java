@@ -3,7 +3,7 @@ package dev.vez.engine.access;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.ports.api.Caller;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Subscription;
@@ -16,13 +16,13 @@ import java.util.concurrent.CompletionStage;
 record CheckedSubscription(Caller caller, Subscription subscription) implements Subscription {
 
   /** Marks the acks that publish without permission. They do not affect other settlements. */
-  static SettleBatch checked(Caller caller, SettleBatch batch) {
-    return batch.settlements().stream().noneMatch(Settlement.AckAndPublish.class::isInstance)
-        ? batch
-        : new SettleBatch(
-            batch.queue(),
-            batch.settlements().stream().map(each -> checked(caller, each)).toList(),
-            batch.isFromStream());
+  static SettleInput checked(Caller caller, SettleInput input) {
+    return input.settlements().stream().noneMatch(Settlement.AckAndPublish.class::isInstance)
+        ? input
+        : new SettleInput(
+            input.queue(),
+            input.settlements().stream().map(each -> checked(caller, each)).toList(),
+            input.isFromStream());
   }
 
   private static Settlement checked(Caller caller, Settlement settlement) {
@@ -39,8 +39,8 @@ record CheckedSubscription(Caller caller, Subscription subscription) implements 
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch) {
-    return subscription.settle(checked(caller, batch));
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    return subscription.settle(checked(caller, input));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.vez.engine.activity;
 
 import dev.vez.domain.queue.stats.ActivityListener.Event;
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.State;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.QueueCondition;
@@ -78,14 +78,14 @@ public final class QueueAssessment {
    *
    * @param more further tenants to examine
    */
-  public Rates rates(List<KeyStatus> more, long wallMillis) {
+  public Rates rates(List<TenantStatus> more, long wallMillis) {
     Rates rates = meter == null ? Rates.NONE : meter.rates(backlog(), isDelivering(), nowMillis);
     Estimate emptyIn = rates.emptyIn();
-    for (KeyStatus key : keysWith(more)) {
+    for (TenantStatus status : tenantsWith(more)) {
       if (emptyIn != null
-          && (!waitsForTurn(key) || isSlowedByLimit(key))
-          && waited(key, wallMillis) >= WAIT_AT_LIMIT_MILLIS) {
-        Estimate last = lastStart(key, List.of(), wallMillis);
+          && (!waitsForTurn(status) || isSlowedByLimit(status))
+          && waited(status, wallMillis) >= WAIT_AT_LIMIT_MILLIS) {
+        Estimate last = lastStart(status, List.of(), wallMillis);
         emptyIn =
             last == null
                 ? null
@@ -103,15 +103,15 @@ public final class QueueAssessment {
         rates.history());
   }
 
-  private List<KeyStatus> keysWith(List<KeyStatus> more) {
+  private List<TenantStatus> tenantsWith(List<TenantStatus> more) {
     return more.isEmpty()
-        ? queue.keys()
-        : Stream.concat(queue.keys().stream(), more.stream()).toList();
+        ? queue.tenants()
+        : Stream.concat(queue.tenants().stream(), more.stream()).toList();
   }
 
   /** Returns the rates of a tenant, or null if it is not measured. */
-  public @Nullable Rates rates(KeyStatus tenant) {
-    ActivityMeter own = tenants.get(tenant.fairnessKey());
+  public @Nullable Rates rates(TenantStatus tenant) {
+    ActivityMeter own = tenants.get(tenant.tenant());
     return own == null
         ? null
         : own.rates(
@@ -125,8 +125,9 @@ public final class QueueAssessment {
    * @param flows the tenants with pending messages, or the first of them
    * @param wallMillis the wall clock
    */
-  public @Nullable Estimate lastStart(KeyStatus tenant, List<FlowCounts> flows, long wallMillis) {
-    ActivityMeter own = tenants.get(tenant.fairnessKey());
+  public @Nullable Estimate lastStart(
+      TenantStatus tenant, List<FlowCounts> flows, long wallMillis) {
+    ActivityMeter own = tenants.get(tenant.tenant());
     if (own == null
         || meter == null
         || tenant.pending() == 0
@@ -152,7 +153,7 @@ public final class QueueAssessment {
 
   /** Returns the longest wait among the tenants listed in {@link #condition}. */
   public long longestWaitMillis(long wallMillis) {
-    return queue.keys().stream().mapToLong(key -> waited(key, wallMillis)).max().orElse(0);
+    return queue.tenants().stream().mapToLong(status -> waited(status, wallMillis)).max().orElse(0);
   }
 
   /**
@@ -160,17 +161,17 @@ public final class QueueAssessment {
    *
    * @param more further tenants to examine
    */
-  public List<Problem> problems(List<KeyStatus> more, long wallMillis) {
+  public List<Problem> problems(List<TenantStatus> more, long wallMillis) {
     List<Problem> found = new ArrayList<>();
-    List<KeyStatus> keys = keysWith(more);
+    List<TenantStatus> statuses = tenantsWith(more);
     addFailing(found, meter, onlyFailedTenant, backlog(), /* isCritical= */ true);
     if (found.isEmpty() && failingTenant != null) {
       String name = failingTenant.name();
       addFailing(found, tenants.get(name), name, failingTenant.backlog(), /* isCritical= */ false);
     }
     addRetrying(found, meter, queue.counts().kinds().retrying());
-    addWaits(found, keys, queue.counts().pending(), wallMillis);
-    addLongRunning(found, keys);
+    addWaits(found, statuses, queue.counts().pending(), wallMillis);
+    addLongRunning(found, statuses);
     if (queue.deadLetters() > 0) {
       // A chosen dead-letter queue may contain only the messages of other queues.
       String chosen = queue.chosenDeadLetterQueue();
@@ -184,15 +185,15 @@ public final class QueueAssessment {
   }
 
   /** Returns the problems that affect one tenant, the worst first. */
-  public List<Problem> problemsOf(KeyStatus tenant, long wallMillis) {
+  public List<Problem> problemsOf(TenantStatus tenant, long wallMillis) {
     List<Problem> found = new ArrayList<>();
-    String name = tenant.fairnessKey();
+    String name = tenant.tenant();
     long backlog = tenant.pending() + tenant.retrying();
     addFailing(found, tenants.get(name), name, backlog, /* isCritical= */ true);
     addRetrying(found, tenants.get(name), tenant.retrying());
-    Stream<KeyStatus> ofLanes =
-        queue.keys().stream()
-            .filter(key -> key.reason() == WaitReason.LANES && key.fairnessKey().equals(name));
+    Stream<TenantStatus> ofLanes =
+        queue.tenants().stream()
+            .filter(status -> status.reason() == WaitReason.LANES && status.tenant().equals(name));
     addWaits(
         found, Stream.concat(Stream.of(tenant), ofLanes).toList(), tenant.pending(), wallMillis);
     if (name.equals(queue.oldestJobTenant())) {
@@ -226,10 +227,10 @@ public final class QueueAssessment {
     }
   }
 
-  private void addLongRunning(List<Problem> found, List<KeyStatus> keys) {
+  private void addLongRunning(List<Problem> found, List<TenantStatus> statuses) {
     if (queue.oldestJobMillis() >= LONG_RUNNING_MILLIS) {
       String tenant = queue.oldestJobTenant();
-      boolean isBlocking = keys.stream().anyMatch(this::waitsForOldestJob);
+      boolean isBlocking = statuses.stream().anyMatch(this::waitsForOldestJob);
       String summary = "A job of " + tenant + " has been running for " + oldestJobTime();
       found.add(
           new Problem(Kind.LONG_RUNNING, isBlocking, summary, tenant, "", queue.oldestJobMillis()));
@@ -237,11 +238,13 @@ public final class QueueAssessment {
   }
 
   /** Adds why pending messages wait, at most one problem of each kind. */
-  private void addWaits(List<Problem> found, List<KeyStatus> keys, long pending, long wallMillis) {
+  private void addWaits(
+      List<Problem> found, List<TenantStatus> statuses, long pending, long wallMillis) {
     if (pending == 0 || (queue.isDeadLetterQueue() && queue.counts().consumers() == 0)) {
       return; // Dead letters wait for an operator.
     }
-    long longest = keys.stream().mapToLong(key -> waited(key, wallMillis)).max().orElse(0);
+    long longest =
+        statuses.stream().mapToLong(status -> waited(status, wallMillis)).max().orElse(0);
     if (queue.state() == State.PAUSED) {
       found.add(new Problem(Kind.PAUSED, false, "The queue is paused", 0));
     } else if (hasNoWorker()) {
@@ -249,8 +252,8 @@ public final class QueueAssessment {
       found.add(new Problem(Kind.NO_WORKER, true, "No worker is connected", millis));
     } else {
       Map<Kind, Problem> worst = new EnumMap<>(Kind.class);
-      for (KeyStatus key : keys) {
-        Problem problem = waitOf(key, waited(key, wallMillis));
+      for (TenantStatus status : statuses) {
+        Problem problem = waitOf(status, waited(status, wallMillis));
         if (problem != null) {
           worst.merge(problem.kind(), problem, BinaryOperator.minBy(Problem.WORST_FIRST));
         }
@@ -259,46 +262,46 @@ public final class QueueAssessment {
     }
   }
 
-  private @Nullable Problem waitOf(KeyStatus key, long waited) {
-    boolean lacksWorker = waitsForTurn(key) && !isSlowedByLimit(key);
+  private @Nullable Problem waitOf(TenantStatus status, long waited) {
+    boolean lacksWorker = waitsForTurn(status) && !isSlowedByLimit(status);
     if (lacksWorker
         ? waited < WAIT_FOR_WORKER_MILLIS || queue.state() == State.DELIVERING
         : waited < WAIT_AT_LIMIT_MILLIS) {
       return null;
     }
-    String limit = isSlowedByLimit(key) ? key.scarceLimit() : key.limit().throttleKey();
+    String limit = isSlowedByLimit(status) ? status.scarceLimit() : status.limit().sharedLimit();
     // Running jobs may belong to workers that poll, or to workers that have crashed.
     String worker =
         queue.counts().consumers() == 0 ? "a worker, but none is connected" : "a free worker";
     String reason =
-        switch (isSlowedByLimit(key) && limit.isEmpty()
-            ? Objects.requireNonNull(key.recentLimit())
-            : key.reason()) {
+        switch (isSlowedByLimit(status) && limit.isEmpty()
+            ? Objects.requireNonNull(status.recentLimit())
+            : status.reason()) {
           case NO_MESSAGES, DELAY, TURN, WORKER_TIME ->
               lacksWorker
                   ? "is waiting for " + worker
                   : "is held back by the shared limit " + limit;
           case CONCURRENCY ->
               "is at its concurrency limit ("
-                  + (key.inFlight() + " of " + key.concurrencyMax() + " running")
-                  + (waitsForOldestJob(key) ? ", the oldest for " + oldestJobTime() + ")" : ")");
+                  + (status.leased() + " of " + status.concurrencyMax() + " running")
+                  + (waitsForOldestJob(status) ? ", the oldest for " + oldestJobTime() + ")" : ")");
           case PAUSED -> "is paused";
           case LANES, LANE_CONCURRENCY, LANE_RATE, LANE_PAUSED -> "is waiting for its lanes";
-          case KEY_RATE_LIMIT -> "is at its rate limit";
+          case TENANT_RATE_LIMIT -> "is at its rate limit";
           case RATE_LIMIT -> "is waiting for tokens of the shared limit " + limit;
-          case THROTTLE_KEY_CONCURRENCY -> "is waiting for a slot of the shared limit " + limit;
-          case THROTTLE_KEY_PAUSED -> "is waiting for the paused shared limit " + limit;
+          case SHARED_LIMIT_CONCURRENCY -> "is waiting for a slot of the shared limit " + limit;
+          case SHARED_LIMIT_PAUSED -> "is waiting for the paused shared limit " + limit;
         };
     Kind kind =
         lacksWorker ? Kind.BACKLOG : limit.isEmpty() ? Kind.TENANT_LIMIT : Kind.SHARED_LIMIT;
-    String tenant = key.fairnessKey();
+    String tenant = status.tenant();
     return new Problem(kind, false, tenant + " " + reason, tenant, limit, waited);
   }
 
   /** If no job has started lately, the tenant lacks a worker, whatever its limit allows. */
-  private boolean isSlowedByLimit(KeyStatus key) {
-    return waitsForTurn(key)
-        && (!key.scarceLimit().isEmpty() || key.recentLimit() != null)
+  private boolean isSlowedByLimit(TenantStatus status) {
+    return waitsForTurn(status)
+        && (!status.scarceLimit().isEmpty() || status.recentLimit() != null)
         && meter != null
         && meter.millisSince(Event.STARTED) == 0;
   }
@@ -306,7 +309,7 @@ public final class QueueAssessment {
   /** A worker that polls is not connected between its calls, so this also looks at recent jobs. */
   private boolean hasNoWorker() {
     return queue.counts().consumers() == 0
-        && queue.counts().inFlight() == 0
+        && queue.counts().leased() == 0
         && (meter == null || meter.millisSince(Event.STARTED) != 0);
   }
 
@@ -314,20 +317,21 @@ public final class QueueAssessment {
     return queue.state() != State.PAUSED && !hasNoWorker();
   }
 
-  private boolean waitsForOldestJob(KeyStatus key) {
-    return key.reason() == WaitReason.CONCURRENCY
-        && key.fairnessKey().equals(queue.oldestJobTenant());
+  private boolean waitsForOldestJob(TenantStatus status) {
+    return status.reason() == WaitReason.CONCURRENCY
+        && status.tenant().equals(queue.oldestJobTenant());
   }
 
-  private static boolean waitsForTurn(KeyStatus key) {
-    return key.reason() == WaitReason.TURN || key.reason() == WaitReason.WORKER_TIME;
+  private static boolean waitsForTurn(TenantStatus status) {
+    return status.reason() == WaitReason.TURN || status.reason() == WaitReason.WORKER_TIME;
   }
 
   /** Whether the tenant's deliveries are suspended, which makes its recent rate meaningless. */
-  private static boolean isPaused(KeyStatus key) {
-    return key.reason() == WaitReason.PAUSED
-        || key.reason() == WaitReason.THROTTLE_KEY_PAUSED
-        || (key.reason() == WaitReason.LANES && key.waitMicros() > WAIT_AT_LIMIT_MILLIS * 1_000);
+  private static boolean isPaused(TenantStatus status) {
+    return status.reason() == WaitReason.PAUSED
+        || status.reason() == WaitReason.SHARED_LIMIT_PAUSED
+        || (status.reason() == WaitReason.LANES
+            && status.waitMicros() > WAIT_AT_LIMIT_MILLIS * 1_000);
   }
 
   private long backlog() {
@@ -335,8 +339,8 @@ public final class QueueAssessment {
   }
 
   /** Never negative, even if the clock was set back or another node recorded the start time. */
-  private static long waited(KeyStatus key, long wallMillis) {
-    return key.sinceMillis() == 0 ? 0 : Math.max(0, wallMillis - key.sinceMillis());
+  private static long waited(TenantStatus status, long wallMillis) {
+    return status.sinceMillis() == 0 ? 0 : Math.max(0, wallMillis - status.sinceMillis());
   }
 
   private String oldestJobTime() {

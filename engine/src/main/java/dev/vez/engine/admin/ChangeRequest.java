@@ -46,7 +46,7 @@ final class ChangeRequest extends PendingRequest<Done> {
           new ChangeRequest(
               queue,
               new ChangeMessage(
-                  queue.id(), at.id(), at.fairnessKey(), at.position(), at.place(), action));
+                  queue.id(), at.id(), at.tenant(), at.position(), at.place(), action));
       CompletionStage<Void> _ = request.thenAccept(answer::complete);
       group.submit(request);
     }
@@ -74,7 +74,7 @@ final class ChangeRequest extends PendingRequest<Done> {
 
   @Override
   public int bytes() {
-    return COMMAND_BYTES + command.fairnessKey().length();
+    return COMMAND_BYTES + command.tenant().length();
   }
 
   @Override

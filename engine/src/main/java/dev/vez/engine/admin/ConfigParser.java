@@ -153,7 +153,7 @@ final class ConfigParser {
       return invalid(
           "key", "Expected one tenant without \"*\"; use vez tenant set if its name contains one");
     }
-    // Only Fila's throttle keys may contain a slash.
+    // Only Fila's shared limits may contain a slash.
     if (target.kind() == Target.Kind.LIMIT
         && setting != Setting.RATE
         && (hasSlash || setting.configKey(target) == null)) {

@@ -81,8 +81,7 @@ final class LaneService {
         queue -> {
           PauseRequest request =
               new PauseRequest(
-                  queue,
-                  new PauseLane(queue.id(), tenant, lane, millis, limits.fairnessKeyBytesMax()));
+                  queue, new PauseLane(queue.id(), tenant, lane, millis, limits.tenantBytesMax()));
           group.submit(request);
           return request;
         });
@@ -133,15 +132,14 @@ final class LaneService {
 
     @Override
     public int bytes() {
-      return COMMAND_BYTES
-          + (int) (Utf8.sizeOf(command.fairnessKey()) + Utf8.sizeOf(command.lane()));
+      return COMMAND_BYTES + (int) (Utf8.sizeOf(command.tenant()) + Utf8.sizeOf(command.lane()));
     }
 
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((PauseLane.Outcome) outcome) {
         case PauseLane.Changed() -> accept(Done.INSTANCE);
-        case PauseLane.TooManyFairnessKeys() ->
+        case PauseLane.TooManyTenants() ->
             refused(
                 new Rejection.ResourceExhausted(
                     "fairness_key_bytes",

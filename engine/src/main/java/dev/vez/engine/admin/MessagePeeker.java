@@ -8,7 +8,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
@@ -63,13 +63,13 @@ final class MessagePeeker {
   static @Nullable Rejection check(Peek peek, RequestValidator checks) {
     Rejection problem = RequestValidator.existingQueue("queue", peek.queue());
     if (problem == null) {
-      problem = checks.fairnessKey(peek.fairnessKey());
+      problem = checks.tenantFilter(peek.tenant());
     }
     if (problem == null) {
       problem = RequestValidator.size("name", peek.name(), RequestedTiming.NAME_BYTES_MAX);
     }
     if (problem == null) {
-      problem = RequestValidator.laneOf(peek.fairnessKey(), peek.lane());
+      problem = RequestValidator.laneOf(peek.tenant(), peek.lane());
     }
     if (problem == null && !peek.lane().isEmpty() && !(peek.name() + peek.place()).isEmpty()) {
       problem = new InvalidArgument("lane", "Expected no lane together with a name or a place");
@@ -98,7 +98,7 @@ final class MessagePeeker {
 
   private static boolean isValid(String pageToken, RequestValidator checks) {
     PageToken token = PageToken.decode(pageToken);
-    return token != null && checks.fairnessKey(token.cursor().fairnessKey()) == null;
+    return token != null && checks.tenantFilter(token.cursor().tenant()) == null;
   }
 
   /**
@@ -159,7 +159,7 @@ final class MessagePeeker {
     }
 
     private Optional<MessagePage> find(QueueQueries queries, PageToken token) {
-      String tenant = peek.fairnessKey();
+      String tenant = peek.tenant();
       if (place != null) {
         return queries.messageAt(queue, place.id(), place.cursor());
       }
@@ -175,7 +175,7 @@ final class MessagePeeker {
                 queue, token.state(), tenant, peek.lane(), token.cursor(), limit);
       }
       return tenant == null
-          ? queries.counts(queue).map(_ -> search(queries, token.cursor().fairnessKey()))
+          ? queries.counts(queue).map(_ -> search(queries, token.cursor().tenant()))
           : queries.message(queue, ScopedName.of(tenant, peek.name()));
     }
 
@@ -185,7 +185,7 @@ final class MessagePeeker {
      * @param after the last tenant that an earlier page has searched, or null
      */
     private MessagePage search(QueueQueries queries, @Nullable String after) {
-      List<String> tenants = queries.fairnessKeys(queue, after, TENANTS_PER_SEARCH);
+      List<String> tenants = queries.tenants(queue, after, TENANTS_PER_SEARCH);
       List<MessageView> found = after == null ? named(queries, "") : List.of();
       String searched = Objects.requireNonNullElse(after, "");
       for (String tenant : tenants) {
@@ -227,7 +227,7 @@ final class MessagePeeker {
       Map<MessageId, JobStatus> statuses = new HashMap<>();
       for (MessageView each : page.messages()) {
         Lifetime lifetime = each.message().lifetime();
-        if (each.whenDue() != WhenDue.DELIVER || lifetime.keepMillis() > 0) {
+        if (each.kind() != RowKind.MESSAGE || lifetime.keepMillis() > 0) {
           JobStatus status =
               queries.status(queue, lifetime.name(), group.logTimeMicros()).orElseThrow();
           // A newer message may have the name.
@@ -313,14 +313,14 @@ final class MessagePeeker {
       long bytes =
           MESSAGE_BYTES
               + message.content().encoded().size()
-              + Utf8.sizeOf(message.fairnessKey())
+              + Utf8.sizeOf(message.tenant())
               + Utf8.sizeOf(message.place())
               + Utf8.sizeOf(message.message().lane().name());
       if (message.failure() != null) {
         bytes += 2 * Utf8.sizeOf(message.failure().error()); // Including its pattern.
       }
-      for (String throttleKey : message.message().throttleKeys()) {
-        bytes += Utf8.sizeOf(throttleKey);
+      for (String sharedLimit : message.message().sharedLimits()) {
+        bytes += Utf8.sizeOf(sharedLimit);
       }
       return bytes;
     }
@@ -334,17 +334,17 @@ final class MessagePeeker {
       FailedAttempt failure = stored.failure();
       return new PeekedMessage(
           view.state(),
-          view.fairnessKey(),
+          view.tenant(),
           view.message()
               .with(
                   new Lifetime(
                       ScopedName.nameOf(lifetime.name()),
                       lifetime.sinceMicros(),
                       lifetime.expiresMicros()),
-                  view.message().enqueuedAtMillis()),
+                  view.message().publishedAtMillis()),
           stored.content(),
           stored.payloadBytes(),
-          view.whenDue() == WhenDue.REPEAT
+          view.kind() == RowKind.SCHEDULE
               ? status.dueInMillis()
               : hasEnd ? millisUntil(view.untilMicros()) : 0,
           view.state() == MessageState.LEASED || lifetime.expiresMicros() == 0

@@ -5,7 +5,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.ports.result.Rejection;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record MessagePlace(
     MessageId id,
     MessageState state,
-    String fairnessKey,
+    String tenant,
     long micros,
     MessagePosition position,
     String lane) {
@@ -34,18 +34,18 @@ record MessagePlace(
     return new MessagePlace(
         view.message().id(),
         view.state(),
-        view.fairnessKey(),
+        view.tenant(),
         micros,
         view.position(),
         Place.laneOf(view.place()));
   }
 
   MessageCursor cursor() {
-    return new MessageCursor(fairnessKey, micros, position, lane);
+    return new MessageCursor(tenant, micros, position, lane);
   }
 
   Place place() {
-    return Place.of(micros, WhenDue.DELIVER, lane);
+    return Place.of(micros, RowKind.MESSAGE, lane);
   }
 
   String encode() {
@@ -57,13 +57,13 @@ record MessagePlace(
     int end = text.indexOf('.');
     MessageId id = end < 0 ? null : MessageId.parse(text.substring(0, end)).orElse(null);
     PageToken token = PageToken.decode(text.substring(end + 1));
-    String key = token == null ? null : token.cursor().fairnessKey();
-    return id == null || token == null || key == null || checks.fairnessKey(key) != null
+    String tenant = token == null ? null : token.cursor().tenant();
+    return id == null || token == null || tenant == null || checks.tenantFilter(tenant) != null
         ? null
         : new MessagePlace(
             id,
             token.state(),
-            key,
+            tenant,
             token.cursor().micros(),
             token.cursor().position(),
             token.cursor().lane());

@@ -31,7 +31,7 @@ record PageToken(MessageState state, MessageCursor cursor) {
             + (cursor.lane().isEmpty()
                 ? ""
                 : ":" + HexFormat.of().formatHex(cursor.lane().getBytes(StandardCharsets.UTF_8)));
-    return cursor.fairnessKey() == null ? numbers : numbers + SEPARATOR + cursor.fairnessKey();
+    return cursor.tenant() == null ? numbers : numbers + SEPARATOR + cursor.tenant();
   }
 
   /** Decodes a token. Returns null if {@link #encode} has not created it. */

@@ -27,14 +27,14 @@ final class PurgeService {
   static @Nullable Rejection check(Purge purge, RequestValidator checks) {
     Rejection problem = RequestValidator.existingQueue("queue", purge.queue());
     if (problem == null) {
-      problem = checks.fairnessKey(purge.fairnessKey());
+      problem = checks.tenantFilter(purge.tenant());
     }
     if (problem == null) {
-      problem = RequestValidator.laneOf(purge.fairnessKey(), purge.lane());
+      problem = RequestValidator.laneOf(purge.tenant(), purge.lane());
     }
     if (problem == null
         && purge.isReset()
-        && (purge.fairnessKey() != null || purge.olderThanMillis() != 0)) {
+        && (purge.tenant() != null || purge.olderThanMillis() != 0)) {
       problem =
           new Rejection.InvalidArgument(
               "reset", "reset cannot be combined with tenant, lane or older_than_ms");
@@ -51,7 +51,7 @@ final class PurgeService {
    */
   void run(Purge purge, CompletableFuture<Result<CompletionStage<Result<Long>>>> answer) {
 
-    long enqueuedBeforeMillis =
+    long publishedBeforeMillis =
         purge.olderThanMillis() == 0
             ? Long.MAX_VALUE
             : Math.max(0, clock.wallMillis() - purge.olderThanMillis());
@@ -60,10 +60,7 @@ final class PurgeService {
         purge.isReset()
             ? SweepTask.Purge.resetting()
             : new SweepTask.Purge(
-                purge.fairnessKey(),
-                enqueuedBeforeMillis,
-                /* isCancellation= */ false,
-                purge.lane()),
+                purge.tenant(), publishedBeforeMillis, /* isCancellation= */ false, purge.lane()),
         answer);
   }
 

@@ -89,7 +89,7 @@ public final class QueueAdminService implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits() {
+  public CompletionStage<Result<List<QueueStats.SharedLimitStats>>> sharedLimits() {
     return admitted(null, figures::sharedLimits);
   }
 
@@ -100,11 +100,11 @@ public final class QueueAdminService implements QueueAdmin {
   }
 
   @Override
-  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String fairnessKey) {
+  public CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant) {
     Rejection problem = RequestValidator.existingQueue("queue", queue);
     return admitted(
-        problem == null ? checks.fairnessKey(fairnessKey) : problem,
-        answer -> figures.explain(queue, fairnessKey, answer));
+        problem == null ? checks.tenantFilter(tenant) : problem,
+        answer -> figures.explain(queue, tenant, answer));
   }
 
   @Override

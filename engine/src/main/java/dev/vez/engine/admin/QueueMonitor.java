@@ -8,10 +8,10 @@ import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.delivery.QueueGroup;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.monitoring.KeyWait;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.monitoring.QueueReading;
 import dev.vez.ports.monitoring.QueueReadings;
+import dev.vez.ports.monitoring.TenantWait;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import java.util.ArrayList;
@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads the state of all queues that this node leads, for metrics. */
 public final class QueueMonitor {
 
-  /** Maximum number of fairness keys per queue. */
-  private static final int KEYS_PER_QUEUE_MAX = 10;
+  /** Maximum number of tenants per queue. */
+  private static final int TENANTS_PER_QUEUE_MAX = 10;
 
-  /** Maximum number of queues with fairness keys. */
-  private static final int QUEUES_WITH_KEYS_MAX = 100;
+  /** Maximum number of queues with tenants. */
+  private static final int QUEUES_WITH_TENANTS_MAX = 100;
 
   private final CatalogueView catalogue;
   private final QueueGroup group;
@@ -57,17 +57,17 @@ public final class QueueMonitor {
     for (QueueCounts counts : queries.counts()) {
       String name = catalogue.nameOf(counts.queue());
       if (name != null) {
-        boolean hasKeys = counts.pending() > 0 && withKeys++ < QUEUES_WITH_KEYS_MAX;
+        boolean hasTenants = counts.pending() > 0 && withKeys++ < QUEUES_WITH_TENANTS_MAX;
         queues.add(
             new QueueReading(
                 name,
                 counts.pending(),
                 counts.delayed(),
-                counts.inFlight(),
+                counts.leased(),
                 counts.consumers(),
                 counts.activeFlows(),
                 oldest(counts, oldest.get(counts.queue())),
-                hasKeys ? nextKeys(queries, counts.queue()) : List.of(),
+                hasTenants ? nextTenants(queries, counts.queue()) : List.of(),
                 loads.getOrDefault(counts.queue(), QueueLoad.NONE),
                 counts.kinds()));
       }
@@ -85,18 +85,18 @@ public final class QueueMonitor {
     return ageMillis == null ? OptionalLong.empty() : OptionalLong.of(ageMillis);
   }
 
-  private static List<KeyStats> nextKeys(QueueQueries queries, QueueId queue) {
-    return queries.flows(queue, KEYS_PER_QUEUE_MAX).stream()
-        .map(QueueStatsReader::keyStats)
+  private static List<TenantStats> nextTenants(QueueQueries queries, QueueId queue) {
+    return queries.flows(queue, TENANTS_PER_QUEUE_MAX).stream()
+        .map(QueueStatsReader::tenantStats)
         .toList();
   }
 
-  private List<KeyWait> longest(List<FlowWait> waits, long nowMillis) {
-    List<KeyWait> named = new ArrayList<>();
+  private List<TenantWait> longest(List<FlowWait> waits, long nowMillis) {
+    List<TenantWait> named = new ArrayList<>();
     for (FlowWait wait : waits) {
       String queue = catalogue.nameOf(wait.queue());
       if (queue != null) {
-        named.add(new KeyWait(queue, wait.fairnessKey(), ageMillis(wait, nowMillis)));
+        named.add(new TenantWait(queue, wait.tenant(), ageMillis(wait, nowMillis)));
       }
     }
     return named;

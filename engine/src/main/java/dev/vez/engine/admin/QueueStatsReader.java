@@ -4,7 +4,7 @@ import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.DeliveryStatus;
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
@@ -18,8 +18,8 @@ import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.api.Diagnosis;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.QueueStats;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.api.WorkerUse;
@@ -87,10 +87,10 @@ final class QueueStatsReader {
             .thenAcceptAsync(result -> answer.complete(result.map(this::summaries)), executor);
   }
 
-  void sharedLimits(CompletableFuture<Result<List<ThrottleStats>>> answer) {
+  void sharedLimits(CompletableFuture<Result<List<SharedLimitStats>>> answer) {
     CompletableFuture<Void> _ =
         group
-            .<List<ThrottleStats>>ask(queries -> throttles(queries, group.logTimeMicros()))
+            .<List<SharedLimitStats>>ask(queries -> throttles(queries, group.logTimeMicros()))
             .thenAccept(answer::complete);
   }
 
@@ -107,7 +107,7 @@ final class QueueStatsReader {
   }
 
   void explain(
-      String queue, @Nullable String fairnessKey, CompletableFuture<Result<Explanation>> answer) {
+      String queue, @Nullable String tenant, CompletableFuture<Result<Explanation>> answer) {
     QueueDescriptor entry = catalogue.find(queue);
     if (entry == null) {
       answer.complete(Result.rejected(new Rejection.QueueNotFound(queue)));
@@ -116,9 +116,9 @@ final class QueueStatsReader {
     CompletableFuture<Void> _ =
         explain(
                 entry,
-                fairnessKey,
-                /* hasWaits= */ fairnessKey != null,
-                queries -> queries.deliveryStatus(entry.id(), fairnessKey, QueueStats.KEYS_MAX))
+                tenant,
+                /* hasWaits= */ tenant != null,
+                queries -> queries.deliveryStatus(entry.id(), tenant, QueueStats.TENANTS_MAX))
             .thenAccept(answer::complete);
   }
 
@@ -173,7 +173,7 @@ final class QueueStatsReader {
                                   queries,
                                   queue.id(),
                                   tenant,
-                                  hasWaits ? found.keys() : List.of(),
+                                  hasWaits ? found.tenants() : List.of(),
                                   nowMillis);
                           return () ->
                               new Explanation(
@@ -183,17 +183,17 @@ final class QueueStatsReader {
   }
 
   /**
-   * @param keys the tenants that get rates and estimates
+   * @param statuses the tenants that get rates and estimates
    */
   private Supplier<Diagnosis> diagnose(
       QueueQueries queries,
       QueueId queue,
       @Nullable String tenant,
-      List<KeyStatus> keys,
+      List<TenantStatus> statuses,
       long wallMillis) {
     long nowMicros = group.logTimeMicros();
     Activity activity = group.activity();
-    if (tenant != null && keys.getFirst().pending() > 0) {
+    if (tenant != null && statuses.getFirst().pending() > 0) {
       activity.watch(queue, tenant, nowMicros / 1_000);
     }
     QueueCondition condition = queries.condition(queue, nowMicros).orElseThrow();
@@ -201,29 +201,30 @@ final class QueueStatsReader {
         activity.assess(
             queries,
             condition,
-            Stream.concat(condition.keys().stream(), keys.stream())
-                .map(KeyStatus::fairnessKey)
+            Stream.concat(condition.tenants().stream(), statuses.stream())
+                .map(TenantStatus::tenant)
                 .toList(),
             nowMicros / 1_000);
-    List<FlowCounts> flows = keys.isEmpty() ? List.of() : queries.flows(queue, QueueStats.KEYS_MAX);
+    List<FlowCounts> flows =
+        statuses.isEmpty() ? List.of() : queries.flows(queue, QueueStats.TENANTS_MAX);
     List<Diagnosis.ErrorGroup> errors = activity.errors(queue, nowMicros / 1_000);
     List<ConsumerIdentity> workers = group.consumers(queue, Diagnosis.WORKERS_MAX);
     return () -> {
       Map<String, Rates> rates = new HashMap<>();
       Map<String, Rates.Estimate> lastStarts = new HashMap<>();
-      for (KeyStatus key : keys) {
-        rates.computeIfAbsent(key.fairnessKey(), _ -> assessment.rates(key));
+      for (TenantStatus status : statuses) {
+        rates.computeIfAbsent(status.tenant(), _ -> assessment.rates(status));
         lastStarts.computeIfAbsent(
-            key.fairnessKey(), _ -> assessment.lastStart(key, flows, wallMillis));
+            status.tenant(), _ -> assessment.lastStart(status, flows, wallMillis));
       }
       QueueCounts counts = condition.counts();
       return new Diagnosis(
           counts.delayed() - counts.kinds().retrying(),
           counts.kinds(),
           tenant == null
-              ? assessment.problems(keys, wallMillis)
-              : assessment.problemsOf(keys.getFirst(), wallMillis),
-          assessment.rates(keys, wallMillis),
+              ? assessment.problems(statuses, wallMillis)
+              : assessment.problemsOf(statuses.getFirst(), wallMillis),
+          assessment.rates(statuses, wallMillis),
           rates,
           lastStarts,
           errors.stream()
@@ -254,18 +255,18 @@ final class QueueStatsReader {
                     figures.activeFlows(),
                     quantum,
                     replicas.getAsInt(),
-                    queries.flows(entry.id(), QueueStats.KEYS_MAX).stream()
-                        .map(QueueStatsReader::keyStats)
+                    queries.flows(entry.id(), QueueStats.TENANTS_MAX).stream()
+                        .map(QueueStatsReader::tenantStats)
                         .toList(),
                     throttles(queries, nowMicros)));
   }
 
-  static KeyStats keyStats(FlowCounts flow) {
-    return new KeyStats(flow.fairnessKey(), flow.pending(), flow.deficit(), flow.weight());
+  static TenantStats tenantStats(FlowCounts flow) {
+    return new TenantStats(flow.tenant(), flow.pending(), flow.deficit(), flow.weight());
   }
 
-  static List<ThrottleStats> throttles(QueueQueries queries, long nowMicros) {
-    return queries.buckets(QueueStats.THROTTLES_MAX).stream()
+  static List<SharedLimitStats> throttles(QueueQueries queries, long nowMicros) {
+    return queries.sharedLimits(QueueStats.SHARED_LIMITS_MAX).stream()
         .map(bucket -> throttle(bucket, nowMicros - queries.logTimeMicros()))
         .toList();
   }
@@ -274,19 +275,19 @@ final class QueueStatsReader {
    * State of a bucket, including the tokens added since the last entry. On an idle node that entry
    * may be old.
    */
-  private static ThrottleStats throttle(TokenBucketLevel bucket, long sinceMicros) {
+  private static SharedLimitStats throttle(TokenBucketLevel bucket, long sinceMicros) {
     double gained = bucket.rateMicros() * (Math.max(0, sinceMicros) / 1e6);
     double tokens = Math.min((double) bucket.burstMicros(), bucket.tokensMicros() + gained);
-    return new ThrottleStats(
-        bucket.throttleKey(), (long) tokens, bucket.rateMicros(), bucket.burstMicros());
+    return new SharedLimitStats(
+        bucket.sharedLimit(), (long) tokens, bucket.rateMicros(), bucket.burstMicros());
   }
 
   private QueueSummary summary(String name, QueueCounts figures) {
     QueueDescriptor queue = catalogue.find(name);
     return new QueueSummary(
         name,
-        figures.pending() + figures.delayed() + figures.inFlight(),
-        figures.inFlight(),
+        figures.pending() + figures.delayed() + figures.leased(),
+        figures.leased(),
         figures.delayed(),
         figures.kinds().retrying(),
         figures.consumers(),

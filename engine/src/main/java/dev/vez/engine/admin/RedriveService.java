@@ -35,7 +35,7 @@ final class RedriveService {
     Rejection problem =
         RequestValidator.existingQueue("dead_letter_queue", redrive.deadLetterQueue());
     if (problem == null) {
-      problem = checks.fairnessKey(redrive.fairnessKey());
+      problem = checks.tenantFilter(redrive.tenant());
     }
     if (problem == null && !redrive.destination().isEmpty()) {
       problem =
@@ -108,7 +108,7 @@ final class RedriveService {
           new SweepTask.Redrive(
               parent == null ? QueueId.NONE : parent.id(),
               redrive.count(),
-              redrive.fairnessKey(),
+              redrive.tenant(),
               redrive.error(),
               (int) redrive.ratePerSecond(),
               !redrive.destination().isEmpty());
@@ -141,7 +141,7 @@ final class RedriveService {
         group
             .<Long>ask(
                 queries -> {
-                  long all = queries.redrivable(queue, redrive.fairnessKey());
+                  long all = queries.redrivable(queue, redrive.tenant());
                   return redrive.count() == 0 ? all : Math.min(all, redrive.count());
                 })
             .thenAccept(

@@ -1,6 +1,6 @@
 package dev.vez.engine.admin;
 
-import dev.vez.domain.config.SharedLimits;
+import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.MessageCursor;
@@ -19,7 +19,7 @@ import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
 import dev.vez.ports.hooks.HookResult;
@@ -108,7 +108,7 @@ final class RekeyService {
    */
   private record Sample(List<MessageView> messages, long depth) {}
 
-  /** Returns the first ready messages of each fairness key, so that no key hides the others. */
+  /** Returns the first ready messages of each tenant, so that no key hides the others. */
   private static Sample sample(QueueQueries queries, QueueId queue) {
     List<FlowCounts> flows = queries.flows(queue, ScriptPreview.MESSAGES_MAX);
     int ofEach = ScriptPreview.MESSAGES_MAX / Math.max(1, flows.size());
@@ -118,17 +118,13 @@ final class RekeyService {
                 flow ->
                     queries
                         .messages(
-                            queue,
-                            MessageState.PENDING,
-                            flow.fairnessKey(),
-                            MessageCursor.START,
-                            ofEach)
+                            queue, MessageState.PENDING, flow.tenant(), MessageCursor.START, ofEach)
                         .stream())
             .flatMap(page -> page.messages().stream())
             .toList(),
         queries
             .counts(queue)
-            .map(counts -> counts.pending() + counts.delayed() + counts.inFlight())
+            .map(counts -> counts.pending() + counts.delayed() + counts.leased())
             .orElse(0L));
   }
 
@@ -190,7 +186,7 @@ final class RekeyService {
       boolean isRestricted,
       CompletableFuture<Result<ScriptPreview.Sample>> answer) {
     EnqueueHook hook =
-        input -> new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()));
+        input -> new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.requestedTenant()));
     if (!script.isEmpty()) {
       HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue.name()) : compiler;
       switch (permitted.compileOnEnqueue(script)) {
@@ -245,14 +241,14 @@ final class RekeyService {
       StoredMessage stored = contents.get(next).get();
       EnqueueHook.Input input =
           EnqueueHook.Input.of(queue.name(), stored.content(), stored.payloadBytes());
-      HookResult<EnqueueVerdict> result = ScriptRunner.caught(hook, each -> each.run(input));
-      if (result instanceof HookResult.Decided<EnqueueVerdict>(var verdict)) {
+      HookResult<EnqueueHookOutput> result = ScriptRunner.caught(hook, each -> each.run(input));
+      if (result instanceof HookResult.Decided<EnqueueHookOutput>(var output)) {
         result =
             new HookResult.Decided<>(
-                verdict.withSharedLimits(SharedLimits.of(queue.settings()), input.limits()));
+                output.withSharedLimits(SharedLimitsSetting.of(queue.settings()), input.limits()));
       }
       previews.add(preview(sample.messages().get(next), result));
-      if (result instanceof HookResult.Failed<EnqueueVerdict>(var cause, _)
+      if (result instanceof HookResult.Failed<EnqueueHookOutput>(var cause, _)
           && cause == HookResult.Cause.LIMIT) {
         overruns++;
       }
@@ -261,17 +257,17 @@ final class RekeyService {
     }
   }
 
-  private static ScriptPreview preview(MessageView view, HookResult<EnqueueVerdict> result) {
-    EnqueueVerdict present =
-        new EnqueueVerdict(
-            view.fairnessKey(),
+  private static ScriptPreview preview(MessageView view, HookResult<EnqueueHookOutput> result) {
+    EnqueueHookOutput present =
+        new EnqueueHookOutput(
+            view.tenant(),
             view.message().weight(),
-            view.message().throttleKeys(),
+            view.message().sharedLimits(),
             view.message().amounts());
     return switch (result) {
-      case HookResult.Decided<EnqueueVerdict>(var next) ->
+      case HookResult.Decided<EnqueueHookOutput>(var next) ->
           new ScriptPreview(view.message().id(), present, next, "");
-      case HookResult.Failed<EnqueueVerdict>(_, var reason) ->
+      case HookResult.Failed<EnqueueHookOutput>(_, var reason) ->
           new ScriptPreview(view.message().id(), present, null, reason);
     };
   }

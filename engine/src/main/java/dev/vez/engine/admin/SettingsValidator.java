@@ -1,16 +1,16 @@
 package dev.vez.engine.admin;
 
 import dev.vez.domain.catalogue.Catalogue;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.config.TextMap;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.Objects;
@@ -147,12 +147,12 @@ final class SettingsValidator {
     if (key.isEmpty()) {
       return new InvalidArgument(field, "Expected the name of a shared limit, but got none");
     }
-    if (target.kind() == Target.Kind.TENANT && key.equals(KeySettings.EACH_KEY)) {
+    if (target.kind() == Target.Kind.TENANT && key.equals(TenantSettings.EACH_TENANT)) {
       return new InvalidArgument(
           field, "Expected one tenant, not \"*\"; per_tenant limits each tenant of a queue");
     }
     return target.kind() == Target.Kind.TENANT || LimitName.parse(key).isValid()
-        ? RequestValidator.size(field, key, EnqueueVerdict.KEY_BYTES_MAX)
+        ? RequestValidator.size(field, key, EnqueueHookOutput.NAME_BYTES_MAX)
         : new InvalidArgument(
             field, "Expected \"*\" alone after the first \":\", as in customer:*");
   }

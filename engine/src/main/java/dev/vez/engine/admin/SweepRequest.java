@@ -49,7 +49,7 @@ final class SweepRequest<T> extends PendingRequest<T> {
 
   @Override
   public int bytes() {
-    String key = task.fairnessKey();
+    String key = task.tenant();
     return COMMAND_BYTES + (key == null ? 0 : key.length());
   }
 

@@ -3,24 +3,24 @@ package dev.vez.engine.admission;
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.ExtendLease;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LaneRef;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.delivery.SettleInput;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.List;
@@ -77,9 +77,9 @@ public final class RequestValidator {
 
   /** Checks the size of a batch of messages. */
   public static @Nullable InvalidArgument batch(String field, int messages) {
-    return messages <= EnqueueBatch.MESSAGES_MAX
+    return messages <= PublishInput.MESSAGES_MAX
         ? null
-        : exceeded(field, "messages", EnqueueBatch.MESSAGES_MAX, messages);
+        : exceeded(field, "messages", PublishInput.MESSAGES_MAX, messages);
   }
 
   /** Checks the retry key of a batch with this many messages; null for none. */
@@ -90,35 +90,35 @@ public final class RequestValidator {
     if (retry.key().isEmpty()) {
       return new InvalidArgument("retry.key", "Expected a random text, but got none");
     }
-    if (retry.windowMillis() < 1 || retry.windowMillis() > EnqueueBatch.RETRY_WINDOW_MILLIS_MAX) {
+    if (retry.windowMillis() < 1 || retry.windowMillis() > PublishInput.RETRY_WINDOW_MILLIS_MAX) {
       return new InvalidArgument(
           "retry.window_ms",
           "Expected 1 to %d, but got %d"
-              .formatted(EnqueueBatch.RETRY_WINDOW_MILLIS_MAX, retry.windowMillis()));
+              .formatted(PublishInput.RETRY_WINDOW_MILLIS_MAX, retry.windowMillis()));
     }
     boolean isValid = retry.positions().isEmpty() || retry.positions().size() == messages;
     int previous = -1;
     for (int position : retry.positions()) {
-      isValid &= position > previous && position < EnqueueBatch.MESSAGES_MAX;
+      isValid &= position > previous && position < PublishInput.MESSAGES_MAX;
       previous = position;
     }
     return isValid
-        ? size("retry.key", retry.key(), EnqueueBatch.IDEMPOTENCY_KEY_BYTES_MAX)
+        ? size("retry.key", retry.key(), PublishInput.IDEMPOTENCY_KEY_BYTES_MAX)
         : new InvalidArgument(
             "retry.positions",
             "Expected none, or one for each message, ascending and below "
-                + EnqueueBatch.MESSAGES_MAX);
+                + PublishInput.MESSAGES_MAX);
   }
 
   /** Checks the size of a batch of settlements. */
   public static @Nullable InvalidArgument settlements(String field, int settlements) {
-    return settlements <= SettleBatch.SETTLEMENTS_MAX
+    return settlements <= SettleInput.SETTLEMENTS_MAX
         ? null
-        : exceeded(field, "settlements", SettleBatch.SETTLEMENTS_MAX, settlements);
+        : exceeded(field, "settlements", SettleInput.SETTLEMENTS_MAX, settlements);
   }
 
   /** Checks all fields of a message. */
-  public @Nullable InvalidArgument message(EnqueueBatch.Message message) {
+  public @Nullable InvalidArgument message(PublishInput.Message message) {
     Map<String, String> headers = message.content().headers();
     if (headers.size() > limits.headersMax()) {
       return exceeded("headers", "headers", limits.headersMax(), headers.size());
@@ -139,9 +139,9 @@ public final class RequestValidator {
           bytes);
     }
     InvalidArgument problem =
-        size("idempotency_key", message.idempotencyKey(), EnqueueBatch.IDEMPOTENCY_KEY_BYTES_MAX);
+        size("idempotency_key", message.idempotencyKey(), PublishInput.IDEMPOTENCY_KEY_BYTES_MAX);
     if (problem == null) {
-      problem = tenant(message.content().tenant());
+      problem = tenant(message.content().requestedTenant());
     }
     if (problem == null) {
       problem = lane(message.content().lane());
@@ -154,9 +154,9 @@ public final class RequestValidator {
 
   /** Checks a tenant as producers send it; empty for none. */
   public static @Nullable InvalidArgument tenant(String tenant) {
-    return tenant.equals(KeySettings.EACH_KEY)
+    return tenant.equals(TenantSettings.EACH_TENANT)
         ? new InvalidArgument("tenant", "Expected one tenant, but \"*\" stands for all tenants")
-        : size("tenant", tenant, EnqueueBatch.TENANT_BYTES_MAX);
+        : size("tenant", tenant, PublishInput.TENANT_BYTES_MAX);
   }
 
   /** Checks the name of a lane; empty for none. */
@@ -174,20 +174,20 @@ public final class RequestValidator {
   }
 
   private @Nullable InvalidArgument amounts(Map<String, Integer> amounts) {
-    if (amounts.size() > limits.throttleKeysMax()) {
-      return exceeded("limits", "shared limits", limits.throttleKeysMax(), amounts.size());
+    if (amounts.size() > limits.sharedLimitsMax()) {
+      return exceeded("limits", "shared limits", limits.sharedLimitsMax(), amounts.size());
     }
     for (Map.Entry<String, Integer> each : amounts.entrySet()) {
       long name = Utf8.sizeOf(each.getKey());
-      if (name > limits.keyBytesMax()) {
+      if (name > limits.nameBytesMax()) {
         return exceeded(
-            "limits", "bytes in the name of a shared limit", limits.keyBytesMax(), name);
+            "limits", "bytes in the name of a shared limit", limits.nameBytesMax(), name);
       }
-      if (each.getValue() < 1 || each.getValue() > ThrottleAmount.MAX) {
+      if (each.getValue() < 1 || each.getValue() > LimitAmount.MAX) {
         return new InvalidArgument(
             "limits",
             "Expected an amount from 1 to %d, but got %d"
-                .formatted(ThrottleAmount.MAX, Integer.toUnsignedLong(each.getValue())));
+                .formatted(LimitAmount.MAX, Integer.toUnsignedLong(each.getValue())));
       }
     }
     return null;
@@ -350,9 +350,9 @@ public final class RequestValidator {
     return bytes > bytesMax ? exceeded(field, "bytes", bytesMax, bytes) : null;
   }
 
-  /** Checks a fairness key; null if the request concerns all. */
-  public @Nullable InvalidArgument fairnessKey(@Nullable String key) {
-    return key == null ? null : size("tenant", key, limits.keyBytesMax());
+  /** Checks a tenant; null if the request concerns all. */
+  public @Nullable InvalidArgument tenantFilter(@Nullable String key) {
+    return key == null ? null : size("tenant", key, limits.nameBytesMax());
   }
 
   /** Checks a required tenant, which a producer or a script may have chosen. */
@@ -360,41 +360,41 @@ public final class RequestValidator {
     return tenant.isEmpty()
         ? new InvalidArgument(
             "tenant", "Expected a tenant, or \"default\" for messages without one, but got none")
-        : size("tenant", tenant, limits.keyBytesMax());
+        : size("tenant", tenant, limits.nameBytesMax());
   }
 
   /** Checks the union of the shared limits of a message, its queue and its script. */
-  public @Nullable InvalidArgument allSharedLimits(EnqueueVerdict verdict) {
-    int count = verdict.throttleKeys().size();
-    return count > limits.throttleKeysMax()
+  public @Nullable InvalidArgument allSharedLimits(EnqueueHookOutput output) {
+    int count = output.sharedLimits().size();
+    return count > limits.sharedLimitsMax()
         ? exceeded(
             "limits",
             "shared limits from the message, the queue and its script together",
-            limits.throttleKeysMax(),
+            limits.sharedLimitsMax(),
             count)
         : null;
   }
 
   /** Checks the keys and the weight that a script has chosen. */
-  public @Nullable InvalidArgument verdict(EnqueueVerdict verdict) {
-    InvalidArgument problem = fairnessKey(verdict.fairnessKey());
-    if (problem == null && verdict.lane() != null) {
-      problem = lane(verdict.lane());
+  public @Nullable InvalidArgument verdict(EnqueueHookOutput output) {
+    InvalidArgument problem = tenantFilter(output.tenant());
+    if (problem == null && output.lane() != null) {
+      problem = lane(output.lane());
     }
     if (problem != null) {
       return problem;
     }
-    if (verdict.throttleKeys().size() > limits.throttleKeysMax()) {
+    if (output.sharedLimits().size() > limits.sharedLimitsMax()) {
       return exceeded(
-          "throttle_keys", "keys", limits.throttleKeysMax(), verdict.throttleKeys().size());
+          "throttle_keys", "keys", limits.sharedLimitsMax(), output.sharedLimits().size());
     }
-    for (String key : verdict.throttleKeys()) {
-      problem = size("throttle_keys", key, limits.keyBytesMax());
+    for (String key : output.sharedLimits()) {
+      problem = size("throttle_keys", key, limits.nameBytesMax());
       if (problem != null) {
         return problem;
       }
     }
-    return size("name", verdict.timing().name(), RequestedTiming.NAME_BYTES_MAX);
+    return size("name", output.timing().name(), RequestedTiming.NAME_BYTES_MAX);
   }
 
   /** Checks the source of a script. */

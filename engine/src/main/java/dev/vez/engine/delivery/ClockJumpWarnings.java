@@ -60,7 +60,7 @@ final class ClockJumpWarnings {
       jumpedToMicros = logMicros;
       expired = 0;
       hadMessages =
-          queues.stream().anyMatch(each -> each.pending() + each.delayed() + each.inFlight() > 0);
+          queues.stream().anyMatch(each -> each.pending() + each.delayed() + each.leased() > 0);
     }
     long behindMicros =
         logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis() - clockOffsetMillis);

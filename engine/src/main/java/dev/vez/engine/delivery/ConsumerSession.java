@@ -80,7 +80,7 @@ final class ConsumerSession implements InternalCommand {
   private final ConsumerSubscription subscription;
   private final ConsumerSessionRegistry consumers;
   private final DeliveryCredit credit;
-  private final InFlightLimit limit;
+  private final LeaseLimit limit;
   private final ConsumerProgress progress;
   private State state = State.NEW;
 
@@ -115,7 +115,7 @@ final class ConsumerSession implements InternalCommand {
     id = subscription.id();
     credit = subscription.credit();
     progress = new ConsumerProgress(subscription);
-    limit = new InFlightLimit(subscription.request().maxInFlight(), maxPerConsumer);
+    limit = new LeaseLimit(subscription.request().maxInFlight(), maxPerConsumer);
     credit.limitTo(limit.total());
   }
 

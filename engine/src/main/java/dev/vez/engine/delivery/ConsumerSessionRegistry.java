@@ -11,7 +11,7 @@ import dev.vez.engine.group.InternalCommand;
 import dev.vez.engine.group.LeaderTask;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -96,7 +96,7 @@ final class ConsumerSessionRegistry {
       SubscribeRequest request,
       int maxPerConsumer,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settling) {
+      Function<SettleInput, CompletionStage<Result<List<Result<Settled>>>>> settling) {
     ConsumerId id = new ConsumerId(term, lastNumber.incrementAndGet());
     ConsumerSubscription subscription = new ConsumerSubscription(id, request, sink, settling, this);
     ConsumerSession session =

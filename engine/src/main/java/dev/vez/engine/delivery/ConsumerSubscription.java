@@ -5,7 +5,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -35,7 +35,7 @@ final class ConsumerSubscription implements Subscription {
 
   private final ConsumerId id;
   private final SubscribeRequest request;
-  private final Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settler;
+  private final Function<SettleInput, CompletionStage<Result<List<Result<Settled>>>>> settler;
   private final ConsumerSessionRegistry consumers;
   private final ConsumerOutput output;
   private final DeliveryCredit credit;
@@ -55,7 +55,7 @@ final class ConsumerSubscription implements Subscription {
       ConsumerId id,
       SubscribeRequest request,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settler,
+      Function<SettleInput, CompletionStage<Result<List<Result<Settled>>>>> settler,
       ConsumerSessionRegistry consumers) {
     this.id = id;
     this.request = request;
@@ -150,8 +150,8 @@ final class ConsumerSubscription implements Subscription {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch) {
-    for (Settlement each : batch.settlements()) {
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    for (Settlement each : input.settlements()) {
       LeaseId lease = each.message().lease();
       if (!(each instanceof Settlement.Extend)) {
         resumed.remove(lease);
@@ -160,7 +160,7 @@ final class ConsumerSubscription implements Subscription {
         resumed.put(lease, each.message());
       }
     }
-    return settler.apply(batch);
+    return settler.apply(input);
   }
 
   @Override

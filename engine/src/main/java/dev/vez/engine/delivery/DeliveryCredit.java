@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Credit of one consumer: how many deliveries it may have received in total since it was attached.
  * The consumer grants it, but only some of it is passed on in advance of the transport: the larger
- * the messages, the fewer. This bounds the bytes that wait for the transport. An {@link
- * InFlightLimit} may lower it further.
+ * the messages, the fewer. This bounds the bytes that wait for the transport. An {@link LeaseLimit}
+ * may lower it further.
  *
  * <p>Thread-safe, so that the transport wakes the group thread only when a raise is due, and not
  * for each message.

@@ -63,41 +63,43 @@ final class DeliveryEffectRunner {
    * Reads the first payloads that are not in memory, for consumers that can take them. A standalone
    * node does this while it syncs the leases, so that the messages can be sent right afterwards.
    */
-  void readAhead(DeliveryBatch batch) {
+  void readAhead(EntryDeliveries deliveries) {
     Map<QueueId, SortedSet<MessagePosition>> unread = new LinkedHashMap<>();
-    for (DeliveryBatch.Step step : batch.steps()) {
-      if (step instanceof DeliveryBatch.Step.HandOut(var consumer, var deliver, var payload)
+    for (EntryDeliveries.Step step : deliveries.steps()) {
+      if (step instanceof EntryDeliveries.Step.HandOut(var consumer, var deliver, var payload)
           && payload == null
           && consumer.output().isOpen()
           && consumer.output().postponed().isEmpty()) {
         unread
             .computeIfAbsent(deliver.queue(), _ -> new TreeSet<>())
-            .add(deliver.message().enqueued());
+            .add(deliver.message().published());
       }
     }
     long bytesLeft = READ_AHEAD_BYTES;
     for (var queues = unread.entrySet().iterator(); bytesLeft > 0 && queues.hasNext(); ) {
       var queue = queues.next();
       var payloads = messages.payloads(queue.getKey(), queue.getValue(), bytesLeft);
-      batch.readAhead().putAll(payloads);
+      deliveries.readAhead().putAll(payloads);
       bytesLeft -= payloads.values().stream().mapToLong(Bytes::size).sum();
     }
   }
 
-  void run(DeliveryBatch batch) {
-    for (DeliveryBatch.Step step : batch.steps()) {
+  void run(EntryDeliveries deliveries) {
+    for (EntryDeliveries.Step step : deliveries.steps()) {
       switch (step) {
-        case DeliveryBatch.Step.HandOut(var consumer, var deliver, var payload) ->
+        case EntryDeliveries.Step.HandOut(var consumer, var deliver, var payload) ->
             handOut(
                 consumer,
                 deliver,
-                payload == null ? batch.readAhead().get(deliver.message().enqueued()) : payload);
-        case DeliveryBatch.Step.Close(var consumer, var close) -> close(consumer, close);
+                payload == null
+                    ? deliveries.readAhead().get(deliver.message().published())
+                    : payload);
+        case EntryDeliveries.Step.Close(var consumer, var close) -> close(consumer, close);
       }
     }
     // A batch has many steps for few consumers, and a second flush has no effect.
-    for (DeliveryBatch.Step step : batch.steps()) {
-      if (step instanceof DeliveryBatch.Step.HandOut(var consumer, _, _)) {
+    for (EntryDeliveries.Step step : deliveries.steps()) {
+      if (step instanceof EntryDeliveries.Step.HandOut(var consumer, _, _)) {
         consumer.output().flush();
       }
     }
@@ -182,7 +184,7 @@ final class DeliveryEffectRunner {
     return new Delivery(
         consumer.request().queue(),
         deliver.lease(),
-        deliver.fairnessKey(),
+        deliver.tenant(),
         deliver.message(),
         content,
         clock.wallMillis(),

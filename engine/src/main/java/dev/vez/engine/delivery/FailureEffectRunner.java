@@ -5,8 +5,8 @@ import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.effect.Effect;
-import dev.vez.domain.effect.KeysNeeded;
 import dev.vez.domain.effect.LeaseOverdue;
+import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.LeaseId;
@@ -30,16 +30,16 @@ final class FailureEffectRunner {
 
   private final Consumer<InternalCommand> proposer;
   private final FailureJudge judge;
-  private final InFlightMessages inFlightMessages;
+  private final LeaseHolders leaseHolders;
 
   /**
    * @param proposer proposes a command until it is applied
    */
   FailureEffectRunner(
-      Consumer<InternalCommand> proposer, FailureJudge judge, InFlightMessages inFlightMessages) {
+      Consumer<InternalCommand> proposer, FailureJudge judge, LeaseHolders leaseHolders) {
     this.proposer = proposer;
     this.judge = judge;
-    this.inFlightMessages = inFlightMessages;
+    this.leaseHolders = leaseHolders;
   }
 
   /**
@@ -60,7 +60,7 @@ final class FailureEffectRunner {
         }
       } else if (effect instanceof VerdictNeeded failure) {
         scripts.add(() -> judge.judge(failure));
-      } else if (effect instanceof KeysNeeded(var queue)) {
+      } else if (effect instanceof RekeyNeeded(var queue)) {
         scripts.add(() -> judge.rekey(queue));
       } else if (effect instanceof ScheduleDue due) {
         schedules.add(due);
@@ -81,9 +81,9 @@ final class FailureEffectRunner {
   private @Nullable Decision decide(LeaseOverdue overdue, long logTimeMicros) {
     QueueId queue = overdue.queue();
     LeaseId lease = overdue.message().lease();
-    ConsumerSession holder = inFlightMessages.holder(lease);
+    ConsumerSession holder = leaseHolders.holder(lease);
     if (holder == null
-        && !inFlightMessages.hasServedFor(
+        && !leaseHolders.hasServedFor(
             TimeUnit.MILLISECONDS.toMicros(ConsumerSession.RECONNECT_MILLIS), logTimeMicros)) {
       // A consumer of the earlier leader has as much time to return as after a broken connection.
       return null;

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Runs scripts when the state machine asks for it: for failed attempts that no consumer has
- * reported, for messages that need new fairness keys, and for the runs of schedules.
+ * reported, for messages that need new tenants, and for the runs of schedules.
  */
 public interface FailureJudge {
 

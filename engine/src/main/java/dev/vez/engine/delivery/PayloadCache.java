@@ -43,14 +43,14 @@ final class PayloadCache {
     byte[] last = null;
     for (Mutation mutation : mutations) {
       if (mutation instanceof Mutation.Put(PayloadRecord record, _)
-          && record.enqueued().index() == index) {
-        byOrdinal.put(record.enqueued().ordinal(), record.payload());
+          && record.published().index() == index) {
+        byOrdinal.put(record.published().ordinal(), record.payload());
         byte[] array = record.payload().array();
         size += BYTES_PER_PAYLOAD + (array == last ? 0 : array.length);
         last = array;
       } else if (mutation instanceof Mutation.Put(DelayedMessageRecord delayed, _)
-          && delayed.message().enqueued().index() == index) {
-        byOrdinal.remove(delayed.message().enqueued().ordinal()); // Nobody needs it soon.
+          && delayed.message().published().index() == index) {
+        byOrdinal.remove(delayed.message().published().ordinal()); // Nobody needs it soon.
       }
     }
     if (!byOrdinal.isEmpty() && size <= bytesMax) {
@@ -63,9 +63,9 @@ final class PayloadCache {
   }
 
   /** Returns a payload that does not keep its entry in memory. */
-  @Nullable Bytes find(MessagePosition enqueued) {
-    Payloads payloads = byIndex.get(enqueued.index());
-    Bytes found = payloads == null ? null : payloads.byOrdinal().get(enqueued.ordinal());
+  @Nullable Bytes find(MessagePosition published) {
+    Payloads payloads = byIndex.get(published.index());
+    Bytes found = payloads == null ? null : payloads.byOrdinal().get(published.ordinal());
     return found == null ? null : found.compact();
   }
 

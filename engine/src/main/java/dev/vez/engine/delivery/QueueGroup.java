@@ -41,7 +41,7 @@ import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.WorkerUse;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -205,14 +205,14 @@ public final class QueueGroup {
   }
 
   /**
-   * Returns which fairness keys have occupied the consumers of a queue. Must be called by a query,
-   * but any thread can calculate the result.
+   * Returns which tenants have occupied the consumers of a queue. Must be called by a query, but
+   * any thread can calculate the result.
    */
   public Supplier<WorkerUse> workerUse(QueueId queue) {
     LeaderTerm current = leaderTerm;
     return current == null
         ? () -> WorkerUse.NONE
-        : current.inFlightMessages.workerUse(queue, current.logClock.nowMicros());
+        : current.leaseHolders.workerUse(queue, current.logClock.nowMicros());
   }
 
   /** Returns what this node has measured as the leader. Must be called and used by a query. */
@@ -235,7 +235,7 @@ public final class QueueGroup {
     LeaderTerm current = leaderTerm;
     return current == null
         ? Optional.empty()
-        : current.inFlightMessages.describeHolder(lease, current.logClock.nowMicros());
+        : current.leaseHolders.describeHolder(lease, current.logClock.nowMicros());
   }
 
   /**
@@ -291,7 +291,7 @@ public final class QueueGroup {
       QueueId queue,
       SubscribeRequest request,
       DeliverySink sink,
-      Function<SettleBatch, CompletionStage<Result<List<Result<Settled>>>>> settling) {
+      Function<SettleInput, CompletionStage<Result<List<Result<Settled>>>>> settling) {
     LeaderTerm current = leaderTerm;
     return current == null
         ? CompletableFuture.completedFuture(Result.rejected(new Rejection.LeaderUnknown()))
@@ -349,7 +349,7 @@ public final class QueueGroup {
 
     final LogClock logClock;
     final ConsumerSessionRegistry consumers;
-    final InFlightMessages inFlightMessages;
+    final LeaseHolders leaseHolders;
     final Activity activity;
     final ReturnedMessages returnedMessages = new ReturnedMessages();
     final FailureEffectRunner failureEffects;
@@ -374,9 +374,8 @@ public final class QueueGroup {
               replica::submitTask,
               QueueGroup.this::runDelivery,
               deliveries::resume);
-      inFlightMessages = new InFlightMessages(consumers, logClock.nowMicros());
-      failureEffects =
-          new FailureEffectRunner(replica::propose, failureJudge.get(), inFlightMessages);
+      leaseHolders = new LeaseHolders(consumers, logClock.nowMicros());
+      failureEffects = new FailureEffectRunner(replica::propose, failureJudge.get(), leaseHolders);
     }
 
     Optional<Bytes> readPayload(LeaseRecord lease) {
@@ -518,16 +517,17 @@ public final class QueueGroup {
       }
       current.deliveries.setClockOffsetMillis(asked.clockOffsetMillis());
       warnings.check(applied.effects(), asked.queries()::isFull);
-      current.inFlightMessages.apply(applied, asked.logTimeMicros());
+      current.leaseHolders.apply(applied, asked.logTimeMicros());
       current.returnedMessages.note(entry, applied);
       if (asked.queries().catalogueIndex() == entry.index()) {
         current.activity.forgetDeleted(applied.mutations());
       }
       Runnable failures = current.failureEffects.of(applied.effects(), asked.logTimeMicros());
       payloadCache.add(entry.index(), applied.mutations());
-      DeliveryBatch batch = DeliveryBatch.of(applied.effects(), current.consumers, payloadCache);
-      if (batch != null && !batch.isInMemory()) {
-        runDelivery(() -> current.deliveries.readAhead(batch));
+      EntryDeliveries deliveries =
+          EntryDeliveries.of(applied.effects(), current.consumers, payloadCache);
+      if (deliveries != null && !deliveries.isInMemory()) {
+        runDelivery(() -> current.deliveries.readAhead(deliveries));
       }
       Runnable metrics = meter.of(entry, applied);
       for (Command command : entry.proposal().commands()) {
@@ -543,9 +543,9 @@ public final class QueueGroup {
         return null;
       }
       return () -> {
-        if (batch != null) {
-          Runnable delivery = () -> runOrFail(() -> current.deliveries.run(batch));
-          if (batch.isBrief()) {
+        if (deliveries != null) {
+          Runnable delivery = () -> runOrFail(() -> current.deliveries.run(deliveries));
+          if (deliveries.isBrief()) {
             deliveryExecutor.executeHere(delivery);
           } else {
             deliveryExecutor.execute(delivery);

@@ -4,9 +4,9 @@ import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.StopJob;
 import dev.vez.domain.effect.BatchEnded;
@@ -111,10 +111,10 @@ public final class QueueMetrics {
     }
     for (ThrottleDecisions asked : tokens) {
       if (asked.taken() > 0) {
-        telemetry.throttled(asked.throttleKey(), true, asked.taken());
+        telemetry.throttled(asked.sharedLimit(), true, asked.taken());
       }
       if (asked.refused() > 0) {
-        telemetry.throttled(asked.throttleKey(), false, asked.refused());
+        telemetry.throttled(asked.sharedLimit(), false, asked.refused());
       }
     }
   }
@@ -140,22 +140,22 @@ public final class QueueMetrics {
       if (name != null) {
         telemetry.delivered(
             name,
-            deliver.fairnessKey(),
+            deliver.tenant(),
             deliver.message().weight(),
-            Math.max(0, now - deliver.message().enqueuedAtMillis()));
+            Math.max(0, now - deliver.message().publishedAtMillis()));
       }
     }
   }
 
   private static void count(
       Command command, CommandOutcome outcome, Map<QueueId, Map<QueueEvent, Long>> tallies) {
-    if (command instanceof EnqueueMessages(var queue, var messages, _, _)
-        && outcome instanceof EnqueueMessages.Enqueued) {
-      add(of(queue, tallies), QueueEvent.ENQUEUED, messages.size());
-    } else if (command instanceof EnqueueMessages enqueue
-        && outcome instanceof EnqueueMessages.PerMessage judged
+    if (command instanceof PublishMessages(var queue, var messages, _, _)
+        && outcome instanceof PublishMessages.Published) {
+      add(of(queue, tallies), QueueEvent.PUBLISHED, messages.size());
+    } else if (command instanceof PublishMessages publish
+        && outcome instanceof PublishMessages.PerMessage judged
         && judged.accepted() > 0) {
-      add(of(enqueue.queue(), tallies), QueueEvent.ENQUEUED, judged.accepted());
+      add(of(publish.queue(), tallies), QueueEvent.PUBLISHED, judged.accepted());
     } else if (command instanceof AckMessages acks
         && outcome instanceof AckMessages.PerMessage judged
         && judged.acked() > 0) {
@@ -172,7 +172,7 @@ public final class QueueMetrics {
     } else if (command instanceof RunSchedules runs
         && outcome instanceof RunSchedules.Ran(var started, var skipped)) {
       if (started > 0) {
-        add(of(runs.queue(), tallies), QueueEvent.ENQUEUED, started);
+        add(of(runs.queue(), tallies), QueueEvent.PUBLISHED, started);
         add(of(runs.queue(), tallies), QueueEvent.RUN_STARTED, started);
       }
       if (skipped > 0) {
@@ -180,7 +180,7 @@ public final class QueueMetrics {
       }
     } else if (command instanceof AckAndPublish ack && outcome instanceof AckAndPublish.Published) {
       add(of(ack.queue(), tallies), QueueEvent.ACKED, 1);
-      ack.publish().forEach(each -> count(each, new EnqueueMessages.Enqueued(), tallies));
+      ack.publish().forEach(each -> count(each, new PublishMessages.Published(), tallies));
     } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {
       add(of(stop.queue(), tallies), QueueEvent.STOPPED, 1);
     } else if (command instanceof FailLeases fail

@@ -8,7 +8,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -60,13 +60,13 @@ final class ReturnedMessages {
           put(entry, new AckReturnedMessage(queue, message.id(), key, position, Place.UNKEYED));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
-            && delayed.whenDue() == WhenDue.DELIVER) {
+            && delayed.kind() == RowKind.MESSAGE) {
           put(
               entry,
               new AckReturnedMessage(
                   delayed.queue(),
                   delayed.message().id(),
-                  delayed.fairnessKey(),
+                  delayed.tenant(),
                   delayed.position(),
                   Place.of(delayed.dueMicros())));
         }

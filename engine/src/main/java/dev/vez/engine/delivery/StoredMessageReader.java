@@ -50,23 +50,23 @@ final class StoredMessageReader {
 
   /** The payload of a message, empty if the message no longer exists. */
   Optional<Bytes> payload(QueueId queue, MessageMetadata message) {
-    Bytes cached = payloadCache.find(message.enqueued());
+    Bytes cached = payloadCache.find(message.published());
     return cached == null
-        ? read(() -> store.readPayload(queue, message.enqueued()))
+        ? read(() -> store.readPayload(queue, message.published()))
         : Optional.of(cached);
   }
 
   /** Payloads of several messages, as {@link StateStore#readPayloads} returns them. */
   Map<MessagePosition, Bytes> payloads(
-      QueueId queue, SortedSet<MessagePosition> enqueued, long bytesMax) {
-    return read(() -> Optional.of(store.readPayloads(queue, enqueued, bytesMax))).orElse(Map.of());
+      QueueId queue, SortedSet<MessagePosition> published, long bytesMax) {
+    return read(() -> Optional.of(store.readPayloads(queue, published, bytesMax))).orElse(Map.of());
   }
 
   /** The failed attempts of a message, empty if the message no longer exists. */
   Optional<FailureHistory> failures(QueueId queue, MessageMetadata message) {
     return message.failuresHash() == 0
         ? Optional.of(FailureHistory.NONE)
-        : read(() -> store.readFailures(queue, message.enqueued()));
+        : read(() -> store.readFailures(queue, message.published()));
   }
 
   private <T> Optional<T> read(Supplier<Optional<T>> reading) {

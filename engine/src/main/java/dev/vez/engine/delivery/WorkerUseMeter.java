@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures which fairness keys occupy the consumers of a queue. The total is exact. The keys that
- * use most are found with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, "Efficient
+ * Measures which tenants occupy the consumers of a queue. The total is exact. The keys that use
+ * most are found with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, "Efficient
  * Computation of Frequent and Top-k Elements in Data Streams", 2005), so the memory does not depend
  * on their number. Only used on the group thread.
  */
 final class WorkerUseMeter {
 
   /** Maximum number of keys that are counted. */
-  static final int KEYS_MAX = 32;
+  static final int TENANTS_MAX = 32;
 
   private static final long PERIOD_MICROS = 5_000_000;
   private static final int PERIODS = 36;
@@ -34,7 +34,7 @@ final class WorkerUseMeter {
    */
   private static final int SAMPLES = 1_000;
 
-  private final Map<String, Use> keys = new HashMap<>();
+  private final Map<String, Use> tenants = new HashMap<>();
   private final Use all = new Use();
   private final Deque<String> deliveries = new ArrayDeque<>();
   private final long firstPeriod;
@@ -58,33 +58,33 @@ final class WorkerUseMeter {
     WorkerUseMeter copy = new WorkerUseMeter(firstPeriod * PERIOD_MICROS);
     copy.period = period;
     copy.all.set(all);
-    keys.forEach((key, use) -> copy.keys.computeIfAbsent(key, _ -> new Use()).set(use));
+    tenants.forEach((tenant, use) -> copy.tenants.computeIfAbsent(tenant, _ -> new Use()).set(use));
     copy.deliveries.addAll(deliveries);
     return copy;
   }
 
   /** Notes a delivery. */
-  void delivered(String fairnessKey) {
+  void delivered(String tenant) {
     if (deliveries.size() == DELIVERIES_MAX) {
       deliveries.remove();
     }
-    deliveries.add(fairnessKey);
+    deliveries.add(tenant);
   }
 
   /** Counts the time for which a message was in flight, in microseconds of log time. */
-  void used(String fairnessKey, long fromMicros, long toMicros) {
+  void used(String tenant, long fromMicros, long toMicros) {
     advance(toMicros);
     all.add(fromMicros, toMicros, period);
-    Use use = keys.get(fairnessKey);
+    Use use = tenants.get(tenant);
     if (use == null) {
       uncounted += toMicros - fromMicros;
-      if (keys.size() == KEYS_MAX && uncounted < all.rank / SAMPLES) {
+      if (tenants.size() == TENANTS_MAX && uncounted < all.rank / SAMPLES) {
         return;
       }
       uncounted = 0;
-      use = keys.size() < KEYS_MAX ? new Use() : removeLeast();
-      use.key = fairnessKey;
-      keys.put(fairnessKey, use);
+      use = tenants.size() < TENANTS_MAX ? new Use() : removeLeast();
+      use.tenant = tenant;
+      tenants.put(tenant, use);
     }
     use.add(fromMicros, toMicros, period);
   }
@@ -94,8 +94,8 @@ final class WorkerUseMeter {
    * so that keys with little use replace each other.
    */
   private Use removeLeast() {
-    Use least = Collections.min(keys.values(), Comparator.comparingDouble(use -> use.rank));
-    keys.remove(least.key);
+    Use least = Collections.min(tenants.values(), Comparator.comparingDouble(use -> use.rank));
+    tenants.remove(least.tenant);
     Arrays.fill(least.micros, 0);
     return least;
   }
@@ -109,15 +109,15 @@ final class WorkerUseMeter {
     while (period < now) {
       period++;
       all.begin(period);
-      keys.values().forEach(use -> use.begin(period));
+      tenants.values().forEach(use -> use.begin(period));
     }
-    keys.values().removeIf(use -> use.sum(period - PERIODS, period) == 0);
+    tenants.values().removeIf(use -> use.sum(period - PERIODS, period) == 0);
   }
 
   WorkerUse read(long nowMicros) {
     advance(nowMicros);
     List<String> busiest =
-        keys.entrySet().stream()
+        tenants.entrySet().stream()
             .sorted(
                 Comparator.<Map.Entry<String, Use>>comparingLong(
                         each -> -each.getValue().sum(period - PERIODS, period))
@@ -133,9 +133,9 @@ final class WorkerUseMeter {
     long total = all.sum(period - PERIODS_PER_MINUTE, period);
     long ofOthers = total;
     if (total > 0) {
-      for (Use use : keys.values()) {
+      for (Use use : tenants.values()) {
         long micros = use.sum(period - PERIODS_PER_MINUTE, period);
-        lastMinute.put(use.key, (double) micros / total);
+        lastMinute.put(use.tenant, (double) micros / total);
         ofOthers -= micros;
       }
     }
@@ -150,8 +150,8 @@ final class WorkerUseMeter {
   private List<Long> millis(List<String> busiest, long ofPeriod) {
     List<Long> millis = new ArrayList<>();
     long others = all.sum(ofPeriod, ofPeriod);
-    for (String key : busiest) {
-      Use use = keys.get(key);
+    for (String tenant : busiest) {
+      Use use = tenants.get(tenant);
       long micros = use == null ? 0 : use.sum(ofPeriod, ofPeriod);
       others -= micros;
       millis.add(micros / 1_000);
@@ -164,13 +164,13 @@ final class WorkerUseMeter {
   private static final class Use {
 
     private final long[] micros = new long[PERIODS + 1];
-    private String key = "";
+    private String tenant = "";
 
     /** At least the worker time in the last periods. Old time fades. */
     private double rank;
 
     void set(Use other) {
-      key = other.key;
+      tenant = other.tenant;
       System.arraycopy(other.micros, 0, micros, 0, micros.length);
       rank = other.rank;
     }

@@ -15,8 +15,8 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class GroupReplica<M extends StateMachine> {
   private final ApplyBackpressure applyBackpressure;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private volatile @Nullable SyncBatcher syncBatcher;
+  private volatile @Nullable GroupCommit groupCommit;
   private volatile @Nullable StateStore store;
 
   /** Node that leads the group, 0 if this node does not know it. */
@@ -276,7 +276,7 @@ public final class GroupReplica<M extends StateMachine> {
    */
   public void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
-      SyncBatcher current = syncBatcher;
+      GroupCommit current = groupCommit;
       if (current != null) {
         current.fail();
       }
@@ -375,8 +375,8 @@ public final class GroupReplica<M extends StateMachine> {
     appliedIndex = applied.index();
     ConsensusGroup joined = ports.consensus().open(number(), opened.logged(), List.of());
     consensus = joined;
-    syncBatcher =
-        new SyncBatcher(() -> sync(opened()), syncExecutor, joined.isDurableOnCommit(), this::fail);
+    groupCommit =
+        new GroupCommit(() -> sync(opened()), syncExecutor, joined.isDurableOnCommit(), this::fail);
     joined.start(appliedIndex, new Listener());
     CompletionStage<Void> _ = joined.whenOpen().thenRun(() -> execute(this::onOpen));
     checkClockRegularly();
@@ -416,7 +416,7 @@ public final class GroupReplica<M extends StateMachine> {
    * delay messages of the consensus library.
    */
   private void wake(boolean isSmall) {
-    SyncBatcher current = syncBatcher;
+    GroupCommit current = groupCommit;
     if (isSmall && current != null && !current.isDurableOnCommit()) {
       groupThread.executeSoon(this::processInbox);
     } else {
@@ -434,10 +434,10 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void onCommitted(long index, long term, Supplier<Proposal> proposal) {
-    SyncBatcher currentBatcher = syncBatcher;
+    GroupCommit currentGroupCommit = groupCommit;
     StateStore currentStore = store;
     M current = machine;
-    if (currentBatcher == null || currentStore == null || current == null) {
+    if (currentGroupCommit == null || currentStore == null || current == null) {
       throw new IllegalStateException("Expected entries only after the start");
     }
     // After a failure, entries may still be queued until the replica ends. Applying them would skip
@@ -447,7 +447,7 @@ public final class GroupReplica<M extends StateMachine> {
     }
     long startNanos = ports.clock().monotonicNanos();
     LogEntry entry = new LogEntry(index, term, proposal.get());
-    if (currentBatcher.isDurableOnCommit()) {
+    if (currentGroupCommit.isDurableOnCommit()) {
       reportCommit(entry);
     }
     ApplyResult applied = current.apply(entry);
@@ -455,12 +455,12 @@ public final class GroupReplica<M extends StateMachine> {
       nodeClock.followed(current.logTimeMicros());
     }
     nodeClock.saveIfStepped();
-    currentStore.write(new StoreBatch(new AppliedPosition(index, term), applied.mutations()));
+    currentStore.write(new StoreWrite(new AppliedPosition(index, term), applied.mutations()));
     if (index / DIGEST_BLOCK_ENTRIES != appliedIndex / DIGEST_BLOCK_ENTRIES) {
       sampleDigest(index, current.digest());
     }
     appliedIndex = index;
-    afterApply(currentBatcher, entry, applied, startNanos);
+    afterApply(currentGroupCommit, entry, applied, startNanos);
   }
 
   private void sampleDigest(long index, Digest digest) {
@@ -481,7 +481,7 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void afterApply(
-      SyncBatcher currentBatcher, LogEntry entry, ApplyResult applied, long startNanos) {
+      GroupCommit currentGroupCommit, LogEntry entry, ApplyResult applied, long startNanos) {
     Leader current = leader;
     boolean ownTerm = current != null && current.term() == entry.term() && !applied.staleTerm();
     boolean wasServing = current != null && current.isServing();
@@ -512,7 +512,7 @@ public final class GroupReplica<M extends StateMachine> {
           current == null || waiting == null
               ? null
               : () -> execute(() -> current.answered(waiting));
-      currentBatcher.written(
+      currentGroupCommit.written(
           new AppliedEntry(waiting, applied.outcomes(), beforeAnswers, afterAnswers, onCompleted),
           isAlone);
     }
@@ -644,7 +644,7 @@ public final class GroupReplica<M extends StateMachine> {
 
   private void close() {
     inbox.close(new Rejection.Draining());
-    SyncBatcher current = syncBatcher;
+    GroupCommit current = groupCommit;
     if (current == null) {
       closeExecutors();
     } else {

@@ -7,7 +7,7 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
  *
  * @param threads number of threads that run scripts, 1 or greater
  * @param backlogRequestsMax requests that wait for a script, 1 or greater
- * @param keyBytesMax memory for keys that scripts have chosen, until they are in the log, 1 or
+ * @param nameBytesMax memory for keys that scripts have chosen, until they are in the log, 1 or
  *     greater
  * @param onError what happens to a message if its {@code on_enqueue} script fails
  * @param isEnabled whether scripts run at all
@@ -15,7 +15,7 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
 public record HookOptions(
     int threads,
     int backlogRequestsMax,
-    long keyBytesMax,
+    long nameBytesMax,
     OnScriptError onError,
     boolean isEnabled) {
 
@@ -23,13 +23,13 @@ public record HookOptions(
       new HookOptions(
           /* threads= */ 2,
           /* backlogRequestsMax= */ 4_096,
-          /* keyBytesMax= */ 32 << 20,
+          /* nameBytesMax= */ 32 << 20,
           OnScriptError.REJECT,
           /* isEnabled= */ true);
 
   public HookOptions {
     requirePositive("threads", threads);
     requirePositive("backlogRequestsMax", backlogRequestsMax);
-    requirePositive("keyBytesMax", keyBytesMax);
+    requirePositive("nameBytesMax", nameBytesMax);
   }
 }

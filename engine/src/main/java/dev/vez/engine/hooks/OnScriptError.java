@@ -4,7 +4,7 @@ package dev.vez.engine.hooks;
 public enum OnScriptError {
 
   /**
-   * It is accepted with the default key and weight, without throttle keys. A tenant that can make
+   * It is accepted with the default key and weight, without shared limits. A tenant that can make
    * the script fail escapes its limits. Does not apply to a script that fails for every message:
    * then messages are rejected.
    */

@@ -22,7 +22,7 @@ final class DueSchedules {
 
   private static final class OfQueue {
 
-    /** By fairness key and name. The tenant whose turn is next comes first. */
+    /** By tenant and name. The tenant whose turn is next comes first. */
     final SequencedMap<String, SequencedMap<String, ScheduleDue>> tenants = new LinkedHashMap<>();
 
     int count;
@@ -40,10 +40,10 @@ final class DueSchedules {
   synchronized boolean add(ScheduleDue due) {
     boolean wasIdle = !queues.containsKey(due.queue());
     OfQueue queue = queues.computeIfAbsent(due.queue(), _ -> new OfQueue());
-    SequencedMap<String, ScheduleDue> ofTenant = queue.tenants.get(due.fairnessKey());
+    SequencedMap<String, ScheduleDue> ofTenant = queue.tenants.get(due.tenant());
     int free = MAX - count;
     if (queue.count < free && (ofTenant == null || ofTenant.size() < free / 4)) {
-      ofTenant = queue.tenants.computeIfAbsent(due.fairnessKey(), _ -> new LinkedHashMap<>());
+      ofTenant = queue.tenants.computeIfAbsent(due.tenant(), _ -> new LinkedHashMap<>());
       if (ofTenant.put(due.message().lifetime().name(), due) == null) {
         queue.count++;
         count++;

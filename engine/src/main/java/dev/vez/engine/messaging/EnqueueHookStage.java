@@ -3,7 +3,7 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.domain.config.SharedLimits;
+import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.RequestValidator;
@@ -17,7 +17,7 @@ import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
@@ -65,27 +65,28 @@ final class EnqueueHookStage {
    * Returns the keys that a queue now gives to a message that it already has. Call this on a hook
    * thread.
    */
-  HookResult<EnqueueVerdict> decide(QueueDescriptor queue, EnqueueHook.Input input) {
+  HookResult<EnqueueHookOutput> decide(QueueDescriptor queue, EnqueueHook.Input input) {
     QueueScript<EnqueueHook> script = queue.onEnqueue();
     if (script != null && !runner.isEnabled()) {
       return new HookResult.Failed<>(HookResult.Cause.SCRIPT, ScriptRunner.OFF);
     }
-    HookResult<EnqueueVerdict> result =
+    HookResult<EnqueueHookOutput> result =
         script == null
-            ? new HookResult.Decided<>(EnqueueVerdict.withoutScript(input.tenant()))
+            ? new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.requestedTenant()))
             : run(script, input);
-    if (!(result instanceof HookResult.Decided<EnqueueVerdict>(var ofScript))) {
+    if (!(result instanceof HookResult.Decided<EnqueueHookOutput>(var ofScript))) {
       return result;
     }
-    EnqueueVerdict verdict =
-        ofScript.withSharedLimits(SharedLimits.of(queue.settings()), input.limits());
-    Rejection.InvalidArgument problem = checks.allSharedLimits(verdict);
+    EnqueueHookOutput output =
+        ofScript.withSharedLimits(SharedLimitsSetting.of(queue.settings()), input.limits());
+    Rejection.InvalidArgument problem = checks.allSharedLimits(output);
     return problem == null
-        ? new HookResult.Decided<>(verdict)
+        ? new HookResult.Decided<>(output)
         : new HookResult.Failed<>(problem.problem());
   }
 
-  private HookResult<EnqueueVerdict> run(QueueScript<EnqueueHook> script, EnqueueHook.Input input) {
+  private HookResult<EnqueueHookOutput> run(
+      QueueScript<EnqueueHook> script, EnqueueHook.Input input) {
     return runner.run(script, hook -> checked(hook.run(input, script::warn)));
   }
 
@@ -93,12 +94,12 @@ final class EnqueueHookStage {
    * Runs the script for each message, if the queue has one, and passes the messages on or rejects
    * them. Never blocks.
    */
-  void enter(PendingEnqueue call) {
+  void enter(PendingPublish call) {
     if (call.queue().onEnqueue() != null) {
       if (runner.isEnabled()) {
         threads.enter(new Task(call));
       } else {
-        // Otherwise the message would lack its fairness key and throttle keys.
+        // Otherwise the message would lack its tenant and shared limits.
         call.refused(new Rejection.ScriptFailed(call.queue().name(), ScriptRunner.OFF));
       }
       return;
@@ -110,7 +111,7 @@ final class EnqueueHookStage {
   }
 
   /** Resolves or rejects the next message, with the script and the settings of {@code queue}. */
-  void judgeNext(PendingEnqueue call, QueueDescriptor queue) {
+  void judgeNext(PendingPublish call, QueueDescriptor queue) {
     // A single message was validated on arrival.
     Rejection problem = call.isSingle() ? null : checks.message(call.next());
     if (problem == null) {
@@ -133,16 +134,16 @@ final class EnqueueHookStage {
   }
 
   /** Resolves the next message and returns null, or returns why the message is not accepted. */
-  private @Nullable Rejection resolveNext(PendingEnqueue call, QueueDescriptor queue) {
+  private @Nullable Rejection resolveNext(PendingPublish call, QueueDescriptor queue) {
     PublishRules rules = new PublishRules(settingsOf(queue), call.boundTenant());
     MessageContent content = call.next().content();
-    String tenant = content.tenant();
+    String tenant = content.requestedTenant();
     Map<String, Integer> limits = content.limits();
     Rejection problem = rules.forbidden(tenant, limits);
     if (problem != null) {
       return problem;
     }
-    EnqueueVerdict verdict = EnqueueVerdict.withoutScript(tenant);
+    EnqueueHookOutput output = EnqueueHookOutput.withoutScript(tenant);
     QueueScript<EnqueueHook> script = queue.onEnqueue();
     if (script != null && !runner.isEnabled()) {
       return new Rejection.ScriptFailed(queue.name(), ScriptRunner.OFF);
@@ -157,18 +158,18 @@ final class EnqueueHookStage {
               limits,
               content.lane());
       switch (run(script, input)) {
-        case HookResult.Decided<EnqueueVerdict>(var decided) -> verdict = decided;
-        case HookResult.Failed<EnqueueVerdict>(var cause, var reason) -> {
+        case HookResult.Decided<EnqueueHookOutput>(var decided) -> output = decided;
+        case HookResult.Failed<EnqueueHookOutput>(var cause, var reason) -> {
           if (!runner.isReplacedByDefaults(cause)) {
             return new Rejection.ScriptFailed(queue.name(), reason);
           }
         }
       }
     }
-    problem = rules.invalid(tenant, limits, verdict.fairnessKey());
+    problem = rules.invalid(tenant, limits, output.tenant());
     if (problem == null) {
-      verdict = verdict.withSharedLimits(rules.sharedLimits(), limits);
-      problem = checks.allSharedLimits(verdict);
+      output = output.withSharedLimits(rules.sharedLimits(), limits);
+      problem = checks.allSharedLimits(output);
     }
     if (problem != null) {
       return problem;
@@ -176,21 +177,21 @@ final class EnqueueHookStage {
     long nowMillis = clock.wallMillis();
     RequestedTiming requested = call.next().timing();
     if (requested.recurrence() == null) {
-      Timing timing = rules.timing(tenant, requested.orElse(verdict.timing()));
-      call.resolveNext(ids.next(), verdict, timing, rules, nowMillis);
+      Timing timing = rules.timing(tenant, requested.orElse(output.timing()));
+      call.resolveNext(ids.next(), output, timing, rules, nowMillis);
       return null;
     }
     switch (times.timing(tenant, requested, requested.recurrence(), nowMillis)) {
       case Result.Accepted<Timing>(var resolved) ->
-          call.resolveNext(ids.next(), verdict, resolved, rules, nowMillis);
+          call.resolveNext(ids.next(), output, resolved, rules, nowMillis);
       case Result.Rejected<Timing>(var reason) -> problem = reason;
     }
     return problem;
   }
 
-  private HookResult<EnqueueVerdict> checked(HookResult<EnqueueVerdict> result) {
-    if (result instanceof HookResult.Decided<EnqueueVerdict>(var verdict)) {
-      Rejection.@Nullable InvalidArgument problem = checks.verdict(verdict);
+  private HookResult<EnqueueHookOutput> checked(HookResult<EnqueueHookOutput> result) {
+    if (result instanceof HookResult.Decided<EnqueueHookOutput>(var output)) {
+      Rejection.@Nullable InvalidArgument problem = checks.verdict(output);
       if (problem != null) {
         return new HookResult.Failed<>(
             "the script chose a " + problem.field() + ": " + problem.problem());
@@ -207,9 +208,9 @@ final class EnqueueHookStage {
 
     private static final int MESSAGES_AT_ONCE = 8;
 
-    private final PendingEnqueue call;
+    private final PendingPublish call;
 
-    Task(PendingEnqueue call) {
+    Task(PendingPublish call) {
       this.call = call;
     }
 

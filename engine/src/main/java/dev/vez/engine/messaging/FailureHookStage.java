@@ -126,7 +126,7 @@ final class FailureHookStage {
               lease.message().nextAttempt(),
               unjudged.error(),
               unjudged.kind(),
-              content.tenant(),
+              content.requestedTenant(),
               content.limits());
       NackVerdict verdict =
           switch (runner.run(script, hook -> hook.run(input, script::warn))) {

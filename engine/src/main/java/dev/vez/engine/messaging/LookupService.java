@@ -10,7 +10,7 @@ import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.limit.Client;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -37,8 +37,8 @@ final class LookupService {
   private final QueueGroup group;
   private final Clock clock;
   private final Timers timers;
-  private final SharedLimit<Client> calls =
-      new SharedLimit<>("lookups", "concurrent lookups", CALLS_MAX, SHARES);
+  private final FairQuota<Client> calls =
+      new FairQuota<>("lookups", "concurrent lookups", CALLS_MAX, SHARES);
 
   LookupService(QueueGroup group, Clock clock, Timers timers) {
     this.group = group;

@@ -29,16 +29,16 @@ import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.engine.hooks.ScriptRunner;
-import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -46,7 +46,7 @@ import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.limit.Client;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -77,7 +77,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final QueueGroup group;
   private final RequestLimits limits;
   private final RequestValidator checks;
-  private final SharedLimit<Client> scriptKeys;
+  private final FairQuota<Client> scriptKeys;
   private final Clock clock;
   private final ScriptRunner scripts;
   private final HookThreadPool hookThreads;
@@ -115,10 +115,10 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.limits = limits;
     this.checks = new RequestValidator(limits);
     this.scriptKeys =
-        new SharedLimit<>(
+        new FairQuota<>(
             "script_key_bytes",
             "bytes for tenants and shared limits that scripts have chosen",
-            hookOptions.keyBytesMax(),
+            hookOptions.nameBytesMax(),
             KEY_SHARES);
     this.clock = clock;
     this.scripts = new ScriptRunner(hookOptions, clock, telemetry);
@@ -128,7 +128,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.enqueueHooks =
         new EnqueueHookStage(hookThreads, scripts, checks, group, ids, times, clock);
     this.rekeys =
-        new RekeyRunner(group, hookThreads, enqueueHooks, limits.fairnessKeyBytesMax(), timers);
+        new RekeyRunner(group, hookThreads, enqueueHooks, limits.tenantBytesMax(), timers);
     this.schedules =
         new ScheduleRunner(
             group,
@@ -138,7 +138,7 @@ public final class MessagingService implements Messaging, FailureJudge {
             times,
             ids,
             clock,
-            limits.fairnessKeyBytesMax());
+            limits.tenantBytesMax());
     this.lookups = new LookupService(group, clock, timers);
     this.failureHooks = new FailureHookStage(hookThreads, scripts);
     this.publishingAcks =
@@ -161,29 +161,29 @@ public final class MessagingService implements Messaging, FailureJudge {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch) {
-    Rejection refusal = refusal(RequestValidator.queueName("queue", batch.queue()));
+  public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input) {
+    Rejection refusal = refusal(RequestValidator.queueName("queue", input.queue()));
     if (refusal == null) {
-      refusal = RequestValidator.batch("messages", batch.messages().size());
+      refusal = RequestValidator.batch("messages", input.messages().size());
     }
     if (refusal == null) {
-      refusal = RequestValidator.retry(batch.retry(), batch.messages().size());
+      refusal = RequestValidator.retry(input.retry(), input.messages().size());
     }
-    if (refusal == null && batch.messages().size() == 1) {
-      refusal = checks.message(batch.messages().getFirst());
+    if (refusal == null && input.messages().size() == 1) {
+      refusal = checks.message(input.messages().getFirst());
     }
     if (refusal != null) {
       return rejected(refusal);
     }
-    QueueDescriptor queue = catalogue.find(batch.queue());
+    QueueDescriptor queue = catalogue.find(input.queue());
     if (queue == null) {
-      return notFound(batch.queue(), batch.stream());
+      return notFound(input.queue(), input.stream());
     }
     Rejection full = diskReserve.refusal(queue.client());
     if (full != null) {
       return rejected(full);
     }
-    PendingEnqueue call = new PendingEnqueue(queue, batch, limits, scriptKeys, batches);
+    PendingPublish call = new PendingPublish(queue, input, limits, scriptKeys, batches);
     enqueueHooks.enter(call);
     return call;
   }
@@ -247,25 +247,25 @@ public final class MessagingService implements Messaging, FailureJudge {
     QueueDescriptor found = catalogue.find(request.queue());
     return found == null
         ? notFound(request.queue(), null)
-        : group.subscribe(found.id(), request, sink, this::settleBatch);
+        : group.subscribe(found.id(), request, sink, this::settle);
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-    Rejection refusal = refusal(RequestValidator.existingQueue("queue", batch.queue()));
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    Rejection refusal = refusal(RequestValidator.existingQueue("queue", input.queue()));
     if (refusal == null) {
-      refusal = RequestValidator.settlements("settlements", batch.settlements().size());
+      refusal = RequestValidator.settlements("settlements", input.settlements().size());
     }
     if (refusal != null) {
       return rejected(refusal);
     }
-    QueueDescriptor queue = catalogue.find(batch.queue());
+    QueueDescriptor queue = catalogue.find(input.queue());
     if (queue == null) {
-      return notFound(batch.queue(), null);
+      return notFound(input.queue(), null);
     }
-    return BatchSettlement.settle(
-        batch.settlements(),
-        acks -> new PendingSettlement.Acks(queue, acks, batch.isFromStream(), group).submit(),
+    return SettleOperation.settle(
+        input.settlements(),
+        acks -> new PendingSettlement.Acks(queue, acks, input.isFromStream(), group).submit(),
         settlement -> settle(queue, settlement));
   }
 
@@ -336,7 +336,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     }
     Rejection problem = RequestValidator.queueName("queue", next.queue());
     return problem == null
-        ? checks.message(new EnqueueBatch.Message(next.content(), "", next.timing()))
+        ? checks.message(new PublishInput.Message(next.content(), "", next.timing()))
         : problem;
   }
 
@@ -441,7 +441,7 @@ public final class MessagingService implements Messaging, FailureJudge {
    * deposed leader does not know new queues. If the queue exists after all, the caller has to
    * repeat the call. Repeating it here could overtake messages that the caller has sent since.
    */
-  private <T> CompletionStage<Result<T>> notFound(String queue, @Nullable BatchStream stream) {
+  private <T> CompletionStage<Result<T>> notFound(String queue, @Nullable PublishSequence stream) {
     return group
         .catalogueIndex()
         .thenApply(

@@ -12,7 +12,7 @@ import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
  */
 abstract class PendingSettlement<T> extends PendingRequest<T> {
 
-  /** Approximate size of an amount in a log entry, without its throttle key. */
+  /** Approximate size of an amount in a log entry, without its shared limit. */
   private static final int AMOUNT_BYTES = 16;
 
   private final QueueDescriptor queue;
@@ -77,8 +77,8 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   /** Returns the approximate size of the amounts and the result in a report. */
   static int sizeOf(WorkReport report) {
     int bytes = report.result().size();
-    for (ThrottleAmount used : report.used()) {
-      bytes += AMOUNT_BYTES + used.throttleKey().length();
+    for (LimitAmount used : report.used()) {
+      bytes += AMOUNT_BYTES + used.sharedLimit().length();
     }
     return bytes;
   }
@@ -261,7 +261,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public int bytes() {
-      return COMMAND_BYTES + command.fairnessKey().length() + command.result().size();
+      return COMMAND_BYTES + command.tenant().length() + command.result().size();
     }
 
     @Override

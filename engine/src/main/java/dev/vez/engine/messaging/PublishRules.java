@@ -2,11 +2,11 @@ package dev.vez.engine.messaging;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.domain.config.SharedLimits;
+import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.ScopedName;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 record PublishRules(Settings settings, String boundTenant) {
 
   /** Returns why the producer's API key may not publish a message, or null if it may. */
-  @Nullable Rejection forbidden(String tenant, Map<String, Integer> limits) {
+  @Nullable Rejection forbidden(String requestedTenant, Map<String, Integer> limits) {
     if (boundTenant.isEmpty()) {
       return null;
     }
-    if (!tenant.equals(boundTenant)) {
+    if (!requestedTenant.equals(boundTenant)) {
       return Rejection.PermissionDenied.boundTo(boundTenant);
     }
     return limits.isEmpty()
@@ -36,18 +36,18 @@ record PublishRules(Settings settings, String boundTenant) {
   /**
    * Returns why the queue does not accept a message, or null if it does.
    *
-   * @param fairnessKey as the script has chosen it, if there is one
+   * @param tenant as the script has chosen it, if there is one
    */
-  @Nullable Rejection invalid(String tenant, Map<String, Integer> limits, String fairnessKey) {
-    if (tenant.isEmpty()
+  @Nullable Rejection invalid(String requestedTenant, Map<String, Integer> limits, String tenant) {
+    if (requestedTenant.isEmpty()
         && settings.flag(Setting.REQUIRE_TENANT)
-        && fairnessKey.equals(EnqueueVerdict.DEFAULT_FAIRNESS_KEY)) {
+        && tenant.equals(EnqueueHookOutput.DEFAULT_TENANT)) {
       return new Rejection.InvalidArgument(
           "tenant",
           "Expected a tenant, because the queue has the setting require_tenant, but got none");
     }
     for (String name : limits.keySet()) {
-      if (!sharedLimits().allows(fairnessKey, name)) {
+      if (!sharedLimits().allows(tenant, name)) {
         return new Rejection.InvalidArgument(
             "limits",
             "Expected a name that the queue's setting shared_limits allows (%s), but got \"%s\""
@@ -61,18 +61,18 @@ record PublishRules(Settings settings, String boundTenant) {
     return null;
   }
 
-  SharedLimits sharedLimits() {
-    return SharedLimits.of(settings);
+  SharedLimitsSetting sharedLimits() {
+    return SharedLimitsSetting.of(settings);
   }
 
   /**
    * Completes what the message and the script ask for with the queue's defaults. The maximum delay
    * is at least the delay, and only exists with a name.
    */
-  Timing timing(String tenant, RequestedTiming requested) {
+  Timing timing(String requestedTenant, RequestedTiming requested) {
     if (requested.batchTimeoutMillis() > 0) {
       // Only its batch decides when a follow-up runs.
-      return new Timing(0, 0, ScopedName.of(tenant, requested.name()), 0)
+      return new Timing(0, 0, ScopedName.of(requestedTenant, requested.name()), 0)
           .withBatch(null, requested.batchTimeoutMillis())
           .withKeep(requested.keepMillis());
     }
@@ -85,7 +85,7 @@ record PublishRules(Settings settings, String boundTenant) {
     return new Timing(
             delay,
             ttl,
-            ScopedName.of(tenant, requested.name()),
+            ScopedName.of(requestedTenant, requested.name()),
             maxDelay == 0 ? 0 : Math.max(delay, maxDelay))
         .withKeep(requested.keepMillis());
   }
@@ -98,9 +98,9 @@ record PublishRules(Settings settings, String boundTenant) {
    * Returns the string under which an idempotency key is stored. A bound API key never uses the
    * scope of the queue, where it could suppress the messages of other tenants and learn their IDs.
    */
-  String idempotencyKey(String tenant, String key) {
+  String idempotencyKey(String requestedTenant, String key) {
     boolean isOfQueue =
         boundTenant.isEmpty() && settings.text(Setting.IDEMPOTENCY_SCOPE).equals("queue");
-    return ScopedName.of(isOfQueue ? "" : tenant, key);
+    return ScopedName.of(isOfQueue ? "" : requestedTenant, key);
   }
 }

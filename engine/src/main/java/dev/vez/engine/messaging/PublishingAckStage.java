@@ -15,14 +15,14 @@ import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.limit.Client;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -48,14 +48,14 @@ final class PublishingAckStage {
   private final HookThreadPool threads;
   private final EnqueueHookStage enqueueHooks;
   private final RequestLimits limits;
-  private final SharedLimit<Client> scriptKeys;
+  private final FairQuota<Client> scriptKeys;
 
   PublishingAckStage(
       QueueGroup group,
       HookThreadPool threads,
       EnqueueHookStage enqueueHooks,
       RequestLimits limits,
-      SharedLimit<Client> scriptKeys) {
+      FairQuota<Client> scriptKeys) {
     this.group = group;
     this.threads = threads;
     this.enqueueHooks = enqueueHooks;
@@ -92,7 +92,7 @@ final class PublishingAckStage {
     private final List<QueueDescriptor> targets;
 
     /** One for each message whose script has run. */
-    private final List<PendingEnqueue> resolved = new ArrayList<>();
+    private final List<PendingPublish> resolved = new ArrayList<>();
 
     /** The batches that these messages open, by queue and name. */
     private final Map<BatchName, BatchRef> opened = new HashMap<>();
@@ -134,7 +134,7 @@ final class PublishingAckStage {
         tenant =
             group
                 .readPayload(Objects.requireNonNull(lease))
-                .map(payload -> new MessageContent(payload).tenant())
+                .map(payload -> new MessageContent(payload).requestedTenant())
                 .orElse(null);
       }
       String ofJob = tenant;
@@ -161,18 +161,18 @@ final class PublishingAckStage {
       Settlement.AckAndPublish.Next next = ack.publish().get(resolved.size());
       QueueDescriptor target = targets.get(resolved.size());
       MessageContent content = next.content();
-      if (!content.tenant().equals(ofJob)) {
-        if (!content.tenant().isEmpty()) {
+      if (!content.requestedTenant().equals(ofJob)) {
+        if (!content.requestedTenant().isEmpty()) {
           return new Rejection.InvalidArgument(
               "tenant", "Expected no tenant or the tenant of the job, but got another one");
         }
-        content = content.withTenant(ofJob);
+        content = content.withRequestedTenant(ofJob);
       }
-      EnqueueBatch.Message message = new EnqueueBatch.Message(content, "", next.timing());
-      PendingEnqueue call =
-          new PendingEnqueue(
+      PublishInput.Message message = new PublishInput.Message(content, "", next.timing());
+      PendingPublish call =
+          new PendingPublish(
               target,
-              EnqueueBatch.of(target.name(), message, origin()),
+              PublishInput.of(target.name(), message, origin()),
               limits,
               scriptKeys,
               this::resolveBatch);
@@ -180,7 +180,7 @@ final class PublishingAckStage {
       // The script and the settings may have changed while the ack has waited.
       enqueueHooks.judgeNext(
           call, Objects.requireNonNullElse(group.catalogue().queues().find(target.id()), target));
-      if (call.lastResult() instanceof Result.Rejected<EnqueuedMessage>(var reason)) {
+      if (call.lastResult() instanceof Result.Rejected<PublishedMessage>(var reason)) {
         return reason;
       }
       NewMessage accepted = call.command().messages().getFirst();
@@ -190,12 +190,12 @@ final class PublishingAckStage {
             new BatchRef(target.id(), accepted.timing().name(), accepted.id()));
       }
       bytes += call.bytes();
-      return bytes <= PendingEnqueue.bytesMax(limits)
+      return bytes <= PendingPublish.bytesMax(limits)
           ? null
           : new Rejection.InvalidArgument(
               "messages",
               "Expected at most %d bytes in total, including tenants and shared limits"
-                  .formatted(PendingEnqueue.bytesMax(limits)));
+                  .formatted(PendingPublish.bytesMax(limits)));
     }
 
     private Result<BatchRef> resolveBatch(String ofJob, BatchName batch) {
@@ -240,7 +240,7 @@ final class PublishingAckStage {
               ? new LeasedMessage(ack.message().id(), FailureHookStage.UNMATCHABLE)
               : ack.message(),
           ack.report(),
-          resolved.stream().map(PendingEnqueue::command).toList());
+          resolved.stream().map(PendingPublish::command).toList());
     }
 
     @Override
@@ -258,7 +258,7 @@ final class PublishingAckStage {
       String job = ack.message().id().toString();
       switch ((AckAndPublish.Outcome) outcome) {
         case AckAndPublish.Published() -> {
-          resolved.forEach(PendingEnqueue::releaseKeys);
+          resolved.forEach(PendingPublish::releaseKeys);
           accept(Settled.APPLIED);
         }
         case AckAndPublish.Refused(var index, var isQueueMissing) ->
@@ -275,7 +275,7 @@ final class PublishingAckStage {
 
     @Override
     public void refused(Rejection reason) {
-      resolved.forEach(PendingEnqueue::releaseKeys);
+      resolved.forEach(PendingPublish::releaseKeys);
       super.refused(reason);
     }
   }

@@ -9,7 +9,7 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.Utf8;
@@ -24,7 +24,7 @@ import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Rejection;
@@ -49,10 +49,10 @@ import java.util.concurrent.TimeUnit;
 public final class RekeyRunner {
 
   /** Maximum number of messages of each state in one command. */
-  private static final int BATCH_MAX = 128;
+  private static final int PAGE_MAX = 128;
 
   /** Size of the payloads after which a batch ends. Only their headers remain in memory. */
-  private static final long BATCH_BYTES_MAX = 4 << 20;
+  private static final long PAGE_BYTES_MAX = 4 << 20;
 
   /**
    * Size of the keys after which a command ends, so that it fits into a log entry with others. A
@@ -61,10 +61,10 @@ public final class RekeyRunner {
   private static final int COMMAND_BYTES_MAX = 64 << 10;
 
   /** Maximum number of queues that have a batch in memory. The others take turns with them. */
-  private static final int BATCHES_MAX = 8;
+  private static final int PAGES_MAX = 8;
 
   /** Maximum number for one client, so that its slow scripts do not delay others. */
-  private static final int BATCHES_PER_CLIENT_MAX = 2;
+  private static final int PAGES_PER_CLIENT_MAX = 2;
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -72,12 +72,12 @@ public final class RekeyRunner {
   private final CatalogueView catalogue;
   private final HookThreadPool threads;
   private final EnqueueHookStage hooks;
-  private final long fairnessKeyBytesMax;
+  private final long tenantBytesMax;
   private final Timers timers;
   private final RekeyFailures failures;
-  private final OperationLimit batches = new OperationLimit(BATCHES_MAX);
-  private final KeyedOperationLimit<Client> batchesOfClients =
-      new KeyedOperationLimit<>(BATCHES_PER_CLIENT_MAX);
+  private final OperationLimit pages = new OperationLimit(PAGES_MAX);
+  private final KeyedOperationLimit<Client> pagesOfClients =
+      new KeyedOperationLimit<>(PAGES_PER_CLIENT_MAX);
 
   /**
    * How often each queue with a running loop was asked for since the loop has begun. The loop ends
@@ -89,13 +89,13 @@ public final class RekeyRunner {
       QueueGroup group,
       HookThreadPool threads,
       EnqueueHookStage hooks,
-      long fairnessKeyBytesMax,
+      long tenantBytesMax,
       Timers timers) {
     this.group = group;
     this.catalogue = group.catalogue().queues();
     this.threads = threads;
     this.hooks = hooks;
-    this.fairnessKeyBytesMax = fairnessKeyBytesMax;
+    this.tenantBytesMax = tenantBytesMax;
     this.timers = timers;
     this.failures = new RekeyFailures(queue -> catalogue.find(queue) != null);
   }
@@ -131,10 +131,10 @@ public final class RekeyRunner {
     QueueDescriptor queue = catalogue.find(id);
     Turn turn = new Turn(id, new CompletableFuture<>());
     CompletionStage<Void> _ =
-        batchesOfClients.run(
+        pagesOfClients.run(
             queue == null ? new Client.OfQueue(id) : queue.client(),
             () -> {
-              batches.enter(() -> begin(turn));
+              pages.enter(() -> begin(turn));
               return turn.over();
             });
   }
@@ -147,7 +147,7 @@ public final class RekeyRunner {
   private record Turn(QueueId queue, CompletableFuture<Void> over) {}
 
   private void end(Turn turn) {
-    batches.leave();
+    pages.leave();
     turn.over().complete(null);
   }
 
@@ -156,11 +156,11 @@ public final class RekeyRunner {
     int seen = requests.getOrDefault(id, 0);
     CompletableFuture<Void> _ =
         group
-            .<Optional<RekeyBatch>>ask(queries -> queries.nextToRekey(id, BATCH_MAX))
+            .<Optional<RekeyPage>>ask(queries -> queries.nextToRekey(id, PAGE_MAX))
             .thenAccept(
                 result -> {
-                  if (result instanceof Result.Accepted<Optional<RekeyBatch>>(var batch)) {
-                    batch.ifPresentOrElse(
+                  if (result instanceof Result.Accepted<Optional<RekeyPage>>(var page)) {
+                    page.ifPresentOrElse(
                         found -> decideOnceShown(turn, found),
                         () -> {
                           end(turn);
@@ -183,21 +183,21 @@ public final class RekeyRunner {
   }
 
   /** Does not keep the batch until the catalogue of this node contains the latest script. */
-  private void decideOnceShown(Turn turn, RekeyBatch batch) {
-    if (batch.catalogueIndex() <= group.catalogue().index()) {
-      decide(turn, batch);
+  private void decideOnceShown(Turn turn, RekeyPage page) {
+    if (page.catalogueIndex() <= group.catalogue().index()) {
+      decide(turn, page);
     } else {
       end(turn);
-      group.catalogue().whenShown(batch.catalogueIndex(), () -> next(turn.queue()));
+      group.catalogue().whenShown(page.catalogueIndex(), () -> next(turn.queue()));
     }
   }
 
-  private void decide(Turn turn, RekeyBatch batch) {
+  private void decide(Turn turn, RekeyPage page) {
     QueueDescriptor queue = catalogue.find(turn.queue());
     if (queue == null) {
       retryLater(turn); // It is being deleted.
     } else {
-      read(queue, turn, batch);
+      read(queue, turn, page);
     }
   }
 
@@ -206,20 +206,20 @@ public final class RekeyRunner {
     Timers.Cancellation _ = timers.schedule(RETRY_NANOS, () -> next(turn.queue()));
   }
 
-  private void read(QueueDescriptor queue, Turn turn, RekeyBatch batch) {
+  private void read(QueueDescriptor queue, Turn turn, RekeyPage page) {
     CompletableFuture<Void> _ =
         group
             .contents(
                 new MessageSelection(
                     queue.id(),
-                    batch.messages().stream().map(MessageView::message).toList(),
+                    page.messages().stream().map(MessageView::message).toList(),
                     /* hasFailures= */ false,
                     /* hasBodies= */ false,
-                    BATCH_BYTES_MAX))
+                    PAGE_BYTES_MAX))
             .thenAccept(
                 result -> {
                   if (result instanceof Result.Accepted<List<Optional<StoredMessage>>>(var read)) {
-                    threads.enter(new Task(queue, turn, batch, read));
+                    threads.enter(new Task(queue, turn, page, read));
                   } else {
                     retryLater(turn);
                   }
@@ -236,21 +236,17 @@ public final class RekeyRunner {
 
     private final QueueDescriptor queue;
     private final Turn turn;
-    private final RekeyBatch batch;
+    private final RekeyPage page;
     private final List<Optional<StoredMessage>> contents;
     private final List<Rekeyed> rekeyed = new ArrayList<>();
     private int at;
     private int failed;
     private int commandBytes;
 
-    Task(
-        QueueDescriptor queue,
-        Turn turn,
-        RekeyBatch batch,
-        List<Optional<StoredMessage>> contents) {
+    Task(QueueDescriptor queue, Turn turn, RekeyPage page, List<Optional<StoredMessage>> contents) {
       this.queue = queue;
       this.turn = turn;
-      this.batch = batch;
+      this.page = page;
       this.contents = contents;
     }
 
@@ -272,7 +268,7 @@ public final class RekeyRunner {
     @Override
     public void run() {
       for (int i = 0; i < MESSAGES_AT_ONCE && isUnfinished(); i++) {
-        MessageView message = batch.messages().get(at);
+        MessageView message = page.messages().get(at);
         // Empty if the message was acked in the meantime.
         contents.get(at).ifPresent(stored -> decide(message, stored));
         at++;
@@ -302,69 +298,69 @@ public final class RekeyRunner {
       EnqueueHook.Input input =
           EnqueueHook.Input.of(queue.name(), stored.content(), stored.payloadBytes());
       switch (hooks.decide(queue, input)) {
-        case HookResult.Decided<EnqueueVerdict>(var verdict) -> add(view, verdict);
-        case HookResult.Failed<EnqueueVerdict>(_, var reason) -> {
+        case HookResult.Decided<EnqueueHookOutput>(var output) -> add(view, output);
+        case HookResult.Failed<EnqueueHookOutput>(_, var reason) -> {
           failed++;
           failures.add(
-              queue.id(), batch.sweep(), new RekeyProgress.Failure(view.message().id(), reason));
+              queue.id(), page.sweep(), new RekeyProgress.Failure(view.message().id(), reason));
           if (view.state() == MessageState.DELAYED) {
             // It waits for its key, so it must return with the old one.
             add(
                 view,
-                new EnqueueVerdict(
-                    view.fairnessKey(),
+                new EnqueueHookOutput(
+                    view.tenant(),
                     view.message().weight(),
-                    view.message().throttleKeys(),
+                    view.message().sharedLimits(),
                     view.message().amounts()));
           }
         }
       }
     }
 
-    private void add(MessageView view, EnqueueVerdict keys) {
+    private void add(MessageView view, EnqueueHookOutput keys) {
       rekeyed.add(
           new Rekeyed(
               view.state(),
-              view.fairnessKey(),
+              view.tenant(),
               view.position(),
               view.message().id(),
-              keys.fairnessKey(),
+              keys.tenant(),
               keys.weight(),
-              keys.throttleKeys(),
+              keys.sharedLimits(),
               keys.amounts()));
       commandBytes +=
           PendingRequest.COMMAND_BYTES
-              + PendingEnqueue.sizeOf(keys)
-              + (int) Utf8.sizeOf(view.fairnessKey());
+              + PendingPublish.sizeOf(keys)
+              + (int) Utf8.sizeOf(view.tenant());
     }
 
     private void propose() {
-      boolean isCut = at < batch.messages().size();
+      boolean isCut = at < page.messages().size();
       RekeyMessages command =
           new RekeyMessages(
               queue.id(),
-              batch.sweep(),
+              page.sweep(),
               rekeyed,
-              isCut ? firstUnread() : batch.next(),
-              batch.isLast() && !isCut,
+              isCut ? firstUnread() : page.next(),
+              page.isLast() && !isCut,
               failed,
-              fairnessKeyBytesMax);
-      group.propose(new Verdicts(command, commandBytes, turn));
+              tenantBytesMax);
+      group.propose(new HookOutputs(command, commandBytes, turn));
     }
 
     private MessageCursor firstUnread() {
-      MessageView first = batch.messages().get(at);
-      return first.state() == MessageState.PENDING ? first.cursor() : batch.from();
+      MessageView first = page.messages().get(at);
+      return first.state() == MessageState.PENDING ? first.cursor() : page.from();
     }
   }
 
-  private final class Verdicts implements InternalCommand {
+  private final class HookOutputs implements InternalCommand {
 
     private final RekeyMessages command;
     private final int bytes;
     private final Turn turn;
 
-    Verdicts(RekeyMessages command, int bytes, Turn turn) {
+    HookOutputs(RekeyMessages command, int bytes, Turn turn) {
       this.command = command;
       this.bytes = bytes;
       this.turn = turn;

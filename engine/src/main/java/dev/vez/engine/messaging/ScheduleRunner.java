@@ -21,7 +21,7 @@ import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.result.Done;
@@ -48,16 +48,16 @@ final class ScheduleRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduleRunner.class);
 
   /** Maximum number of schedules in one command. */
-  private static final int BATCH_MAX = 128;
+  private static final int ROUND_MAX = 128;
 
   /** Size of the payloads and keys after which a command ends. */
-  private static final int BATCH_BYTES_MAX = 1 << 20;
+  private static final int ROUND_BYTES_MAX = 1 << 20;
 
   /** Maximum number of queues that have a batch in memory. The others take turns with them. */
-  private static final int BATCHES_MAX = 16;
+  private static final int ROUNDS_MAX = 16;
 
   /** Maximum number of batches per client, so that slow scripts do not delay other clients. */
-  private static final int BATCHES_PER_CLIENT_MAX = 4;
+  private static final int ROUNDS_PER_CLIENT_MAX = 4;
 
   private final QueueGroup group;
   private final HookThreadPool threads;
@@ -66,12 +66,12 @@ final class ScheduleRunner {
   private final ScheduleTimes times;
   private final MessageIdGenerator ids;
   private final Clock clock;
-  private final long fairnessKeyBytesMax;
+  private final long tenantBytesMax;
 
   private final DueSchedules waiting = new DueSchedules();
-  private final OperationLimit batches = new OperationLimit(BATCHES_MAX);
-  private final KeyedOperationLimit<Client> batchesOfClients =
-      new KeyedOperationLimit<>(BATCHES_PER_CLIENT_MAX);
+  private final OperationLimit rounds = new OperationLimit(ROUNDS_MAX);
+  private final KeyedOperationLimit<Client> roundsOfClients =
+      new KeyedOperationLimit<>(ROUNDS_PER_CLIENT_MAX);
   private final LogThrottle warnings = new LogThrottle();
 
   ScheduleRunner(
@@ -82,7 +82,7 @@ final class ScheduleRunner {
       ScheduleTimes times,
       MessageIdGenerator ids,
       Clock clock,
-      long fairnessKeyBytesMax) {
+      long tenantBytesMax) {
     this.group = group;
     this.threads = threads;
     this.hooks = hooks;
@@ -90,7 +90,7 @@ final class ScheduleRunner {
     this.times = times;
     this.ids = ids;
     this.clock = clock;
-    this.fairnessKeyBytesMax = fairnessKeyBytesMax;
+    this.tenantBytesMax = tenantBytesMax;
   }
 
   /** Starts a run of each schedule, now or later. Never blocks. */
@@ -101,42 +101,42 @@ final class ScheduleRunner {
         idle.add(each.queue());
       }
     }
-    idle.forEach(this::nextBatch);
+    idle.forEach(this::nextRound);
   }
 
   /** Each queue has one batch at a time. */
-  private void nextBatch(QueueId id) {
+  private void nextRound(QueueId id) {
     QueueDescriptor queue = group.catalogue().queues().find(id);
     var _ =
-        batchesOfClients.run(
+        roundsOfClients.run(
             queue == null ? new Client.OfQueue(id) : queue.client(),
             () -> {
               CompletableFuture<Done> over = new CompletableFuture<>();
-              batches.enter(() -> begin(id, over));
+              rounds.enter(() -> begin(id, over));
               return over;
             });
   }
 
   private void begin(QueueId id, CompletableFuture<Done> over) {
-    List<ScheduleDue> due = waiting.take(id, BATCH_MAX);
+    List<ScheduleDue> due = waiting.take(id, ROUND_MAX);
     QueueDescriptor queue = group.catalogue().queues().find(id);
     CompletableFuture<?> answered =
         due.isEmpty() || queue == null || diskReserve.refusal(queue.client()) != null
             ? CompletableFuture.completedFuture(null)
-            : new Batch(queue, due).start();
+            : new DueRuns(queue, due).start();
     var _ =
         answered.whenComplete(
             (_, _) -> {
-              batches.leave();
+              rounds.leave();
               over.complete(Done.INSTANCE);
               if (!due.isEmpty()) {
-                nextBatch(id);
+                nextRound(id);
               }
             });
   }
 
   /** Reads some schedules of a queue, runs the script for each, and submits the answers. */
-  private final class Batch extends PendingRequest<Done> implements HookTask {
+  private final class DueRuns extends PendingRequest<Done> implements HookTask {
 
     /** Differs from the numbers of connections, and from the origin of rekeys. */
     private static final long ORIGIN = Long.MIN_VALUE + 1;
@@ -152,19 +152,19 @@ final class ScheduleRunner {
     /** Includes the payloads, which the state machine copies. */
     private int bytes = COMMAND_BYTES;
 
-    Batch(QueueDescriptor queue, List<ScheduleDue> due) {
+    DueRuns(QueueDescriptor queue, List<ScheduleDue> due) {
       this.queue = queue;
       this.due = due;
     }
 
-    Batch start() {
+    DueRuns start() {
       MessageSelection selection =
           new MessageSelection(
               queue.id(),
               due.stream().map(ScheduleDue::message).toList(),
               /* hasFailures= */ false,
               /* hasBodies= */ false,
-              BATCH_BYTES_MAX);
+              ROUND_BYTES_MAX);
       var _ = group.contents(selection).thenAccept(this::onRead);
       return this;
     }
@@ -198,7 +198,7 @@ final class ScheduleRunner {
 
     @Override
     public boolean isUnfinished() {
-      return at < contents.size() && bytes < BATCH_BYTES_MAX;
+      return at < contents.size() && bytes < ROUND_BYTES_MAX;
     }
 
     private void answer(ScheduleDue question, StoredMessage stored) {
@@ -224,31 +224,31 @@ final class ScheduleRunner {
       EnqueueHook.Input input =
           EnqueueHook.Input.of(queue.name(), stored.content(), stored.payloadBytes());
       return switch (hooks.decide(queue, input)) {
-        case HookResult.Decided<EnqueueVerdict>(var verdict) -> {
+        case HookResult.Decided<EnqueueHookOutput>(var output) -> {
           bytes +=
               stored.payloadBytes()
                   + stored.content().encoded().size()
-                  + PendingEnqueue.sizeOf(verdict);
+                  + PendingPublish.sizeOf(output);
           long ttlMillis = question.schedule().ttlMillis();
           RequestedTiming timing =
               new RequestedTiming(
-                  verdict.timing().delayMillis(),
-                  ttlMillis == RequestedTiming.UNSET ? verdict.timing().ttlMillis() : ttlMillis,
+                  output.timing().delayMillis(),
+                  ttlMillis == RequestedTiming.UNSET ? output.timing().ttlMillis() : ttlMillis,
                   /* name= */ "",
                   /* maxDelayMillis= */ 0);
           yield new NewMessage(
                   ids.next(),
-                  verdict.fairnessKey(),
-                  verdict.weight(),
-                  verdict.throttleKeys(),
-                  verdict.amounts(),
+                  output.tenant(),
+                  output.weight(),
+                  output.sharedLimits(),
+                  output.amounts(),
                   nowMillis,
                   Bytes.EMPTY,
                   /* idempotencyKey= */ "")
-              .with(new PublishRules(queue.settings(), "").timing(input.tenant(), timing))
-              .inLane(verdict.laneOr(input.lane()));
+              .with(new PublishRules(queue.settings(), "").timing(input.requestedTenant(), timing))
+              .inLane(output.laneOr(input.lane()));
         }
-        case HookResult.Failed<EnqueueVerdict>(_, var reason) -> {
+        case HookResult.Failed<EnqueueHookOutput>(_, var reason) -> {
           warn(question, reason);
           yield null;
         }
@@ -299,7 +299,7 @@ final class ScheduleRunner {
 
     @Override
     public Command command() {
-      return new RunSchedules(queue.id(), answers, fairnessKeyBytesMax);
+      return new RunSchedules(queue.id(), answers, tenantBytesMax);
     }
 
     @Override

@@ -29,8 +29,8 @@ final class Verdicts {
       case Verdict.Snooze(var millis) -> duration("snooze.delay_ms", millis);
       case Verdict.Permanent() -> null;
       case Verdict.Pause(var millis, var limit, _) ->
-          Utf8.sizeOf(limit) > limits.keyBytesMax()
-              ? unknownLimit(Utf8.cut(limit, limits.keyBytesMax()) + "...")
+          Utf8.sizeOf(limit) > limits.nameBytesMax()
+              ? unknownLimit(Utf8.cut(limit, limits.nameBytesMax()) + "...")
               : duration("pause.duration_ms", millis);
     };
   }

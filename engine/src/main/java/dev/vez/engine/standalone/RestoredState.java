@@ -18,7 +18,7 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,7 @@ public final class RestoredState {
       LogEntry first, QueueStateMachine machine, StateStore store, ClockOffsetStore clockOffset) {
     clockOffset.save(machine.clockOffsetMillis());
     store.write(
-        new StoreBatch(
+        new StoreWrite(
             new AppliedPosition(first.index(), first.term()), machine.apply(first).mutations()));
     store.sync();
   }

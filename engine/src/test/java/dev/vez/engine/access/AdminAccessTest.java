@@ -7,7 +7,7 @@ import dev.vez.engine.TestNode;
 import dev.vez.engine.catalogue.ApiKeyViews;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.NewQueue;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -83,7 +83,7 @@ class AdminAccessTest {
   @Test
   void shouldCompileFewScriptsOfAClientAtOnce() {
     TestNode node = TestNode.started();
-    node.hooks.deciding("script", _ -> EnqueueVerdict.DEFAULT);
+    node.hooks.deciding("script", _ -> EnqueueHookOutput.DEFAULT);
     ClientAccess clients =
         node.engine().access(new AccessOptions(TokenHash.of("key"), () -> 1, 10));
     Caller caller =

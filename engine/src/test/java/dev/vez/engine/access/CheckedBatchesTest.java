@@ -10,13 +10,13 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Caller;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
@@ -40,8 +40,8 @@ class CheckedBatchesTest {
   @Test
   void shouldDenyOnlyTheAckThatPublishesWithoutPermissionAlsoOnASubscription() {
     node.createQueue("mail");
-    node.enqueued("rows", "first");
-    node.enqueued("rows", "second");
+    node.published("rows", "first");
+    node.published("rows", "second");
     RecordingSink sink = new RecordingSink();
     Subscription subscription =
         node.accepted(
@@ -53,22 +53,22 @@ class CheckedBatchesTest {
     List<Result<Settled>> results =
         node.accepted(
             subscription.settle(
-                new SettleBatch(
+                new SettleInput(
                     "rows", List.of(denied, then(sink.deliveries().getLast(), "rows")), true)));
 
     assertThat(results.getFirst().toString()).contains("PermissionDenied", "produce:mail");
     assertThat(results.getLast()).isEqualTo(Result.accepted(Settled.APPLIED));
-    assertThat(node.accepted(of("").settleBatch(SettleBatch.of("rows", denied))))
+    assertThat(node.accepted(of("").settle(SettleInput.of("rows", denied))))
         .containsExactly(results.getFirst());
     assertThat(node.summary("mail").depth()).isZero();
   }
 
   @Test
   void shouldRequireThePermissionForTheQueueOfTheFollowUp() {
-    EnqueueBatch.Message member =
-        new EnqueueBatch.Message(CONTENT, "", RequestedTiming.NONE.withBatch(IN_MAIL, 0));
+    PublishInput.Message member =
+        new PublishInput.Message(CONTENT, "", RequestedTiming.NONE.withBatch(IN_MAIL, 0));
 
-    assertThat(node.rejected(of("").enqueueBatch(EnqueueBatch.of("rows", member, 1))).toString())
+    assertThat(node.rejected(of("").publish(PublishInput.of("rows", member, 1))).toString())
         .contains("produce:mail");
     assertThat(node.rejected(of("").closeBatch("", IN_MAIL)).toString()).contains("produce:mail");
   }
@@ -78,8 +78,10 @@ class CheckedBatchesTest {
     RequestedTiming timing = new RequestedTiming(0, 0, "import", 0).withBatch(null, 60_000);
     MessageId id =
         node.accepted(
-            node.enqueue(
-                "rows", new EnqueueBatch.Message(CONTENT.withTenant("acme"), "", timing), 1));
+            node.publish(
+                "rows",
+                new PublishInput.Message(CONTENT.withRequestedTenant("acme"), "", timing),
+                1));
     BatchName batch = new BatchName("rows", "import", id.toString());
 
     assertThat(node.rejected(of("zenith").closeBatch("acme", batch)))

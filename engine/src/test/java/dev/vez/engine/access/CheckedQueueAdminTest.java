@@ -29,7 +29,7 @@ import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ class CheckedQueueAdminTest {
 
   @Test
   void shouldDescribeOnlyPermittedQueuesAndNeitherScriptsNorLimitsNorTags() {
-    node.hooks.deciding("script", _ -> EnqueueVerdict.DEFAULT);
+    node.hooks.deciding("script", _ -> EnqueueHookOutput.DEFAULT);
     TextMap texts = new TextMap(Map.of("a", "b"));
     node.createQueue("other");
     node.createQueue(
@@ -96,7 +96,7 @@ class CheckedQueueAdminTest {
             .with(Setting.PER_TENANT_CONCURRENCY, 3)
             .with(Setting.TAGS, texts)
             .with(Setting.ATTRIBUTES, texts));
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
     SettingsAdmin own = clients.useCases().settings(adminOf("orders"));
 
     assertThat(node.accepted(own.describe("", false)))
@@ -114,7 +114,7 @@ class CheckedQueueAdminTest {
   @Test
   void shouldLetOnlySuperadminsWriteScriptsIfConfigured() {
     String script = "script";
-    node.hooks.deciding(script, _ -> EnqueueVerdict.DEFAULT);
+    node.hooks.deciding(script, _ -> EnqueueHookOutput.DEFAULT);
     ClientAccess strict =
         node.engine()
             .access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10, RequiredRole.SUPERADMIN));
@@ -243,9 +243,9 @@ class CheckedQueueAdminTest {
     assertThat(node.accepted(clients.useCases().queues(viewer).listQueues()))
         .extracting(QueueSummary::name)
         .containsExactly("orders");
-    assertThat(node.accepted(clients.useCases().queues(root).queueStats("orders")).throttles())
+    assertThat(node.accepted(clients.useCases().queues(root).queueStats("orders")).sharedLimits())
         .hasSize(1);
-    assertThat(node.accepted(clients.useCases().queues(viewer).queueStats("orders")).throttles())
+    assertThat(node.accepted(clients.useCases().queues(viewer).queueStats("orders")).sharedLimits())
         .isEmpty();
     assertThat(node.accepted(clients.useCases().config(root).listConfig("")))
         .extracting(ConfigEntry::key)
@@ -263,7 +263,7 @@ class CheckedQueueAdminTest {
   @Test
   void shouldShowHeadersOnlyToAdmins() {
     node.accepted(clients.useCases().queues(caller(ROOT)).createQueue(orders()));
-    node.enqueued("orders", "confidential");
+    node.published("orders", "confidential");
 
     assertThat(peekAs(adminOf("orders")).content().headers())
         .containsEntry("header", "confidential");
@@ -276,7 +276,7 @@ class CheckedQueueAdminTest {
   void shouldHideErrorsAndOtherQueuesFromViewers() {
     node.accepted(clients.useCases().queues(caller(ROOT)).createQueue(orders()));
     node.createQueue("other");
-    MessageId id = node.enqueued("orders", "body");
+    MessageId id = node.published("orders", "body");
     node.consume("orders", 1);
     node.accepted(node.nack("orders", id, LeaseId.NONE, "confidential"));
     Caller admin = adminOf("orders");
@@ -293,7 +293,7 @@ class CheckedQueueAdminTest {
   @Test
   void shouldLetViewersListLanesButChangeNeitherLanesNorMessages() {
     node.createQueue("orders");
-    node.enqueued("orders", "body");
+    node.published("orders", "body");
     QueueMaintenance admin = clients.useCases().maintenance(adminOf("orders"));
     QueueMaintenance stranger = clients.useCases().maintenance(adminOf("other"));
     QueueMaintenance viewer =

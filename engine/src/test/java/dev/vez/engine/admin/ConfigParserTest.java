@@ -16,13 +16,13 @@ class ConfigParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"llm", "llm:tokens", "tenant:*"})
-  void shouldReadTheLimitsOfThrottleKeys(String throttleKey) {
-    assertThat(ConfigParser.parse("concurrency." + throttleKey, " 20 "))
-        .isEqualTo(set(Target.ofLimit(throttleKey), " 20 ", Settings.of(Setting.CONCURRENCY, 20)));
-    assertThat(ConfigParser.parse("concurrency." + throttleKey, ""))
-        .isEqualTo(clear(Target.ofLimit(throttleKey), Setting.CONCURRENCY));
-    assertThat(ConfigParser.parse("throttle." + throttleKey, "8,20"))
-        .isEqualTo(set(Target.ofLimit(throttleKey), "8,20", rate(8_000_000, 20_000_000)));
+  void shouldReadTheLimitsOfSharedLimits(String sharedLimit) {
+    assertThat(ConfigParser.parse("concurrency." + sharedLimit, " 20 "))
+        .isEqualTo(set(Target.ofLimit(sharedLimit), " 20 ", Settings.of(Setting.CONCURRENCY, 20)));
+    assertThat(ConfigParser.parse("concurrency." + sharedLimit, ""))
+        .isEqualTo(clear(Target.ofLimit(sharedLimit), Setting.CONCURRENCY));
+    assertThat(ConfigParser.parse("throttle." + sharedLimit, "8,20"))
+        .isEqualTo(set(Target.ofLimit(sharedLimit), "8,20", rate(8_000_000, 20_000_000)));
   }
 
   @ParameterizedTest
@@ -121,10 +121,10 @@ class ConfigParserTest {
             });
   }
 
-  /** Fila's throttle keys may contain anything. */
+  /** Fila's shared limits may contain anything. */
   @ParameterizedTest
   @ValueSource(strings = {"a b/c", "a/", "/a"})
-  void shouldAcceptThrottleKeysWithASlashThatNameNoTenant(String name) {
+  void shouldAcceptSharedLimitsWithASlashThatNameNoTenant(String name) {
     assertThat(ConfigParser.parse("throttle." + name, "1,2"))
         .isEqualTo(set(Target.ofLimit(name), "1,2", rate(1_000_000, 2_000_000)));
   }
@@ -262,7 +262,7 @@ class ConfigParserTest {
         "queue.jobs.fair_by | ' ' | value | Expected \"messages\"",
         "queue..fair_by | time | key | name",
       })
-  void shouldSayWhatItExpectsOfTheSettingsOfFairnessKeys(
+  void shouldSayWhatItExpectsOfTheSettingsOfTenants(
       String key, String value, String field, String expected) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(

@@ -11,7 +11,7 @@ import dev.vez.engine.TestNode;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.api.ConfigAdmin;
 import dev.vez.ports.api.ConfigEntry;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -110,9 +110,9 @@ class ConfigServiceTest {
     CompletableFuture<Result<Done>> set = set("throttle.t", "1.5,2");
     node.scheduler.runUntil(set::isDone);
 
-    assertThat(node.stats("orders").throttles())
-        .containsExactly(new ThrottleStats("t", 2_000_000, 1_500_000, 2_000_000));
-    assertThat(node.store().image().all(RecordKey.Type.BUCKET)).hasSize(1);
+    assertThat(node.stats("orders").sharedLimits())
+        .containsExactly(new SharedLimitStats("t", 2_000_000, 1_500_000, 2_000_000));
+    assertThat(node.store().image().all(RecordKey.Type.SHARED_LIMIT)).hasSize(1);
     assertThat(node.accepted(config().getConfig("throttle.t"))).isEqualTo("1.5,2");
   }
 
@@ -131,7 +131,7 @@ class ConfigServiceTest {
   }
 
   private long tokensMicros() {
-    return node.stats("orders").throttles().getFirst().tokensMicros();
+    return node.stats("orders").sharedLimits().getFirst().tokensMicros();
   }
 
   @Test
@@ -141,7 +141,7 @@ class ConfigServiceTest {
     CompletableFuture<Result<Done>> removed = set("throttle.t", "");
     node.scheduler.runUntil(removed::isDone);
 
-    assertThat(node.stats("orders").throttles()).isEmpty();
+    assertThat(node.stats("orders").sharedLimits()).isEmpty();
     assertThat(list("")).isEmpty();
   }
 
@@ -175,8 +175,8 @@ class ConfigServiceTest {
     node.scheduler.runReady();
 
     assertThat(unused).isNotDone();
-    assertThat(node.stats("orders").throttles())
-        .extracting(ThrottleStats::throttleKey)
+    assertThat(node.stats("orders").sharedLimits())
+        .extracting(SharedLimitStats::sharedLimit)
         .contains("t");
   }
 

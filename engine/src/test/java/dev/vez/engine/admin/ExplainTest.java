@@ -2,13 +2,13 @@ package dev.vez.engine.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.QueueLoad;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.WorkerUse;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -24,14 +24,14 @@ class ExplainTest {
   ExplainTest() {
     node.hooks.deciding(
         "by header",
-        input -> new EnqueueVerdict(input.headers().getOrDefault("header", ""), 1, List.of()));
+        input -> new EnqueueHookOutput(input.headers().getOrDefault("header", ""), 1, List.of()));
     node.createQueue(QUEUE, "by header");
   }
 
   @Test
   void shouldShowWhoOccupiesTheConsumers() {
     for (String key : List.of("slow", "fast", "fast", "waiting")) {
-      node.enqueued(QUEUE, key);
+      node.published(QUEUE, key);
     }
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
@@ -42,7 +42,7 @@ class ExplainTest {
     node.scheduler.advanceMillis(15_000);
 
     WorkerUse workers = explain().workers();
-    assertThat(workers.busiestKeys()).startsWith("slow", "fast");
+    assertThat(workers.busiestTenants()).startsWith("slow", "fast");
     assertThat(workers.periods())
         .as("of the message that is still in flight, too")
         .element(3)
@@ -54,9 +54,9 @@ class ExplainTest {
 
   @Test
   void shouldShowTheCurrentLoad() {
-    node.enqueued(QUEUE, "a");
+    node.published(QUEUE, "a");
     assertThat(explain().load()).isEqualTo(new QueueLoad(1, 0));
-    node.enqueued(QUEUE, "b");
+    node.published(QUEUE, "b");
     node.consume(QUEUE, 1);
 
     node.scheduler.advanceMillis(2_000);
@@ -65,17 +65,17 @@ class ExplainTest {
   }
 
   @Test
-  void shouldLookAtAllKeysOnceASecond() {
-    node.enqueued(QUEUE, "first");
+  void shouldLookAtAllTenantsOnceASecond() {
+    node.published(QUEUE, "first");
     node.scheduler.advanceMillis(2_000);
     Explanation before = longestWaits();
-    node.enqueued(QUEUE, "second");
+    node.published(QUEUE, "second");
 
     assertThat(longestWaits()).isSameAs(before);
     node.scheduler.advanceMillis(1_000);
 
-    assertThat(longestWaits().status().keys())
-        .extracting(KeyStatus::fairnessKey)
+    assertThat(longestWaits().status().tenants())
+        .extracting(TenantStatus::tenant)
         .containsExactly("first", "second");
     node.accepted(node.engine().admin().deleteQueue(QUEUE));
     assertThat(node.rejected(node.engine().admin().explainLongestWaits(QUEUE)))

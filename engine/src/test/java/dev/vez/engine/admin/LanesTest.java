@@ -9,11 +9,11 @@ import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.delivery.Delivery;
@@ -110,8 +110,7 @@ class LanesTest {
     node.accepted(
         node.engine()
             .messaging()
-            .enqueueBatch(
-                EnqueueBatch.of(QUEUE, new EnqueueBatch.Message(content, "", timing), 1)));
+            .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, "", timing), 1)));
     RecordingSink sink = node.consume(QUEUE, 1);
 
     node.scheduler.advanceMillis(2_000);
@@ -149,11 +148,11 @@ class LanesTest {
     node.accepted(send(lane, body));
   }
 
-  private CompletionStage<Result<EnqueuedMessage>> send(String lane, String body) {
+  private CompletionStage<Result<PublishedMessage>> send(String lane, String body) {
     MessageContent content = MessageContent.of(Map.of(), TestNode.bytes(body)).withLane(lane);
     return node.engine()
         .messaging()
-        .enqueueBatch(EnqueueBatch.of(QUEUE, new EnqueueBatch.Message(content, ""), 1))
+        .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, ""), 1))
         .thenApply(Result::single);
   }
 }

@@ -10,13 +10,13 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.Holder;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class PeekTest {
   @Test
   void shouldShowMessagesOfAllStatesAndChangeNothing() {
     for (int i = 1; i <= 5; i++) {
-      node.enqueued(QUEUE, "m" + i);
+      node.published(QUEUE, "m" + i);
     }
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
@@ -73,14 +73,14 @@ class PeekTest {
         .singleElement()
         .satisfies(
             each -> assertThat(each.content().headers()).containsEntry("vez-failure", "no luck"));
-    assertThat(node.summary(QUEUE).inFlight()).isEqualTo(1);
+    assertThat(node.summary(QUEUE).leased()).isEqualTo(1);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(delivered);
   }
 
   @Test
   void shouldShowBodiesOnlyOnRequest() {
-    node.enqueued(QUEUE, "secret");
+    node.published(QUEUE, "secret");
 
     assertThat(peekAll(MessageState.PENDING, 0, false))
         .singleElement()
@@ -93,9 +93,9 @@ class PeekTest {
 
   @Test
   void shouldLimitTheSizeOfAPage() {
-    EnqueueBatch.Message large = TestNode.message(Map.of(), TestNode.bytes("x".repeat(400_000)));
+    PublishInput.Message large = TestNode.message(Map.of(), TestNode.bytes("x".repeat(400_000)));
     for (int i = 0; i < 5; i++) {
-      MessageId _ = node.accepted(node.enqueue(QUEUE, large, 1));
+      MessageId _ = node.accepted(node.publish(QUEUE, large, 1));
     }
 
     PeekedMessages page = node.accepted(peek(null, "", 100, true));
@@ -111,15 +111,15 @@ class PeekTest {
     node.hooks.deciding(
         "many keys",
         input ->
-            new EnqueueVerdict(
+            new EnqueueHookOutput(
                 "a",
                 1,
-                IntStream.range(0, RequestLimits.DEFAULT.throttleKeysMax())
-                    .mapToObj(i -> i + "x".repeat(EnqueueVerdict.KEY_BYTES_MAX - 2))
+                IntStream.range(0, RequestLimits.DEFAULT.sharedLimitsMax())
+                    .mapToObj(i -> i + "x".repeat(EnqueueHookOutput.NAME_BYTES_MAX - 2))
                     .toList()));
     node.createQueue("keys", "many keys");
     for (int i = 0; i < 80; i++) {
-      node.enqueued("keys", "m");
+      node.published("keys", "m");
     }
 
     PeekedMessages page =
@@ -133,7 +133,7 @@ class PeekTest {
   @Test
   void shouldLeaveOutNoLeaseEvenIfItIsExtendedMeanwhile() {
     for (int i = 1; i <= 6; i++) {
-      node.enqueued(QUEUE, "m" + i);
+      node.published(QUEUE, "m" + i);
     }
     RecordingSink sink = node.consume(QUEUE, 6);
     node.scheduler.runReady();
@@ -153,8 +153,8 @@ class PeekTest {
 
   @Test
   void shouldNameTheConsumerOfALeasedMessage() {
-    node.enqueued(QUEUE, "first");
-    node.enqueued(QUEUE, "second");
+    node.published(QUEUE, "first");
+    node.published(QUEUE, "second");
     node.consume(QUEUE, 1);
     node.scheduler.advanceMillis(5_000);
 

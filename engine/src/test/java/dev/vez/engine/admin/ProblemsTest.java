@@ -13,14 +13,14 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Diagnosis;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.api.Problem.Kind;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Rates;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Rejection;
@@ -172,7 +172,7 @@ class ProblemsTest {
   void shouldNotCallTheLettersOfASharedDeadLetterQueueItsOwn() {
     node.createQueue("parking");
     set(Target.ofQueue(QUEUE), Setting.DEAD_LETTER_QUEUE, "parking");
-    node.enqueued("parking", "of another queue");
+    node.published("parking", "of another queue");
 
     assertThat(worst().summary()).isEqualTo("1 message is in the dead-letter queue parking");
   }
@@ -183,8 +183,8 @@ class ProblemsTest {
       node.createQueue(name);
     }
     set(Target.ofQueue("b-paused"), Setting.PAUSED, true);
-    node.enqueued("b-paused", "x");
-    node.enqueued("a-idle.dlq", "dead");
+    node.published("b-paused", "x");
+    node.published("a-idle.dlq", "dead");
     publish("acme", 1);
     node.scheduler.advanceMillis(90_000);
 
@@ -323,8 +323,8 @@ class ProblemsTest {
   void shouldReportABlockedLaneWhileItsTenantHasOtherWork() {
     node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
-        MessageContent.of(Map.of(), Bytes.EMPTY).withTenant("acme").withLane("slow");
-    node.accepted(node.enqueue(QUEUE, new EnqueueBatch.Message(held, ""), 1));
+        MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
+    node.accepted(node.publish(QUEUE, new PublishInput.Message(held, ""), 1));
     node.scheduler.advanceMillis(120_000);
     set(Target.ofQueue(QUEUE), Setting.MAX_PER_CONSUMER, 1L);
     node.consume(QUEUE, 1, worker);
@@ -354,11 +354,11 @@ class ProblemsTest {
   void shouldNotPredictTheEndOfABacklogInAPausedLane() {
     node.accepted(node.engine().maintenance().pauseLane(QUEUE, "acme", "slow", 600_000));
     MessageContent held =
-        MessageContent.of(Map.of(), Bytes.EMPTY).withTenant("acme").withLane("slow");
+        MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane("slow");
     node.accepted(
         node.engine()
             .messaging()
-            .enqueueBatch(EnqueueBatch.of(QUEUE, new EnqueueBatch.Message(held, ""), 1)));
+            .publish(PublishInput.of(QUEUE, new PublishInput.Message(held, ""), 1)));
     publish("acme", 200);
     assertThat(explain("acme").lastStarts()).as("without a worker").isEmpty();
     set(Target.ofQueue(QUEUE), Setting.MAX_PER_CONSUMER, 1L);
@@ -440,16 +440,17 @@ class ProblemsTest {
     Settlement nack =
         new Settlement.Nack(
             new LeasedMessage(job.message().id(), job.lease()), error, WorkReport.NONE, verdict);
-    node.accepted(node.engine().messaging().settleBatch(SettleBatch.of(QUEUE, nack)));
+    node.accepted(node.engine().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 
   private void publish(String tenant, int count) {
-    EnqueueBatch.Message message =
-        new EnqueueBatch.Message(MessageContent.of(Map.of(), Bytes.EMPTY).withTenant(tenant), "");
+    PublishInput.Message message =
+        new PublishInput.Message(
+            MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant(tenant), "");
     node.accepted(
         node.engine()
             .messaging()
-            .enqueueBatch(new EnqueueBatch(QUEUE, Collections.nCopies(count, message), 1, null)));
+            .publish(new PublishInput(QUEUE, Collections.nCopies(count, message), 1, null)));
   }
 
   private void set(Target target, Setting setting, Object value) {

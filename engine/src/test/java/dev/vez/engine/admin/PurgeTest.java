@@ -39,7 +39,7 @@ class PurgeTest {
 
   @Test
   void shouldRemoveMessagesAndReportTheirNumber() {
-    enqueue(30);
+    publish(30);
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
 
@@ -52,7 +52,7 @@ class PurgeTest {
 
   @Test
   void shouldRemoveRunningJobsInAReset() {
-    enqueue(30);
+    publish(30);
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
     QueueMaintenance maintenance = node.engine().maintenance();
@@ -68,7 +68,7 @@ class PurgeTest {
   @Test
   void shouldIncludeMessagesThatWaitForTheLog() {
     node.process().pause(GROUP_THREAD);
-    var batch = node.enqueueBatch(QUEUE, 1, Collections.nCopies(300, "m").toArray(String[]::new));
+    var batch = node.publishAll(QUEUE, 1, Collections.nCopies(300, "m").toArray(String[]::new));
     CompletableFuture<Result<Long>> purge = purge(null, 0);
     node.process().resume(GROUP_THREAD);
 
@@ -78,10 +78,10 @@ class PurgeTest {
   }
 
   @Test
-  void shouldSelectMessagesByKeyAndAge() {
-    enqueue(3);
+  void shouldSelectMessagesByTenantAndAge() {
+    publish(3);
     node.scheduler.advanceMillis(TimeUnit.HOURS.toMillis(2));
-    enqueue(4);
+    publish(4);
 
     assertThat(node.accepted(purge("other", 0))).isZero();
     assertThat(node.accepted(purge(null, TimeUnit.HOURS.toMillis(3)))).isZero();
@@ -91,7 +91,7 @@ class PurgeTest {
 
   @Test
   void shouldRejectAPurgeWhileAnotherOneIsRunning() {
-    enqueue(50);
+    publish(50);
     CompletableFuture<Result<Long>> first = purge("none", 0);
 
     assertThat(node.rejected(purge(null, 0)))
@@ -103,7 +103,7 @@ class PurgeTest {
 
   @Test
   void shouldSayThatThePurgeContinuesIfThisNodeStopsLeading() {
-    enqueue(200);
+    publish(200);
     CompletableFuture<Result<Long>> running = purge(null, 0);
     node.scheduler.runUntil(() -> node.store().image().all().toString().contains("changed=4"));
 
@@ -114,7 +114,7 @@ class PurgeTest {
 
   @Test
   void shouldContinueAfterACrash() {
-    enqueue(60);
+    publish(60);
     CompletableFuture<Result<Long>> call = purge(null, 0);
     node.scheduler.runUntil(() -> node.store().image().all().toString().contains("changed=4"));
     node.crashAndRestart();
@@ -133,8 +133,8 @@ class PurgeTest {
 
   /** They would stay in the log and in the records of queues. */
   @Test
-  void shouldRejectKeysThatNoMessageCanHave() {
-    String key = "k".repeat(TestNode.OPTIONS.limits().keyBytesMax() + 1);
+  void shouldRejectTenantsThatNoMessageCanHave() {
+    String key = "k".repeat(TestNode.OPTIONS.limits().nameBytesMax() + 1);
     QueueAdmin queues = node.engine().admin();
     QueueMaintenance maintenance = node.engine().maintenance();
 
@@ -153,9 +153,9 @@ class PurgeTest {
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 
-  private void enqueue(int count) {
+  private void publish(int count) {
     for (int i = 0; i < count; i++) {
-      node.enqueued(QUEUE, "m" + i);
+      node.published(QUEUE, "m" + i);
     }
   }
 

@@ -11,7 +11,7 @@ import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.SettingsAdmin;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.VirtualScheduler;
@@ -82,7 +82,7 @@ class QueueMemoryLimitTest {
   void shouldLeaveHalfToOthersIfAnAdminOfSomeQueuesEnlargesThoseWithoutAClient() {
     TestNode larger = new TestNode(new VirtualScheduler(), options(32 << 10));
     larger.start();
-    larger.hooks.deciding("x", _ -> new EnqueueVerdict("key", 1, List.of()));
+    larger.hooks.deciding("x", _ -> new EnqueueHookOutput("key", 1, List.of()));
     for (int i = 0; i < 7; i++) {
       larger.createQueue("q" + i);
     }
@@ -99,7 +99,7 @@ class QueueMemoryLimitTest {
 
   private String script(int length) {
     String script = "x".repeat(length);
-    node.hooks.deciding(script, _ -> new EnqueueVerdict("key", 1, List.of()));
+    node.hooks.deciding(script, _ -> new EnqueueHookOutput("key", 1, List.of()));
     return script;
   }
 
@@ -129,11 +129,11 @@ class QueueMemoryLimitTest {
             limits.messageBytesMax(),
             limits.headersMax(),
             limits.headerNameBytesMax(),
-            limits.keyBytesMax(),
-            limits.throttleKeysMax(),
+            limits.nameBytesMax(),
+            limits.sharedLimitsMax(),
             limits.scriptBytesMax(),
             queueBytesMax,
-            limits.fairnessKeyBytesMax()),
+            limits.tenantBytesMax()),
         usual.hooks(),
         usual.admin(),
         usual.initialSettings(),

@@ -55,11 +55,10 @@ class RateOverrideTest {
                 EACH_TENANT, Settings.of(Setting.SHARED_LIMITS, List.of(LIMIT.key())))));
     node.accepted(node.change(earlier));
     RecordingSink sink = node.consume(QUEUE, 1_000);
-    node.enqueued(QUEUE, "leaves 199 tokens in the bucket");
+    node.published(QUEUE, "leaves 199 tokens in the bucket");
 
     overrideRate(overridden, 1);
-    node.accepted(
-        node.enqueueBatch(QUEUE, 1, Collections.nCopies(300, "m").toArray(String[]::new)));
+    node.accepted(node.publishAll(QUEUE, 1, Collections.nCopies(300, "m").toArray(String[]::new)));
     node.scheduler.advanceMillis(4_500);
 
     assertThat(sink.deliveries()).as("the first, a burst of 1, and 4 seconds").hasSize(6);

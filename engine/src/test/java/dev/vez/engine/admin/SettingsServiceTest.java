@@ -10,11 +10,11 @@ import dev.vez.domain.config.TextMap;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.QueueStats.KeyStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.SettingsAdmin.Page;
 import dev.vez.ports.api.SettingsAdmin.View;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -36,19 +36,19 @@ class SettingsServiceTest {
 
   @Test
   void shouldUseTheNewScriptForLaterMessages() {
-    node.hooks.deciding("old", _ -> new EnqueueVerdict("old key", 1, List.of()));
-    node.hooks.deciding("new", _ -> new EnqueueVerdict("new key", 1, List.of()));
+    node.hooks.deciding("old", _ -> new EnqueueHookOutput("old key", 1, List.of()));
+    node.hooks.deciding("new", _ -> new EnqueueHookOutput("new key", 1, List.of()));
     node.createQueue(QUEUE, "old");
-    node.enqueued(QUEUE, "first");
+    node.published(QUEUE, "first");
 
     node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "new")));
-    node.enqueued(QUEUE, "second");
+    node.published(QUEUE, "second");
     assertThat(keys()).containsExactly("old key", "new key");
 
     node.crashAndRestart();
-    node.enqueued(QUEUE, "third");
+    node.published(QUEUE, "third");
     node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "")));
-    node.enqueued(QUEUE, "fourth");
+    node.published(QUEUE, "fourth");
 
     assertThat(keys()).containsExactlyInAnyOrder("old key", "new key", "default");
   }
@@ -109,7 +109,7 @@ class SettingsServiceTest {
     List<Long> depths = new ArrayList<>();
     for (long millis : List.of(0L, 299_000L, 1_001L, 299_000L)) {
       node.scheduler.advanceMillis(millis);
-      node.accepted(node.engine().messaging().enqueueBatch(TestNode.keyed(QUEUE, "key")));
+      node.accepted(node.engine().messaging().publish(TestNode.keyed(QUEUE, "key")));
       depths.add(node.summary(QUEUE).depth());
     }
     node.scheduler.advanceMillis(5_000);
@@ -133,8 +133,8 @@ class SettingsServiceTest {
   @Test
   void shouldChangeTheDurationOfNewLeases() {
     node.createQueue(QUEUE);
-    node.enqueued(QUEUE, "first");
-    node.enqueued(QUEUE, "second");
+    node.published(QUEUE, "first");
+    node.published(QUEUE, "second");
     RecordingSink before = node.consume(QUEUE, 1);
     node.scheduler.runReady();
 
@@ -148,7 +148,7 @@ class SettingsServiceTest {
 
   @Test
   void shouldAcceptFiftyEqualDeclarationsAtOnce() {
-    node.hooks.deciding("script", _ -> new EnqueueVerdict("key", 1, List.of()));
+    node.hooks.deciding("script", _ -> new EnqueueHookOutput("key", 1, List.of()));
     Settings settings =
         Settings.of(Setting.ON_ENQUEUE, "script").with(Setting.PER_TENANT_CONCURRENCY, 3);
 
@@ -168,7 +168,7 @@ class SettingsServiceTest {
     node.crashAndRestart();
 
     View view = node.accepted(declare(ORDERS, Settings.of(Setting.PER_TENANT_CONCURRENCY, 8)));
-    IntStream.range(0, 10).forEach(i -> node.enqueued(QUEUE, "m" + i));
+    IntStream.range(0, 10).forEach(i -> node.published(QUEUE, "m" + i));
     RecordingSink worker = node.consume(QUEUE, 10);
     node.scheduler.runReady();
 
@@ -308,7 +308,7 @@ class SettingsServiceTest {
   @Test
   void shouldListEachTargetOnceInPagesOfLimitedSize() {
     String script = "x".repeat(60_000);
-    node.hooks.deciding(script, _ -> new EnqueueVerdict("key", 1, List.of()));
+    node.hooks.deciding(script, _ -> new EnqueueHookOutput("key", 1, List.of()));
     IntStream.range(0, 6).forEach(i -> node.createQueue("q" + i, script));
     node.accepted(declare(Target.ofTenant("q5", "a/b"), Settings.of(Setting.WEIGHT, 2)));
     node.accepted(declare(Target.ofLimit("llm"), Settings.of(Setting.PAUSED, true)));
@@ -344,7 +344,7 @@ class SettingsServiceTest {
   }
 
   private List<String> keys() {
-    return node.stats(QUEUE).keys().stream().map(KeyStats::fairnessKey).toList();
+    return node.stats(QUEUE).tenants().stream().map(TenantStats::tenant).toList();
   }
 
   private List<String> config() {

@@ -18,17 +18,17 @@ import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
 import dev.vez.ports.result.Done;
@@ -213,7 +213,7 @@ class SingleMessageTest {
     String token = "";
     do {
       PeekedMessages page = peek(new Peek(QUEUE, null, null, "report", token, 100, false));
-      page.messages().forEach(each -> tenants.add(each.fairnessKey()));
+      page.messages().forEach(each -> tenants.add(each.tenant()));
       token = page.nextPageToken();
     } while (!token.isEmpty());
 
@@ -235,7 +235,7 @@ class SingleMessageTest {
     assertThat(retrying).hasSizeLessThan(6);
     assertThat(retrying)
         .flatExtracting(PeekedMessages::messages)
-        .extracting(PeekedMessage::fairnessKey)
+        .extracting(PeekedMessage::tenant)
         .containsExactly("t0001", "t0001", "t0001", "t1100", "zenith");
     assertThat(pages(DelayedKind.SCHEDULED, 70))
         .flatExtracting(PeekedMessages::messages)
@@ -261,8 +261,8 @@ class SingleMessageTest {
 
   private MessageId publish(String lane, RequestedTiming timing) {
     MessageContent content =
-        MessageContent.of(Map.of(), Bytes.EMPTY).withTenant("acme").withLane(lane);
-    return node.accepted(node.enqueue(QUEUE, new EnqueueBatch.Message(content, "", timing), 1));
+        MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane(lane);
+    return node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1));
   }
 
   private void set(Setting setting, Object value) {
@@ -282,9 +282,9 @@ class SingleMessageTest {
   }
 
   private void publish(String tenant, String name, long delayMillis) {
-    MessageContent content = MessageContent.of(Map.of(), Bytes.EMPTY).withTenant(tenant);
+    MessageContent content = MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant(tenant);
     RequestedTiming timing = new RequestedTiming(delayMillis, 0, name, 0);
-    node.accepted(node.enqueue(QUEUE, new EnqueueBatch.Message(content, "", timing), 1));
+    node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1));
   }
 
   private void nack(String error, String stackTrace, Verdict verdict) {
@@ -297,7 +297,7 @@ class SingleMessageTest {
             WorkReport.NONE,
             verdict,
             stackTrace);
-    node.accepted(node.engine().messaging().settleBatch(SettleBatch.of(QUEUE, nack)));
+    node.accepted(node.engine().messaging().settle(SettleInput.of(QUEUE, nack)));
   }
 
   private static String stackTrace(PeekedMessage message) {

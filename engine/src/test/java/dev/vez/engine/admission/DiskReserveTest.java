@@ -39,70 +39,70 @@ class DiskReserveTest {
     node.scheduler.advanceMillis(1_000);
     node.freeSpace.leave(1_061);
     node.scheduler.advanceMillis(1_000);
-    node.rejected(node.enqueue("orders", "m"));
+    node.rejected(node.publish("orders", "m"));
 
     node.freeSpace.leave(1_062);
     node.scheduler.advanceMillis(1_000);
 
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
   }
 
   @Test
   void shouldAcceptMessagesAgainOnceTheSpaceOfDeletedOnesIsReclaimed() {
     node.freeSpace.leave(500);
     node.scheduler.advanceMillis(60_000);
-    node.rejected(node.enqueue("orders", "m"));
+    node.rejected(node.publish("orders", "m"));
 
     node.deletedBytes = 600;
     node.scheduler.advanceMillis(15_000);
 
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
   }
 
   @Test
   void shouldNotLetTheLargestQueueUseTheLastSpace() {
     node.createQueue("invoices");
-    node.enqueued("orders", "m".repeat(400));
-    node.enqueued("invoices", "m".repeat(100));
+    node.published("orders", "m".repeat(400));
+    node.published("invoices", "m".repeat(100));
     node.freeSpace.leave(1_400);
     node.scheduler.advanceMillis(1_000);
 
     assertDiskFull("your messages occupy");
-    node.enqueued("invoices", "m");
-    node.enqueued("invoices.dlq", "m");
+    node.published("invoices", "m");
+    node.published("invoices.dlq", "m");
 
     node.freeSpace.leave(1_749);
     node.scheduler.advanceMillis(1_000);
-    node.rejected(node.enqueue("orders", "m"));
+    node.rejected(node.publish("orders", "m"));
     node.freeSpace.leave(1_750);
     node.scheduler.advanceMillis(1_000);
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
   }
 
   @Test
   void shouldStopAFastClientBeforeItHasFilledTheDisk() {
-    node.enqueued("orders", "m".repeat(1_000));
+    node.published("orders", "m".repeat(1_000));
     node.freeSpace.leave(1_900);
     node.scheduler.advanceMillis(1_000);
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
 
     node.freeSpace.leave(1_400);
     node.scheduler.advanceMillis(100);
 
-    node.rejected(node.enqueue("orders", "m"));
-    node.enqueued("orders.dlq", "m");
+    node.rejected(node.publish("orders", "m"));
+    node.published("orders.dlq", "m");
   }
 
   @Test
   void shouldReclaimTheSpaceOfAQueueThatMayNotGrow() {
-    node.enqueued("orders", "m".repeat(400));
+    node.published("orders", "m".repeat(400));
     node.deletedBytes = 400;
     node.freeSpace.leave(1_399);
 
     node.scheduler.advanceMillis(2_000);
 
     assertThat(node.deletedBytes).isZero();
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
   }
 
   @Test
@@ -112,7 +112,7 @@ class DiskReserveTest {
     node.scheduler.advanceMillis(2_000);
 
     assertThat(node.deletedBytes).isZero();
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
   }
 
   @Test
@@ -143,24 +143,24 @@ class DiskReserveTest {
     small.freeSpace.leave(1_032);
     small.start();
     small.createQueue("orders");
-    small.enqueued("orders.dlq", "m");
+    small.published("orders.dlq", "m");
     small.freeSpace.leave(999);
     small.scheduler.advanceMillis(1_000);
     small.freeSpace.leave(1_001);
     small.scheduler.advanceMillis(1_000);
-    small.rejected(small.enqueue("orders", "m"));
+    small.rejected(small.publish("orders", "m"));
 
     small.freeSpace.leave(1_002);
     small.scheduler.advanceMillis(1_000);
 
-    small.enqueued("orders", "m");
+    small.published("orders", "m");
   }
 
   @Test
   void shouldGoOnWithAllThatMakesRoom() {
     RecordingSink sink = node.consume("orders", 10);
     for (String body : new String[] {"acked", "nacked", "waiting"}) {
-      node.enqueued("orders", body);
+      node.published("orders", body);
     }
     node.scheduler.runReady();
     node.freeSpace.leave(0);
@@ -233,7 +233,7 @@ class DiskReserveTest {
   }
 
   private void assertDiskFull(String problem) {
-    assertThat(node.rejected(node.enqueue("orders", "m")))
+    assertThat(node.rejected(node.publish("orders", "m")))
         .isInstanceOfSatisfying(
             Rejection.ResourceExhausted.class,
             it -> {
@@ -252,7 +252,7 @@ class DiskReserveTest {
 
   private CompletableFuture<Result<Long>> redriveAtTenASecond(int deadLetters) {
     for (int i = 0; i < deadLetters; i++) {
-      MessageId _ = node.enqueued("orders.dlq", "m" + i);
+      MessageId _ = node.published("orders.dlq", "m" + i);
     }
     return node.engine()
         .admin()
@@ -266,7 +266,7 @@ class DiskReserveTest {
 
     node.crashAndRestart();
 
-    assertThat(node.rejected(node.enqueue("orders", "m")))
+    assertThat(node.rejected(node.publish("orders", "m")))
         .isInstanceOf(Rejection.ResourceExhausted.class);
   }
 
@@ -274,21 +274,21 @@ class DiskReserveTest {
   void shouldStayAsItIsWhereTheDiskDoesNotAnswer() {
     node.freeSpace.fail(new StoreException("no answer"));
     node.scheduler.advanceMillis(3_000);
-    node.enqueued("orders", "m");
+    node.published("orders", "m");
 
     node.freeSpace.leave(0);
     node.scheduler.advanceMillis(1_000);
     node.freeSpace.fail(new StoreException("no answer"));
     node.scheduler.advanceMillis(1_000);
 
-    node.rejected(node.enqueue("orders", "m"));
+    node.rejected(node.publish("orders", "m"));
   }
 
   @Test
   void shouldAskByTimeAndNotByMessage() {
     int before = node.freeSpace.asked();
     for (int i = 0; i < 20; i++) {
-      MessageId _ = node.enqueued("orders", "m");
+      MessageId _ = node.published("orders", "m");
     }
     assertThat(node.freeSpace.asked()).isEqualTo(before);
 
@@ -312,7 +312,7 @@ class DiskReserveTest {
     node.freeSpace.leave(0);
     node.scheduler.advanceMillis(1_000);
 
-    assertThat(node.rejected(node.enqueue("unknown", "m")))
+    assertThat(node.rejected(node.publish("unknown", "m")))
         .isEqualTo(new Rejection.QueueNotFound("unknown"));
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import java.util.HashMap;
 import java.util.List;
@@ -70,16 +70,16 @@ class RequestValidatorTest {
     assertThat(problemOf(checks.script("script", "x".repeat(21))))
         .contains("limits.script_bytes_max")
         .contains("got 21");
-    assertThat(problemOf(checks.verdict(new EnqueueVerdict("12345", 1, List.of()))))
+    assertThat(problemOf(checks.verdict(new EnqueueHookOutput("12345", 1, List.of()))))
         .contains("at most 4 bytes")
         .contains("got 5");
-    assertThat(problemOf(checks.verdict(new EnqueueVerdict("k", 1, List.of("a", "b", "c")))))
+    assertThat(problemOf(checks.verdict(new EnqueueHookOutput("k", 1, List.of("a", "b", "c")))))
         .contains("at most 2 keys")
         .contains("got 3");
-    assertThat(problemOf(checks.verdict(new EnqueueVerdict("k", 1, List.of("12345")))))
+    assertThat(problemOf(checks.verdict(new EnqueueHookOutput("k", 1, List.of("12345")))))
         .contains("at most 4 bytes");
     assertThat(checks.script("script", "x".repeat(20))).isNull();
-    assertThat(checks.verdict(new EnqueueVerdict("1234", 1, List.of("a", "1234")))).isNull();
+    assertThat(checks.verdict(new EnqueueHookOutput("1234", 1, List.of("a", "1234")))).isNull();
   }
 
   @Test

@@ -9,7 +9,7 @@ import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -25,18 +25,18 @@ class CatalogueTest {
   @Test
   void shouldTryAScriptAgainThatFailedAfterTheStart() {
     TestNode node = TestNode.started();
-    node.hooks.deciding("script", input -> new EnqueueVerdict("tenant", 1, List.of()));
+    node.hooks.deciding("script", input -> new EnqueueHookOutput("tenant", 1, List.of()));
     node.createQueue("orders", "script");
     node.hooks.refusing("script", "line 1: what it looks up is not there");
     node.crashAndRestart();
-    assertThat(node.rejected(node.enqueue("orders", "a")))
+    assertThat(node.rejected(node.publish("orders", "a")))
         .isEqualTo(new Rejection.ScriptFailed("orders", "line 1: what it looks up is not there"));
 
     node.hooks.acceptingAgain("script");
-    node.enqueued("orders", "b");
+    node.published("orders", "b");
 
-    assertThat(node.stats("orders").keys())
-        .extracting(QueueStats.KeyStats::fairnessKey)
+    assertThat(node.stats("orders").tenants())
+        .extracting(QueueStats.TenantStats::tenant)
         .containsExactly("tenant");
   }
 
@@ -46,8 +46,8 @@ class CatalogueTest {
 
     assertThat(node.createQueue("orders")).isEqualTo("orders");
 
-    node.enqueued("orders", "m");
-    node.enqueued("orders.dlq", "m");
+    node.published("orders", "m");
+    node.published("orders.dlq", "m");
     assertThat(node.queues()).extracting(QueueSummary::depth).containsExactly(1L, 1L);
   }
 
@@ -64,13 +64,13 @@ class CatalogueTest {
   @Test
   void shouldFreeTheNameOfADeletedQueueWithAllThatWasInIt() {
     TestNode node = TestNode.withQueue("orders");
-    node.enqueued("orders", "old");
+    node.published("orders", "old");
 
     assertThat(node.accepted(delete(node, "orders"))).isEqualTo(Done.INSTANCE);
     assertThat(node.queues()).isEmpty();
     node.createQueue("orders");
     RecordingSink sink = node.consume("orders", 5);
-    node.enqueued("orders", "new");
+    node.published("orders", "new");
     node.scheduler.runReady();
 
     assertThat(sink.bodies()).containsExactly("new");
@@ -94,7 +94,7 @@ class CatalogueTest {
     node.process().pause(SYNC);
     node.scheduler.runReady();
     assertThat(created.toCompletableFuture()).isNotDone();
-    CompletableFuture<Result<MessageId>> tooEarly = node.enqueue("orders", "m");
+    CompletableFuture<Result<MessageId>> tooEarly = node.publish("orders", "m");
     node.scheduler.runReady();
     assertThat(tooEarly).isNotDone();
 
@@ -124,8 +124,8 @@ class CatalogueTest {
       if (names(node).isEmpty()) {
         node.createQueue("orders");
       }
-      node.enqueued("orders", "m");
-      node.enqueued("orders.dlq", "m");
+      node.published("orders", "m");
+      node.published("orders.dlq", "m");
     }
     assertThat(steps).isGreaterThan(2);
   }
@@ -136,7 +136,7 @@ class CatalogueTest {
     boolean deleted = false;
     while (!deleted) {
       TestNode node = TestNode.withQueue("orders");
-      node.enqueued("orders", "old");
+      node.published("orders", "old");
       node.scheduler.runReady();
       CompletableFuture<Result<Done>> call = delete(node, "orders").toCompletableFuture();
       runSteps(node, ++steps);
@@ -197,7 +197,7 @@ class CatalogueTest {
     TestNode node = TestNode.started();
     node.accepted(node.engine().admin().createQueue(new NewQueue("q", "", "", 1_000)));
     RecordingSink sink = node.consume("q", 5);
-    node.enqueued("q", "m");
+    node.published("q", "m");
 
     node.scheduler.advanceMillis(1_510);
 
@@ -208,9 +208,9 @@ class CatalogueTest {
   void shouldReachTheDeadLetterQueueOfTheLongestName() {
     TestNode node = TestNode.withQueue("q".repeat(255));
 
-    node.enqueued("q".repeat(255) + ".dlq", "m");
+    node.published("q".repeat(255) + ".dlq", "m");
 
-    assertThat(node.rejected(node.enqueue("q".repeat(256), "m")))
+    assertThat(node.rejected(node.publish("q".repeat(256), "m")))
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 

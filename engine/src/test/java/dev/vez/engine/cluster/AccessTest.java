@@ -12,9 +12,9 @@ import dev.vez.engine.access.TokenHash;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Authentication;
 import dev.vez.ports.api.Caller;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.NewApiKey;
 import dev.vez.ports.api.NewQueue;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.result.Rejection;
@@ -68,7 +68,7 @@ class AccessTest {
     assertThat(cluster.rejected(callerAt(3, "wrong")))
         .isInstanceOf(Rejection.Unauthenticated.class);
     assertThat(anonymous.refusal()).isInstanceOf(Rejection.Unauthenticated.class);
-    assertThat(cluster.rejected(enqueue(2, anonymous, "orders")))
+    assertThat(cluster.rejected(publish(2, anonymous, "orders")))
         .isInstanceOf(Rejection.Unauthenticated.class);
   }
 
@@ -89,8 +89,8 @@ class AccessTest {
     long leader = cluster.leader();
     Caller caller = cluster.accepted(callerAt(leader, create("billing", false, "produce").token()));
 
-    cluster.accepted(enqueue(leader, caller, "orders"));
-    assertThat(cluster.rejected(enqueue(leader, caller, "other")))
+    cluster.accepted(publish(leader, caller, "orders"));
+    assertThat(cluster.rejected(publish(leader, caller, "other")))
         .isInstanceOf(Rejection.PermissionDenied.class);
     assertThat(
             cluster.rejected(
@@ -148,7 +148,7 @@ class AccessTest {
 
     assertThat(caller.refusal()).as("what the node knows").isNull();
     var listed = at(deposed).useCases().apiKeys(caller).list().toCompletableFuture();
-    var sent = enqueue(deposed, caller, "orders").toCompletableFuture();
+    var sent = publish(deposed, caller, "orders").toCompletableFuture();
     cluster.scheduler.advanceMillis(5_000);
     assertThat(cluster.rejected(listed)).isInstanceOf(Rejection.NotLeader.class);
     assertThat(sent).isNotDone();
@@ -308,11 +308,11 @@ class AccessTest {
         : CompletableFuture.completedFuture(Result.accepted(known));
   }
 
-  private CompletionStage<Result<MessageId>> enqueue(long node, Caller caller, String queue) {
+  private CompletionStage<Result<MessageId>> publish(long node, Caller caller, String queue) {
     return at(node)
         .useCases()
         .messaging(caller)
-        .enqueueBatch(TestNode.batch(queue, 1, "m"))
-        .thenApply(result -> Result.single(result).map(EnqueuedMessage::id));
+        .publish(TestNode.batch(queue, 1, "m"))
+        .thenApply(result -> Result.single(result).map(PublishedMessage::id));
   }
 }

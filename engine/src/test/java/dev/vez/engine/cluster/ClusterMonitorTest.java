@@ -105,10 +105,10 @@ class ClusterMonitorTest {
     cluster.createQueue(1, "missed");
     cluster.createQueue(1, "orders");
     while (cluster.logs.entries() < 1_100) {
-      cluster.accepted(cluster.enqueue(1, "orders", "a"));
+      cluster.accepted(cluster.publish(1, "orders", "a"));
     }
     cluster.logs.holdBack(3);
-    cluster.accepted(cluster.enqueue(1, "orders", "b"));
+    cluster.accepted(cluster.publish(1, "orders", "b"));
     cluster.scheduler.advanceMillis(3_000);
 
     assertThat(hasFoundDivergence(1)).isEqualTo(diverges);

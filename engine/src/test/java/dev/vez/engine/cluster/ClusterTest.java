@@ -15,19 +15,19 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.engine.group.GroupStatus;
-import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ClusterStatus;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewQueue;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Done;
@@ -127,7 +127,7 @@ class ClusterTest {
     for (long node = 1; node <= 3; node++) {
       cluster.createQueue(node, "orders" + node);
       for (long other = 1; other <= 3; other++) {
-        cluster.accepted(cluster.enqueue(other, "orders" + node, "from " + other));
+        cluster.accepted(cluster.publish(other, "orders" + node, "from " + other));
         assertThat(stats(other, "orders" + node).depth()).isEqualTo(other);
       }
       assertThat(cluster.accepted(cluster.admin(node).queueStats("orders" + node)).replicas())
@@ -140,7 +140,7 @@ class ClusterTest {
             "orders1", "orders1.dlq", "orders2", "orders2.dlq", "orders3", "orders3.dlq");
     assertThat(queues).filteredOn(each -> each.depth() == 3).hasSize(3);
     assertThat(cluster.accepted(cluster.admin(2).deleteQueue("orders1"))).isEqualTo(Done.INSTANCE);
-    assertThat(cluster.rejected(cluster.enqueue(3, "orders1", "late")))
+    assertThat(cluster.rejected(cluster.publish(3, "orders1", "late")))
         .isEqualTo(new Rejection.QueueNotFound("orders1"));
   }
 
@@ -152,7 +152,7 @@ class ClusterTest {
     cluster.scheduler.runUntil(() -> cluster.engine(next).status() instanceof GroupStatus.Leading);
     cluster.createQueue(next, "orders");
 
-    CompletableFuture<Result<MessageId>> sent = cluster.enqueue(deposed, "orders", "a");
+    CompletableFuture<Result<MessageId>> sent = cluster.publish(deposed, "orders", "a");
     cluster.scheduler.advanceMillis(1_000);
 
     assertThat(sent).isNotDone();
@@ -185,7 +185,7 @@ class ClusterTest {
     long other = leader % 3 + 1;
     List<CompletableFuture<Result<List<Result<MessageId>>>>> answers =
         IntStream.range(0, 50)
-            .mapToObj(i -> cluster.enqueueBatch(other, "orders", "a" + i, "b" + i))
+            .mapToObj(i -> cluster.publishAll(other, "orders", "a" + i, "b" + i))
             .toList();
 
     answers.forEach(answer -> assertThat(cluster.accepted(answer)).hasSize(2));
@@ -216,15 +216,12 @@ class ClusterTest {
     List<Result<MessageId>> first =
         cluster.accepted(
             TestNode.ids(
-                cluster
-                    .messaging(leader)
-                    .enqueueBatch(TestNode.keyed("orders", "a", "b", "a", ""))));
+                cluster.messaging(leader).publish(TestNode.keyed("orders", "a", "b", "a", ""))));
 
     for (long node = 1; node <= 3; node++) {
       List<Result<MessageId>> repeat =
           cluster.accepted(
-              TestNode.ids(
-                  cluster.messaging(node).enqueueBatch(TestNode.keyed("orders", "b", "a"))));
+              TestNode.ids(cluster.messaging(node).publish(TestNode.keyed("orders", "b", "a"))));
       assertThat(repeat).containsExactly(first.get(1), first.get(0));
     }
     assertThat(first.get(2)).isEqualTo(first.get(0));
@@ -237,15 +234,12 @@ class ClusterTest {
     long leader = stats(1, "orders").leaderNodeId();
     long other = leader % 3 + 1;
     assertThat(
-            cluster.rejected(
-                cluster.messaging(other).enqueueBatch(TestNode.batch("missing", 5, "a"))))
+            cluster.rejected(cluster.messaging(other).publish(TestNode.batch("missing", 5, "a"))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
 
     cluster.network.cutOff(TestCluster.address(leader));
     List<CompletableFuture<Result<List<Result<MessageId>>>>> answers =
-        IntStream.range(0, 3)
-            .mapToObj(i -> cluster.enqueueBatch(other, "orders", "a" + i))
-            .toList();
+        IntStream.range(0, 3).mapToObj(i -> cluster.publishAll(other, "orders", "a" + i)).toList();
     assertThat(answers)
         .allSatisfy(
             answer -> assertThat(cluster.rejected(answer)).isInstanceOf(Rejection.NotLeader.class));
@@ -270,11 +264,11 @@ class ClusterTest {
   void shouldRejectAMissingQueueOnlyAfterAskingTheLeader() {
     long leader = cluster.leader();
     long other = leader % 3 + 1;
-    assertThat(cluster.rejected(cluster.enqueue(other, "missing", "a")))
+    assertThat(cluster.rejected(cluster.publish(other, "missing", "a")))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
 
     cluster.network.cutOff(TestCluster.address(leader));
-    assertThat(cluster.rejected(cluster.enqueue(other, "missing", "a")))
+    assertThat(cluster.rejected(cluster.publish(other, "missing", "a")))
         .isInstanceOf(Rejection.NotLeader.class);
   }
 
@@ -301,7 +295,7 @@ class ClusterTest {
     RecordingSink sink = new RecordingSink().handingOver();
     cluster.accepted(sink.consume(cluster.engine(next).messaging(), "orders", 64));
     for (int i = 0; i < 3; i++) {
-      MessageId _ = cluster.accepted(cluster.enqueue(1, "orders", "m" + i));
+      MessageId _ = cluster.accepted(cluster.publish(1, "orders", "m" + i));
     }
     cluster.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("m0");
@@ -325,7 +319,7 @@ class ClusterTest {
     cluster.scheduler.runReady();
     cluster.accepted(sink.consume(cluster.engine(leader).messaging(), "orders", 64));
     for (int i = 0; i < 10; i++) {
-      MessageId _ = cluster.accepted(cluster.enqueue(1, "orders", "m" + i));
+      MessageId _ = cluster.accepted(cluster.publish(1, "orders", "m" + i));
     }
     cluster.scheduler.runReady();
     assertThat(sink.bodies()).containsExactly("m0", "m1");
@@ -358,13 +352,13 @@ class ClusterTest {
                 new CallRouter.Leader(leader, TestCluster.address(leader)),
                 () -> isReplaced.set(true));
     cluster.network.pause(TestCluster.address(leader));
-    CompletableFuture<Result<MessageId>> lost = cluster.enqueue(other, "orders", "lost");
+    CompletableFuture<Result<MessageId>> lost = cluster.publish(other, "orders", "lost");
     cluster.scheduler.advanceMillis(2_000);
     assertThat(lost).isNotDone();
 
     cluster.lead(other % 3 + 1);
     cluster.scheduler.advanceMillis(100); // Nodes learn of the leader.
-    CompletableFuture<Result<MessageId>> next = cluster.enqueue(other, "orders", "next");
+    CompletableFuture<Result<MessageId>> next = cluster.publish(other, "orders", "next");
     assertThat(isReplaced).isFalse();
     cluster.scheduler.advanceMillis(1_500);
 
@@ -406,24 +400,24 @@ class ClusterTest {
     cluster.createQueue(1, "orders");
     long leader = cluster.leader();
     Messaging messaging = cluster.engine(leader).messaging();
-    BatchStream stream = new BatchStream();
-    cluster.accepted(messaging.enqueueBatch(batch(stream)));
+    PublishSequence stream = new PublishSequence();
+    cluster.accepted(messaging.publish(batch(stream)));
 
     cluster.lead(leader % 3 + 1);
     cluster.scheduler.advanceMillis(100);
-    assertThat(cluster.rejected(messaging.enqueueBatch(batch(stream))))
+    assertThat(cluster.rejected(messaging.publish(batch(stream))))
         .isInstanceOf(Rejection.NotLeader.class);
     cluster.lead(leader);
     cluster.scheduler.runUntil(
         () -> cluster.engine(leader).status() instanceof GroupStatus.Leading);
 
-    assertThat(cluster.rejected(messaging.enqueueBatch(batch(stream))))
+    assertThat(cluster.rejected(messaging.publish(batch(stream))))
         .isInstanceOf(Rejection.NotLeader.class);
-    cluster.accepted(messaging.enqueueBatch(batch(new BatchStream())));
+    cluster.accepted(messaging.publish(batch(new PublishSequence())));
   }
 
-  private static EnqueueBatch batch(BatchStream stream) {
-    return new EnqueueBatch("orders", List.of(TestNode.message(Map.of(), Bytes.EMPTY)), 1, stream);
+  private static PublishInput batch(PublishSequence stream) {
+    return new PublishInput("orders", List.of(TestNode.message(Map.of(), Bytes.EMPTY)), 1, stream);
   }
 
   @Test
@@ -432,7 +426,7 @@ class ClusterTest {
     long leader = cluster.leader();
     long next = leader % 3 + 1;
     RecordingSink sink = cluster.consume(leader, "orders", 1);
-    cluster.accepted(cluster.enqueue(leader, "orders", "held"));
+    cluster.accepted(cluster.publish(leader, "orders", "held"));
     cluster.scheduler.runUntil(() -> sink.deliveries().size() == 1);
     sink.handOver(1);
     cluster.scheduler.runReady();
@@ -440,10 +434,10 @@ class ClusterTest {
     cluster.lead(next);
     cluster.scheduler.runUntil(() -> cluster.engine(next).status() instanceof GroupStatus.Leading);
     Delivery held = sink.deliveries().getFirst();
-    assertThat(stats(leader, "orders").inFlight()).isEqualTo(1);
+    assertThat(stats(leader, "orders").leased()).isEqualTo(1);
     assertThat(cluster.accepted(cluster.ack(leader, held, held.lease())))
         .isEqualTo(Settled.APPLIED);
-    MessageId id = cluster.accepted(cluster.enqueue(leader, "orders", "after"));
+    MessageId id = cluster.accepted(cluster.publish(leader, "orders", "after"));
     assertThat(id).isNotEqualTo(held.message().id());
     assertThat(stats(next, "orders").depth()).isEqualTo(1);
   }
@@ -456,7 +450,7 @@ class ClusterTest {
     cluster.scheduler.advanceMillis(10);
     List<CompletableFuture<Result<MessageId>>> single =
         LongStream.rangeClosed(1, 3)
-            .mapToObj(node -> cluster.enqueue(node, "orders", "from " + node))
+            .mapToObj(node -> cluster.publish(node, "orders", "from " + node))
             .toList();
     CompletableFuture<Result<QueueStats>> asked =
         cluster.admin(next).queueStats("orders").toCompletableFuture();
@@ -479,7 +473,7 @@ class ClusterTest {
     cluster.createQueue(1, "orders");
     long leader = cluster.leader();
     for (String body : List.of("acked", "nacked", "extended")) {
-      cluster.accepted(cluster.enqueue(leader, "orders", body));
+      cluster.accepted(cluster.publish(leader, "orders", body));
     }
     RecordingSink sink = cluster.consume(leader, "orders", 3);
     cluster.scheduler.runUntil(() -> sink.deliveries().size() == 3);
@@ -500,7 +494,7 @@ class ClusterTest {
                 each ->
                     cluster
                         .messaging(leader)
-                        .settleBatch(SettleBatch.of("orders", each))
+                        .settle(SettleInput.of("orders", each))
                         .toCompletableFuture())
             .toList();
     cluster.scheduler.advanceMillis(500);
@@ -518,7 +512,7 @@ class ClusterTest {
   void shouldRefuseWhatWasHeldForLongerThanAnElectionLasts() {
     cluster.createQueue(1, "orders");
     cluster.lead(0);
-    CompletableFuture<Result<MessageId>> call = cluster.enqueue(2, "orders", "a");
+    CompletableFuture<Result<MessageId>> call = cluster.publish(2, "orders", "a");
     cluster.scheduler.advanceMillis(2_900);
     assertThat(call).isNotDone();
     cluster.scheduler.advanceMillis(200);
@@ -530,7 +524,7 @@ class ClusterTest {
     cluster.createQueue(1, "orders");
     cluster.lead(0);
     cluster.scheduler.advanceMillis(10);
-    CompletableFuture<Result<MessageId>> call = cluster.enqueue(2, "orders", "a");
+    CompletableFuture<Result<MessageId>> call = cluster.publish(2, "orders", "a");
     cluster.scheduler.advanceMillis(100);
     CompletionStage<Void> _ = cluster.engine(2).stop();
     cluster.scheduler.runReady();
@@ -544,7 +538,7 @@ class ClusterTest {
     long other = leader % 3 + 1;
     long before = cluster.logs.entries();
 
-    CompletableFuture<Result<MessageId>> call = cluster.enqueue(other, "orders", "perhaps");
+    CompletableFuture<Result<MessageId>> call = cluster.publish(other, "orders", "perhaps");
     cluster.scheduler.runUntil(() -> cluster.logs.entries() > before);
     assertThat(call).isNotDone();
     cluster.network.cutOff(TestCluster.address(leader));
@@ -581,7 +575,7 @@ class ClusterTest {
     cluster.accepted(cluster.clusterAdmin(other).removeNode(removed));
     cluster.scheduler.runUntil(() -> !cluster.logs.members().contains(removed));
     assertThat(cluster.leader()).isNotEqualTo(removed);
-    cluster.accepted(cluster.enqueue(other, "orders", "a"));
+    cluster.accepted(cluster.publish(other, "orders", "a"));
     assertThat(cluster.rejected(cluster.clusterAdmin(other).removeNode(removed)))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(cluster.engine(removed).isServing()).isFalse();
@@ -633,7 +627,7 @@ class ClusterTest {
     cluster.lead(1);
     cluster.createQueue(1, "orders");
     cluster.logs.holdBack(3);
-    cluster.accepted(cluster.enqueue(1, "orders", "a"));
+    cluster.accepted(cluster.publish(1, "orders", "a"));
 
     assertThat(leaveWithDamage(cluster, 2))
         .isInstanceOfSatisfying(
@@ -690,7 +684,7 @@ class ClusterTest {
     cluster.scheduler.runUntil(() -> cluster.engine(4).isServing());
 
     cluster.createQueue(4, "orders");
-    cluster.accepted(cluster.enqueue(4, "orders", "a"));
+    cluster.accepted(cluster.publish(4, "orders", "a"));
     cluster.scheduler.advanceMillis(5_000);
 
     ClusterStatus.Group group = cluster.status(4).group();
@@ -799,7 +793,7 @@ class ClusterTest {
     long behind = (leader - 1 + nodesFurther) % 3 + 1;
     cluster.logs.holdBack(behind);
     for (int i = 0; i < messages; i++) {
-      cluster.accepted(cluster.enqueue(leader, "orders", "a"));
+      cluster.accepted(cluster.publish(leader, "orders", "a"));
     }
     return new Lagging(leader, behind);
   }

@@ -24,18 +24,18 @@ import dev.vez.engine.hooks.OnScriptError;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ClusterStatus;
 import dev.vez.ports.api.ConfigAdmin;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewQueue;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.SharedCalls;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FakeHookCompiler;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.result.Rejection;
@@ -60,7 +60,7 @@ final class TestCluster {
   static final String CLUSTER_ID = "cluster-1";
   private static final String CONSENSUS = "a library";
 
-  /** A script that gives every message the throttle key {@code k}. */
+  /** A script that gives every message the shared limit {@code k}. */
   static final String THROTTLED = "throttled";
 
   final VirtualScheduler scheduler = new VirtualScheduler();
@@ -144,7 +144,7 @@ final class TestCluster {
                 freeSpace,
                 logs.of(node),
                 new FakeHookCompiler()
-                    .deciding(THROTTLED, _ -> new EnqueueVerdict("a", 1, List.of("k"))),
+                    .deciding(THROTTLED, _ -> new EnqueueHookOutput("a", 1, List.of("k"))),
                 new FakeCronParser(),
                 new ConfigView(),
                 _ -> {},
@@ -246,18 +246,18 @@ final class TestCluster {
     accepted(admin(node).createQueue(new NewQueue(name, "", "", 0)));
   }
 
-  CompletableFuture<Result<MessageId>> enqueue(long node, String queue, String body) {
+  CompletableFuture<Result<MessageId>> publish(long node, String queue, String body) {
     return messaging(node)
-        .enqueueBatch(
-            EnqueueBatch.of(queue, TestNode.message(Map.of("h", body), TestNode.bytes(body)), 7))
-        .thenApply(result -> Result.single(result).map(EnqueuedMessage::id))
+        .publish(
+            PublishInput.of(queue, TestNode.message(Map.of("h", body), TestNode.bytes(body)), 7))
+        .thenApply(result -> Result.single(result).map(PublishedMessage::id))
         .toCompletableFuture();
   }
 
   /** Enqueues a batch. All batches have the same origin. */
-  CompletableFuture<Result<List<Result<MessageId>>>> enqueueBatch(
+  CompletableFuture<Result<List<Result<MessageId>>>> publishAll(
       long node, String queue, String... bodies) {
-    return TestNode.ids(messaging(node).enqueueBatch(TestNode.batch(queue, 5, bodies)))
+    return TestNode.ids(messaging(node).publish(TestNode.batch(queue, 5, bodies)))
         .toCompletableFuture();
   }
 
@@ -269,8 +269,8 @@ final class TestCluster {
 
   CompletableFuture<Result<Settled>> ack(long node, Delivery delivery, LeaseId lease) {
     return messaging(node)
-        .settleBatch(
-            SettleBatch.of(
+        .settle(
+            SettleInput.of(
                 delivery.queue(),
                 new Settlement.Ack(new LeasedMessage(delivery.message().id(), lease))))
         .thenApply(Result::single)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
@@ -52,12 +52,12 @@ class LogEntryCodecTest {
     byte[] entry =
         LogEntryCodec.encode(
             new Proposal(
-                1, 1, 1, List.of(new EnqueueMessages(new QueueId(1, 0), List.of(message)))));
+                1, 1, 1, List.of(new PublishMessages(new QueueId(1, 0), List.of(message)))));
 
     Proposal decoded = LogEntryCodec.decode(entry);
 
-    EnqueueMessages enqueue = (EnqueueMessages) decoded.commands().getFirst();
-    assertThat(enqueue.messages().getFirst().payload().array()).isSameAs(entry);
+    PublishMessages publish = (PublishMessages) decoded.commands().getFirst();
+    assertThat(publish.messages().getFirst().payload().array()).isSameAs(entry);
   }
 
   @Test

@@ -15,7 +15,6 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
@@ -24,6 +23,7 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
 import dev.vez.domain.command.PauseRedrive;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RaiseMachineVersion;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.RekeyMessages.Rekeyed;
@@ -54,13 +54,13 @@ import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.ApiKeyRecord;
@@ -85,8 +85,7 @@ public final class SampleCommands {
       List.of(
           new LeasedMessage(MESSAGE, LEASE), new LeasedMessage(new MessageId(0, -1), LeaseId.NONE));
   private static final WorkReport REPORT =
-      new WorkReport(
-          20, List.of(new ThrottleAmount("llm:tokens", 21), new ThrottleAmount("calls", 0)));
+      new WorkReport(20, List.of(new LimitAmount("llm:tokens", 21), new LimitAmount("calls", 0)));
 
   private SampleCommands() {}
 
@@ -114,12 +113,12 @@ public final class SampleCommands {
     NewMessage empty = new NewMessage(new MessageId(0, 0), "", 1, List.of(), 0, Bytes.EMPTY);
     NewMessage large = new NewMessage(MESSAGE, "a", 1, List.of(), 0, Bytes.wrap(new byte[300]));
     return List.of(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             List.of(full, empty, large, full),
             26,
             new RetryKey("retry", 41, List.of(0, 2, 3, 200))),
-        new EnqueueMessages(QUEUE, List.of()),
+        new PublishMessages(QUEUE, List.of()),
         new AckMessages(QUEUE, LEASED, List.of(REPORT, WorkReport.NONE)),
         new AckMessages(QUEUE, LEASED),
         new AckAndPublish(
@@ -127,8 +126,8 @@ public final class SampleCommands {
             LEASED.getFirst(),
             REPORT,
             List.of(
-                new EnqueueMessages(QUEUE, List.of(large), 74),
-                new EnqueueMessages(QUEUE, List.of(empty, full)))),
+                new PublishMessages(QUEUE, List.of(large), 74),
+                new PublishMessages(QUEUE, List.of(empty, full)))),
         new CloseBatch(new BatchRef(QUEUE, "import", MESSAGE)),
         nack(new NackVerdict.Retry(27), FailedAttempt.Kind.EXPIRED, REPORT),
         nack(new NackVerdict.Pause(28, "llm"), FailedAttempt.Kind.DISCONNECTED, WorkReport.NONE),
@@ -145,7 +144,7 @@ public final class SampleCommands {
         new AckMessages(QUEUE, LEASED, List.of(new WorkReport(80, List.of(), result), REPORT)),
         new AckReturnedMessage(
             QUEUE, MESSAGE, "acme", new MessagePosition(7, 3), Place.PENDING, result),
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             List.of(
                 empty.with(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.RequestedTiming;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -39,7 +39,7 @@ class ClockJumpWarningsTest {
   void shouldWarnWithTheElapsedTimeAndAllExpiredMessages() {
     int messages = 3 * GroupSettings.DEFAULT.expiriesPerEntryMax();
     for (int i = 0; i < messages; i++) {
-      node.accepted(node.enqueue("mail", expiringAfter(Duration.ofHours(1)), 1));
+      node.accepted(node.publish("mail", expiringAfter(Duration.ofHours(1)), 1));
     }
 
     assertThat(restartWithClockAhead(Duration.ofMinutes(125)))
@@ -51,8 +51,8 @@ class ClockJumpWarningsTest {
 
   @Test
   void shouldWarnIfAnExpiredMessageWaitsBehindAnother() {
-    node.accepted(node.enqueue("mail", expiringAfter(Duration.ofDays(1)), 1));
-    node.accepted(node.enqueue("mail", expiringAfter(Duration.ofHours(1)), 1));
+    node.accepted(node.publish("mail", expiringAfter(Duration.ofDays(1)), 1));
+    node.accepted(node.publish("mail", expiringAfter(Duration.ofHours(1)), 1));
 
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
@@ -100,8 +100,8 @@ class ClockJumpWarningsTest {
     return log.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
-  private static EnqueueBatch.Message expiringAfter(Duration ttl) {
-    return new EnqueueBatch.Message(
+  private static PublishInput.Message expiringAfter(Duration ttl) {
+    return new PublishInput.Message(
         TestNode.message(Map.of(), TestNode.bytes("a")).content(),
         "",
         new RequestedTiming(0, ttl.toMillis(), "", 0));

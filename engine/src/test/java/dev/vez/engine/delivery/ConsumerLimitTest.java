@@ -24,7 +24,7 @@ class ConsumerLimitTest {
   @Test
   void shouldLeaseNoMoreThanTheLimitUntilAMessageIsSettled() {
     limit("orders", "3");
-    enqueue("orders", 10);
+    publish("orders", 10);
     RecordingSink sink = consume();
     assertThat(sink.deliveries()).hasSize(3);
 
@@ -35,13 +35,13 @@ class ConsumerLimitTest {
     node.scheduler.runReady();
 
     assertThat(sink.deliveries()).hasSize(5);
-    assertThat(node.summary("orders").inFlight()).isEqualTo(3);
+    assertThat(node.summary("orders").leased()).isEqualTo(3);
   }
 
   @Test
   void shouldCountALeaseThatExpires() {
     limit("orders", "2");
-    enqueue("orders", 5);
+    publish("orders", 5);
     RecordingSink sink = consume();
     assertThat(sink.deliveries()).hasSize(2);
 
@@ -53,7 +53,7 @@ class ConsumerLimitTest {
   @Test
   void shouldApplyANewLimitToNewStreamsOnly() {
     limit("orders", "1");
-    enqueue("orders", 200);
+    publish("orders", 200);
     RecordingSink before = consume();
 
     limit("orders", "10");
@@ -67,7 +67,7 @@ class ConsumerLimitTest {
   @Test
   void shouldGiveOneMessageForEachOneThatIsSettled() {
     limit("orders", "20");
-    enqueue("orders", 100);
+    publish("orders", 100);
     RecordingSink sink = consume();
 
     for (int i = 0; i < 30; i++) {
@@ -80,20 +80,20 @@ class ConsumerLimitTest {
   void shouldHoldForEachConsumerOfTheQueueAndForNoOther() {
     node.createQueue("other");
     limit("orders", "3");
-    enqueue("orders", 10);
-    enqueue("other", 10);
+    publish("orders", 10);
+    publish("other", 10);
 
     assertThat(consume().deliveries()).hasSize(3);
     assertThat(consume().deliveries()).hasSize(3);
     assertThat(node.consume("other", WINDOW, new RecordingSink().handingOver()).end()).isNull();
     node.scheduler.runReady();
-    assertThat(node.summary("other").inFlight()).isEqualTo(10);
+    assertThat(node.summary("other").leased()).isEqualTo(10);
   }
 
   @Test
   void shouldNotHoldForConsumersThatGrantTheirCredit() {
     limit("orders", "1");
-    enqueue("orders", 10);
+    publish("orders", 10);
     RecordingSink sink = new RecordingSink().handingOver();
 
     var _ = node.subscribe(new SubscribeRequest("orders", 5, 0, SubscribeRequest.AtEnd.KEEP), sink);
@@ -105,7 +105,7 @@ class ConsumerLimitTest {
   @Test
   void shouldHoldAfterARestart() {
     limit("orders", "2");
-    enqueue("orders", 10);
+    publish("orders", 10);
     node.stop();
     node.replaceProcess();
     node.start();
@@ -128,9 +128,9 @@ class ConsumerLimitTest {
     return sink;
   }
 
-  private void enqueue(String queue, int messages) {
+  private void publish(String queue, int messages) {
     for (int i = 0; i < messages; i++) {
-      var _ = node.enqueued(queue, "m" + i);
+      var _ = node.published(queue, "m" + i);
     }
     node.scheduler.runReady();
   }

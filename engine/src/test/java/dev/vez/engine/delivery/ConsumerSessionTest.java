@@ -15,7 +15,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.group.InternalCommand;
 import dev.vez.engine.group.LeaderTask;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -248,7 +248,7 @@ class ConsumerSessionTest {
 
     var _ =
         subscription.settle(
-            new SettleBatch("orders", List.of(new Settlement.Extend(message, -1)), true));
+            new SettleInput("orders", List.of(new Settlement.Extend(message, -1)), true));
 
     assertThat(tasks).isEmpty();
   }

@@ -16,7 +16,7 @@ import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.storage.AppliedPosition;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ class DeliveryTest {
 
   @Test
   void shouldNeverBeAheadOfTheTransportByMoreThanTheWindow() {
-    enqueueMany(30);
+    publishMany(30);
     RecordingSink sink = node.consume("orders", 4);
     for (int taken = 0; taken < 26; taken++) {
       node.scheduler.runReady();
@@ -45,7 +45,7 @@ class DeliveryTest {
 
   @Test
   void shouldRenewTheCreditInHalvesOfTheWindow() {
-    enqueueMany(30);
+    publishMany(30);
     RecordingSink sink = node.consume("orders", 8);
     node.scheduler.runReady();
     long before = node.store().applied().index();
@@ -62,7 +62,7 @@ class DeliveryTest {
 
   @Test
   void shouldDeliverOneByOneWithAWindowOfOne() {
-    enqueueMany(5);
+    publishMany(5);
     RecordingSink sink = node.consume("orders", 1);
     for (int i = 1; i <= 5; i++) {
       node.scheduler.runReady();
@@ -75,9 +75,9 @@ class DeliveryTest {
   void shouldNotDeliverBeforeTheLeaseIsDurable() {
     RecordingSink sink = node.consume("orders", 10);
     node.process().pause(SYNC);
-    var _ = node.enqueue("orders", "m");
+    var _ = node.publish("orders", "m");
     node.scheduler.runReady();
-    assertThat(node.store().unsyncedBatches()).isPositive();
+    assertThat(node.store().unsyncedWrites()).isPositive();
     assertThat(sink.deliveries()).isEmpty();
 
     node.process().resume(SYNC);
@@ -88,7 +88,7 @@ class DeliveryTest {
 
   @Test
   void shouldReturnAtOnceWhatWasNotHandedOverWhenAConsumerGoes() {
-    enqueueMany(4);
+    publishMany(4);
     RecordingSink first = node.consume("orders", 4);
     node.scheduler.runReady();
     first.handOver(1);
@@ -99,13 +99,13 @@ class DeliveryTest {
 
     assertThat(second.bodies()).containsExactly("m1", "m2", "m3");
     assertThat(second.deliveries()).allMatch(delivery -> delivery.message().attempts() == 0);
-    assertThat(node.summary("orders").inFlight()).isEqualTo(4);
+    assertThat(node.summary("orders").leased()).isEqualTo(4);
     assertThat(node.summary("orders").consumers()).isEqualTo(1);
   }
 
   @Test
   void shouldStillTakeTheAckOfAConsumerThatHasGone() {
-    enqueueMany(1);
+    publishMany(1);
     RecordingSink sink = node.consume("orders", 4);
     node.scheduler.runReady();
     sink.handOver(1);
@@ -123,7 +123,7 @@ class DeliveryTest {
 
     sink.close();
     sink.close();
-    enqueueMany(2);
+    publishMany(2);
     node.accepted(node.engine().admin().deleteQueue("orders"));
     node.scheduler.runReady();
 
@@ -135,7 +135,7 @@ class DeliveryTest {
   void shouldGiveNothingBackTwiceWhereAConsumerGoesWhileDeliveriesAreOnTheirWay() {
     RecordingSink first = node.consume("orders", 4);
     node.process().pause(DELIVERY);
-    enqueueMany(3);
+    publishMany(3);
     node.scheduler.runReady();
 
     first.close();
@@ -146,13 +146,13 @@ class DeliveryTest {
 
     assertThat(first.deliveries()).isEmpty();
     assertThat(second.bodies()).containsExactly("m0", "m1", "m2");
-    assertThat(node.summary("orders").inFlight()).isEqualTo(3);
+    assertThat(node.summary("orders").leased()).isEqualTo(3);
   }
 
   @Test
   void shouldReadFromTheStoreWhatIsNotFresh() {
     String large = "x".repeat(1_500);
-    IntStream.range(0, 5).forEach(i -> node.enqueued("orders", i + large));
+    IntStream.range(0, 5).forEach(i -> node.published("orders", i + large));
 
     RecordingSink sink = node.consume("orders", 5);
     node.scheduler.runReady();
@@ -165,7 +165,7 @@ class DeliveryTest {
     String large = "x".repeat(3_000);
     RecordingSink sink = node.consume("orders", 2);
     node.process().pause(SYNC);
-    var _ = node.enqueue("orders", large);
+    var _ = node.publish("orders", large);
     node.scheduler.runReady();
     node.store().failNextRead(); // There must be none.
 
@@ -180,8 +180,8 @@ class DeliveryTest {
   void shouldReadOnlyTheFirstPayloadsAhead(int orders, int invoices, boolean isReadLater) {
     String large = "x".repeat(5_000);
     node.createQueue("invoices");
-    IntStream.range(0, orders).forEach(i -> node.enqueued("orders", i + large));
-    IntStream.range(0, invoices).forEach(i -> node.enqueued("invoices", i + large));
+    IntStream.range(0, orders).forEach(i -> node.published("orders", i + large));
+    IntStream.range(0, invoices).forEach(i -> node.published("invoices", i + large));
     node.process().pause(SYNC);
     var _ = node.consumeLater("orders", 40, new RecordingSink());
     var _ = node.consumeLater("invoices", 40, new RecordingSink());
@@ -197,7 +197,7 @@ class DeliveryTest {
   @Test
   void shouldDropADeliveryThatWasSettledBeforeItsPayloadWasReadAndGetTheCreditBack() {
     String large = "x".repeat(3_000);
-    IntStream.range(0, 4).forEach(i -> node.enqueued("orders", i + large));
+    IntStream.range(0, 4).forEach(i -> node.published("orders", i + large));
     node.process().pause(DELIVERY);
     RecordingSink sink = node.consume("orders", 2);
     node.scheduler.runReady();
@@ -212,7 +212,7 @@ class DeliveryTest {
 
   @Test
   void shouldStopTheGroupWhereThePayloadOfALeasedMessageIsMissing() {
-    MessageId id = node.enqueued("orders", "x".repeat(3_000));
+    MessageId id = node.published("orders", "x".repeat(3_000));
     losePayloads();
 
     RecordingSink sink = node.consume("orders", 2);
@@ -228,7 +228,7 @@ class DeliveryTest {
 
   @Test
   void shouldStopTheGroupWhereAPayloadCannotBeRead() {
-    node.enqueued("orders", "x".repeat(3_000));
+    node.published("orders", "x".repeat(3_000));
     RecordingSink sink = new RecordingSink();
     node.process().pause(DELIVERY);
     node.consume("orders", 2, sink);
@@ -244,16 +244,16 @@ class DeliveryTest {
 
   @Test
   void shouldStopTheGroupWhereAnEntryNeedsWhatCannotBeRead() {
-    MessageId before = node.enqueued("orders", "m");
+    MessageId before = node.published("orders", "m");
     node.crashAndRestart(); // Clears the caches.
     node.store().failNextRead();
 
     CompletableFuture<Result<Subscription>> consuming =
         node.consumeLater("orders", 2, new RecordingSink());
-    CompletableFuture<Result<MessageId>> enqueuing = node.enqueue("orders", "n");
+    CompletableFuture<Result<MessageId>> publishing = node.publish("orders", "n");
 
     assertThat(node.rejected(consuming)).isEqualTo(new Rejection.LeaderUnknown());
-    assertThat(node.await(enqueuing)).isInstanceOf(Result.Rejected.class);
+    assertThat(node.await(publishing)).isInstanceOf(Result.Rejected.class);
     assertThat(node.rejected(node.ack("orders", before))).isInstanceOf(Rejection.NodeFailed.class);
     assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
   }
@@ -293,7 +293,7 @@ class DeliveryTest {
               @Override
               public void end(Rejection reason) {}
             });
-    enqueueMany(2);
+    publishMany(2);
     node.scheduler.runReady();
 
     RecordingSink next = node.consume("orders", 2);
@@ -308,7 +308,7 @@ class DeliveryTest {
     RecordingSink first = node.consume("orders", 10);
     RecordingSink second = node.consume("orders", 10);
 
-    enqueueMany(6);
+    publishMany(6);
     node.scheduler.runReady();
 
     assertThat(first.bodies()).containsExactly("m0", "m2", "m4");
@@ -317,7 +317,7 @@ class DeliveryTest {
 
   @Test
   void shouldKeepLeasesThroughARestartAndReturnThemAtTheirDeadline() {
-    enqueueMany(2);
+    publishMany(2);
     RecordingSink first = node.consume("orders", 2);
     node.scheduler.runReady();
     first.handOver(2);
@@ -332,8 +332,8 @@ class DeliveryTest {
     assertThat(second.bodies()).containsExactly("m0", "m1");
   }
 
-  private void enqueueMany(int count) {
-    IntStream.range(0, count).forEach(i -> node.enqueued("orders", "m" + i));
+  private void publishMany(int count) {
+    IntStream.range(0, count).forEach(i -> node.published("orders", "m" + i));
   }
 
   private List<MessageId> leasedMessages() {
@@ -353,7 +353,7 @@ class DeliveryTest {
     node.crash(unsynced -> unsynced);
     node.replaceProcess();
     var store = node.disk.open(QueueGroup.NUMBER);
-    store.write(new StoreBatch(new AppliedPosition(applied.index() + 1, applied.term()), losses));
+    store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
     store.sync();
     store.close();
     node.start();

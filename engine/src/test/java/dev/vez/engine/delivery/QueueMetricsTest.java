@@ -14,8 +14,8 @@ class QueueMetricsTest {
   @Test
   void shouldCountWhatHappensToMessages() {
     TestNode node = TestNode.withQueue("orders");
-    node.enqueued("orders", "a");
-    node.enqueued("orders", "b");
+    node.published("orders", "a");
+    node.published("orders", "b");
     RecordingSink sink = node.consume("orders", 10);
     node.scheduler.runReady();
     Delivery first = sink.deliveries().getFirst();
@@ -35,7 +35,7 @@ class QueueMetricsTest {
   @Test
   void shouldCountLeasesThatExpire() {
     TestNode node = TestNode.withQueue("orders");
-    node.enqueued("orders", "a");
+    node.published("orders", "a");
     node.consume("orders", 10, new RecordingSink().handingOver());
     node.scheduler.runReady();
 
@@ -48,7 +48,7 @@ class QueueMetricsTest {
   @Test
   void shouldTellHowLongADeliveredMessageHasWaited() {
     TestNode node = TestNode.withQueue("orders");
-    node.enqueued("orders", "a");
+    node.published("orders", "a");
     node.scheduler.advanceMillis(250);
 
     node.consume("orders", 10);
@@ -58,10 +58,10 @@ class QueueMetricsTest {
   }
 
   @Test
-  void shouldCountTurnsOfKeysAndRounds() {
+  void shouldCountTurnsOfTenantsAndRounds() {
     TestNode node = TestNode.withQueue("orders");
     for (String body : new String[] {"a", "b", "c"}) {
-      node.enqueued("orders", body);
+      node.published("orders", body);
     }
 
     node.consume("orders", 10);
@@ -77,7 +77,7 @@ class QueueMetricsTest {
   void shouldCountNothingThatWasRefused() {
     TestNode node = TestNode.withQueue("orders");
 
-    node.rejected(node.enqueue("missing", "a"));
+    node.rejected(node.publish("missing", "a"));
     node.rejected(node.ack("orders", new MessageId(1, 1)));
 
     assertThat(node.telemetry.sums()).isEmpty();
@@ -86,7 +86,7 @@ class QueueMetricsTest {
   @Test
   void shouldCountNothingTwiceAfterARestart() {
     TestNode node = TestNode.withQueue("orders");
-    node.enqueued("orders", "a");
+    node.published("orders", "a");
 
     node.crashAndRestart();
 

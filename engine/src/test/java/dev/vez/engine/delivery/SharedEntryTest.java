@@ -7,12 +7,12 @@ import dev.vez.engine.EngineOptions;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.VirtualScheduler;
 import java.util.List;
@@ -40,7 +40,7 @@ class SharedEntryTest {
   @Test
   void shouldLetAnAckAndCreditShareTheEntryOfTheNextMessage() {
     Subscription subscription = subscribe(2);
-    node.enqueued("orders", "first");
+    node.published("orders", "first");
     node.scheduler.runReady();
     long before = lastEntry();
 
@@ -50,7 +50,7 @@ class SharedEntryTest {
     assertThat(acked).isNotDone();
     assertThat(lastEntry()).isEqualTo(before);
 
-    node.enqueued("orders", "second");
+    node.published("orders", "second");
     node.scheduler.runReady();
     assertThat(acked).isDone();
     assertThat(sink.deliveries()).hasSize(2);
@@ -60,7 +60,7 @@ class SharedEntryTest {
   @Test
   void shouldProposeAnAckAloneIfNoOtherCommandFollows() {
     Subscription subscription = subscribe(10);
-    node.enqueued("orders", "only");
+    node.published("orders", "only");
     node.scheduler.runReady();
 
     CompletableFuture<?> acked = ack(subscription, 0);
@@ -70,14 +70,14 @@ class SharedEntryTest {
     node.scheduler.advanceMillis(1);
 
     assertThat(acked).isDone();
-    assertThat(node.summary("orders").inFlight()).isZero();
+    assertThat(node.summary("orders").leased()).isZero();
   }
 
   @Test
   void shouldNotDelayAnAckOrCreditThatEnablesADelivery() {
     Subscription subscription = subscribe(1);
-    node.enqueued("orders", "first");
-    node.enqueued("orders", "second");
+    node.published("orders", "first");
+    node.published("orders", "second");
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(1);
 
@@ -94,7 +94,7 @@ class SharedEntryTest {
   void shouldNotDelayTheAckOfAConsumerWithoutCredit() {
     Subscription subscription =
         node.subscribe(new SubscribeRequest("orders", 10, 1, SubscribeRequest.AtEnd.RELEASE), sink);
-    node.enqueued("orders", "first");
+    node.published("orders", "first");
     node.scheduler.runReady();
 
     CompletableFuture<?> acked = ack(subscription, 0);
@@ -105,15 +105,15 @@ class SharedEntryTest {
 
   @Test
   void shouldNotDelayAnAckThatFreesASlotForAnotherQueue() {
-    node.hooks.deciding("limited", _ -> new EnqueueVerdict("key", 1, List.of("api")));
+    node.hooks.deciding("limited", _ -> new EnqueueHookOutput("key", 1, List.of("api")));
     node.createQueue("slow", "limited");
     node.createQueue("other", "limited");
     node.accepted(node.engine().config().setConfig("concurrency.api", "1"));
     Subscription subscription = subscribe("slow", 10, sink);
     RecordingSink others = new RecordingSink().handingOver();
     subscribe("other", 10, others);
-    node.enqueued("slow", "first");
-    node.enqueued("other", "second");
+    node.published("slow", "first");
+    node.published("other", "second");
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(1);
     assertThat(others.deliveries()).isEmpty();
@@ -127,7 +127,7 @@ class SharedEntryTest {
   @Test
   void shouldNotDelayACallThatSomebodyWaitsFor() {
     subscribe(10);
-    node.enqueued("orders", "only");
+    node.published("orders", "only");
     node.scheduler.runReady();
 
     CompletableFuture<?> acked = node.ack(sink.deliveries().getFirst());
@@ -150,7 +150,7 @@ class SharedEntryTest {
     Delivery delivery = sink.deliveries().get(number);
     LeasedMessage leased = new LeasedMessage(delivery.message().id(), delivery.lease());
     return subscription
-        .settle(new SettleBatch(delivery.queue(), List.of(new Settlement.Ack(leased)), true))
+        .settle(new SettleInput(delivery.queue(), List.of(new Settlement.Ack(leased)), true))
         .toCompletableFuture();
   }
 

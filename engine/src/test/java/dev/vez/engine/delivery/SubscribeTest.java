@@ -9,10 +9,10 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.SizeLimitedConsensusGroup;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.BatchStream;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -39,7 +39,7 @@ class SubscribeTest {
 
   @Test
   void shouldDeliverWhatIsGrantedAndNoMore() {
-    enqueueMany(20);
+    publishMany(20);
     Subscription subscription = subscribe(3, 0, AtEnd.KEEP);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(3);
@@ -50,7 +50,7 @@ class SubscribeTest {
     subscription.grant(10);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(14);
-    assertThat(node.summary("orders").inFlight()).isEqualTo(14);
+    assertThat(node.summary("orders").leased()).isEqualTo(14);
   }
 
   @Test
@@ -58,13 +58,13 @@ class SubscribeTest {
     Subscription empty = subscribe(1, 0, AtEnd.KEEP);
     assertThat(empty.foundNothing()).isTrue();
     empty.close();
-    enqueueMany(2);
+    publishMany(2);
     assertThat(subscribe(1, 0, AtEnd.KEEP).foundNothing()).isFalse();
   }
 
   @Test
   void shouldDeliverNothingWithoutCreditAndEverythingWithEndlessCredit() {
-    enqueueMany(20);
+    publishMany(20);
     Subscription subscription = subscribe(0, 0, AtEnd.KEEP);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).isEmpty();
@@ -73,19 +73,19 @@ class SubscribeTest {
     subscription.grant(Long.MAX_VALUE);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(20);
-    enqueueMany(20);
+    publishMany(20);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(40);
   }
 
   @Test
   void shouldDeliverInOrderAsTheTransportHasRoom() {
-    enqueueMany(20);
+    publishMany(20);
     sink.setRoom(3);
     Subscription subscription = subscribe(10, 0, AtEnd.KEEP);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(3);
-    assertThat(node.summary("orders").inFlight()).isEqualTo(10);
+    assertThat(node.summary("orders").leased()).isEqualTo(10);
 
     sink.setRoom(4);
     subscription.ready();
@@ -105,7 +105,7 @@ class SubscribeTest {
   void shouldDeliverUnderANewLeaseWithoutAFailedAttemptAfterAStall(String thread) {
     var _ = subscribe(1, 0, AtEnd.RELEASE);
     node.process().pause(thread);
-    var _ = node.enqueue("orders", "a");
+    var _ = node.publish("orders", "a");
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 5_000);
 
     node.process().resume(thread);
@@ -118,7 +118,7 @@ class SubscribeTest {
 
   @Test
   void shouldNotCountADroppedDeliveryAsStartedIfALaterOneIs() {
-    enqueueMany(2);
+    publishMany(2);
     RecordingSink slow = new RecordingSink();
     Subscription subscription =
         node.subscribe(new SubscribeRequest("orders", 1, 0, AtEnd.RELEASE), slow);
@@ -138,7 +138,7 @@ class SubscribeTest {
   /** Another consumer may have them by then. */
   @Test
   void shouldNotDeliverAMessageWhoseLeaseExpiredBeforeThereWasRoom() {
-    enqueueMany(3);
+    publishMany(3);
     sink.setRoom(1);
     Subscription subscription = subscribe(3, 0, AtEnd.KEEP);
     node.scheduler.runReady();
@@ -160,7 +160,7 @@ class SubscribeTest {
 
   @Test
   void shouldReturnMessagesWithoutRoomWhenTheSubscriptionEnds() {
-    enqueueMany(5);
+    publishMany(5);
     sink.setRoom(2);
     Subscription subscription = subscribe(5, 0, AtEnd.KEEP);
     node.scheduler.runReady();
@@ -168,12 +168,12 @@ class SubscribeTest {
     subscription.close();
     node.scheduler.runReady();
 
-    assertThat(node.summary("orders").inFlight()).isEqualTo(2);
+    assertThat(node.summary("orders").leased()).isEqualTo(2);
   }
 
   @Test
   void shouldNotBeFarAheadOfATransportThatTakesNothing() {
-    enqueueMany(1_200);
+    publishMany(1_200);
     RecordingSink slow = new RecordingSink();
     Subscription subscription =
         node.subscribe(new SubscribeRequest("orders", 100_000, 0, AtEnd.KEEP), slow);
@@ -186,19 +186,19 @@ class SubscribeTest {
     assertThat(slow.deliveries()).hasSize(1_200);
   }
 
-  private static List<EnqueueBatch.Message> largeMessages() {
+  private static List<PublishInput.Message> largeMessages() {
     return List.of(
         TestNode.message(Map.of(), Bytes.wrap(new byte[400_000])), TestNode.withLargeHeaders(50));
   }
 
   @ParameterizedTest
   @MethodSource("largeMessages")
-  void shouldBeLessAheadWhereMessagesAreLarge(EnqueueBatch.Message large) {
+  void shouldBeLessAheadWhereMessagesAreLarge(PublishInput.Message large) {
     for (int i = 0; i < 60; i++) {
       node.accepted(
           node.engine()
               .messaging()
-              .enqueueBatch(new EnqueueBatch("orders", List.of(large), 1, new BatchStream())));
+              .publish(new PublishInput("orders", List.of(large), 1, new PublishSequence())));
     }
     RecordingSink slow = new RecordingSink();
     Subscription subscription =
@@ -213,7 +213,7 @@ class SubscribeTest {
 
   @Test
   void shouldHoldNoMoreThanItsLimitUntilSomethingIsSettled() {
-    enqueueMany(20);
+    publishMany(20);
     Subscription subscription = subscribe(100, 4, AtEnd.KEEP);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(4);
@@ -228,7 +228,7 @@ class SubscribeTest {
 
   @Test
   void shouldGoOnWhereLeasesEndAtTheirDeadlines() {
-    enqueueMany(20);
+    publishMany(20);
     Subscription subscription = subscribe(100, 4, AtEnd.KEEP);
     node.scheduler.runReady();
     settle(subscription, new Settlement.Extend(leased(3), 2 * VISIBILITY_MILLIS));
@@ -236,14 +236,14 @@ class SubscribeTest {
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 500);
     assertThat(sink.deliveries()).hasSize(7);
     // All leases except the extended one.
-    assertThat(node.summary("orders").inFlight()).isEqualTo(4);
+    assertThat(node.summary("orders").leased()).isEqualTo(4);
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 1_000);
     assertThat(sink.deliveries().size()).isGreaterThanOrEqualTo(11);
   }
 
   @Test
   void shouldReturnReleasedMessagesAtOnceWithoutAFailedAttempt() {
-    enqueueMany(1);
+    publishMany(1);
     Subscription subscription = subscribe(10, 0, AtEnd.KEEP);
     node.scheduler.runReady();
 
@@ -261,7 +261,7 @@ class SubscribeTest {
 
   @Test
   void shouldSettleEachAndSayWhatBecameOfIt() {
-    enqueueMany(4);
+    publishMany(4);
     Subscription subscription = subscribe(10, 0, AtEnd.KEEP);
     node.scheduler.runReady();
     LeasedMessage again = leased(1);
@@ -295,7 +295,7 @@ class SubscribeTest {
 
   @Test
   void shouldAckManyWithOneEntry() {
-    enqueueMany(300);
+    publishMany(300);
     Subscription subscription = subscribe(300, 0, AtEnd.KEEP);
     node.scheduler.runUntil(() -> sink.deliveries().size() == 300);
     node.scheduler.runReady();
@@ -313,7 +313,7 @@ class SubscribeTest {
 
   @Test
   void shouldReleaseWhatItHoldsAtItsEnd() {
-    enqueueMany(6);
+    publishMany(6);
     Subscription subscription = subscribe(4, 0, AtEnd.RELEASE);
     node.scheduler.runReady();
     List<String> bodies = sink.bodies();
@@ -322,7 +322,7 @@ class SubscribeTest {
     subscription.close();
     node.scheduler.runReady();
 
-    assertThat(node.summary("orders").inFlight()).isZero();
+    assertThat(node.summary("orders").leased()).isZero();
     assertThat(node.summary("orders").consumers()).isZero();
     RecordingSink next = node.consume("orders", 10).handingOver();
     node.scheduler.runReady();
@@ -333,14 +333,14 @@ class SubscribeTest {
 
   @Test
   void shouldReleaseMoreThanOneCommandHoldsInOrder() {
-    enqueueMany(2_500);
+    publishMany(2_500);
     Subscription subscription = subscribe(2_500, 0, AtEnd.RELEASE);
     node.scheduler.runUntil(() -> sink.deliveries().size() == 2_500);
 
     subscription.close();
     node.scheduler.runReady();
 
-    assertThat(node.summary("orders").inFlight()).isZero();
+    assertThat(node.summary("orders").leased()).isZero();
     assertThat(node.summary("orders").depth()).isEqualTo(2_500);
     RecordingSink next = new RecordingSink().handingOver();
     node.subscribe(new SubscribeRequest("orders", 2_500, 0, AtEnd.KEEP), next);
@@ -360,7 +360,7 @@ class SubscribeTest {
     limited.start();
     limited.createQueue("orders");
     for (int i = 0; i < 200; i++) {
-      limited.enqueued("orders", "message");
+      limited.published("orders", "message");
     }
     List<Subscription> subscriptions = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -371,7 +371,7 @@ class SubscribeTest {
     }
 
     subscriptions.forEach(Subscription::close);
-    limited.scheduler.runUntil(() -> limited.summary("orders").inFlight() == 0);
+    limited.scheduler.runUntil(() -> limited.summary("orders").leased() == 0);
 
     assertThat(
             logs.stream()
@@ -389,26 +389,26 @@ class SubscribeTest {
 
   @Test
   void shouldKeepWhatItHoldsWhereThatIsAskedFor() {
-    enqueueMany(6);
+    publishMany(6);
     Subscription subscription = subscribe(4, 0, AtEnd.KEEP);
     node.scheduler.runReady();
 
     subscription.close();
     node.scheduler.runReady();
 
-    assertThat(node.summary("orders").inFlight()).isEqualTo(4);
+    assertThat(node.summary("orders").leased()).isEqualTo(4);
     assertThat(
             node.accepted(
                 node.engine()
                     .messaging()
-                    .settleBatch(
-                        new SettleBatch("orders", List.of(new Settlement.Ack(leased(0))), false))))
+                    .settle(
+                        new SettleInput("orders", List.of(new Settlement.Ack(leased(0))), false))))
         .containsExactly(Result.accepted(Settled.APPLIED));
   }
 
   @Test
   void shouldReleaseWhatNoHandlerHasStartedWhenTheNodeStops() {
-    enqueueMany(6);
+    publishMany(6);
     subscribe(4, 0, AtEnd.RELEASE);
     node.scheduler.runReady();
 
@@ -417,13 +417,13 @@ class SubscribeTest {
     node.replaceProcess();
     node.start();
 
-    assertThat(node.summary("orders").inFlight()).isEqualTo(1);
+    assertThat(node.summary("orders").leased()).isEqualTo(1);
     assertThat(node.summary("orders").depth()).isEqualTo(6);
   }
 
   @Test
   void shouldEndWithItsQueue() {
-    enqueueMany(6);
+    publishMany(6);
     Subscription subscription = subscribe(4, 0, AtEnd.RELEASE);
     node.scheduler.runReady();
 
@@ -434,7 +434,7 @@ class SubscribeTest {
     assertThat(
             node.rejected(
                 subscription.settle(
-                    new SettleBatch("orders", List.of(new Settlement.Ack(leased(0))), true))))
+                    new SettleInput("orders", List.of(new Settlement.Ack(leased(0))), true))))
         .isEqualTo(new Rejection.QueueNotFound("orders"));
     subscription.close();
     node.scheduler.runReady();
@@ -447,21 +447,21 @@ class SubscribeTest {
           .isEqualTo(new Rejection.QueueNotFound(none));
       assertThat(
               node.rejected(
-                  node.engine().messaging().settleBatch(new SettleBatch(none, List.of(), true))))
+                  node.engine().messaging().settle(new SettleInput(none, List.of(), true))))
           .isEqualTo(new Rejection.QueueNotFound(none));
     }
     assertThat(rejected(new SubscribeRequest("", 1, 0, AtEnd.KEEP)))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(
             node.accepted(
-                node.engine().messaging().settleBatch(new SettleBatch("orders", List.of(), true))))
+                node.engine().messaging().settle(new SettleInput("orders", List.of(), true))))
         .isEmpty();
   }
 
   /** The consumer settles by a call of its own, and so perhaps over another node. */
   @Test
   void shouldCountWhatIsSettledOutsideTheSubscription() {
-    enqueueMany(6);
+    publishMany(6);
     Subscription subscription = subscribe(6, 2, AtEnd.RELEASE);
     node.scheduler.runReady();
     assertThat(sink.deliveries()).hasSize(2);
@@ -472,13 +472,13 @@ class SubscribeTest {
 
     subscription.close();
     node.scheduler.runReady();
-    assertThat(node.summary("orders").inFlight()).isZero();
+    assertThat(node.summary("orders").leased()).isZero();
     assertThat(node.summary("orders").depth()).isEqualTo(5);
   }
 
   @Test
   void shouldReleaseNothingIfTheQueueIsDeletedMeanwhile() {
-    enqueueMany(6);
+    publishMany(6);
     Subscription subscription = subscribe(4, 0, AtEnd.RELEASE);
     node.scheduler.runReady();
 
@@ -500,10 +500,10 @@ class SubscribeTest {
     return node.rejected(node.engine().messaging().subscribe(request, sink));
   }
 
-  private void enqueueMany(int count) {
+  private void publishMany(int count) {
     for (int from = 0; from < count; from += 100) {
       node.accepted(
-          node.enqueueBatch(
+          node.publishAll(
               "orders",
               1,
               IntStream.range(from, Math.min(count, from + 100))
@@ -518,7 +518,7 @@ class SubscribeTest {
 
   private List<Result<Settled>> settle(Subscription subscription, Settlement... settlements) {
     return node.accepted(
-        subscription.settle(new SettleBatch("orders", List.of(settlements), true)));
+        subscription.settle(new SettleInput("orders", List.of(settlements), true)));
   }
 
   private LeasedMessage leased(int number) {

@@ -9,7 +9,7 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -36,11 +36,11 @@ class WorkerLeasesTest {
 
   @Test
   void shouldAcceptALateAckIfNobodyElseHasTheMessage() {
-    enqueue(1);
+    publish(1);
     subscribe(1, sink);
     Delivery job = sink.deliveries().getFirst();
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + 2 * GRACE_MILLIS);
-    assertThat(node.summary("jobs").inFlight()).isZero();
+    assertThat(node.summary("jobs").leased()).isZero();
 
     assertThat(node.await(node.ack(job))).isEqualTo(Result.accepted(Settled.APPLIED));
 
@@ -51,7 +51,7 @@ class WorkerLeasesTest {
   /** Clients send an ack and the credit for the next message in one request. */
   @Test
   void shouldNotDeliverAMessageAgainWithTheCreditThatAccompaniesItsLateAck() {
-    enqueue(1);
+    publish(1);
     Subscription worker = subscribe(1, sink);
     expire();
 
@@ -69,7 +69,7 @@ class WorkerLeasesTest {
   void shouldAcceptAnAckOrSayThatTheLeaseIsLost() {
     for (int steps = 0; steps < 20; steps++) {
       RecordingSink to = new RecordingSink().handingOver();
-      enqueue(1);
+      publish(1);
       Subscription worker = subscribe(2, to);
       node.scheduler.advanceMillis(VISIBILITY_MILLIS + GRACE_MILLIS - 1);
       AtomicInteger left = new AtomicInteger(steps);
@@ -96,7 +96,7 @@ class WorkerLeasesTest {
   /** The batch needs several entries, and the replica fails before the last one. */
   @Test
   void shouldReportTheLateAcksThatHaveSucceededIfTheRestOfTheirBatchFails() {
-    enqueue(40);
+    publish(40);
     Subscription worker = subscribe(40, sink);
     expire();
     List<Settlement> acks =
@@ -106,7 +106,7 @@ class WorkerLeasesTest {
             .toList();
     long index = node.store().applied().index();
 
-    var answer = worker.settle(new SettleBatch("jobs", acks, true));
+    var answer = worker.settle(new SettleInput("jobs", acks, true));
     node.scheduler.runUntil(() -> node.store().applied().index() > index + 2);
     node.store().failNextWrite();
 
@@ -117,7 +117,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldAcceptALateAckWhileTheMessageWaitsForItsRetry() {
-    enqueue(1);
+    publish(1);
     subscribe(2, sink);
     expire();
     expire();
@@ -133,7 +133,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldRejectALateAckIfAnotherConsumerHasTheMessage() {
-    enqueue(1);
+    publish(1);
     subscribe(1, sink);
     expire();
     RecordingSink other = new RecordingSink().handingOver();
@@ -150,7 +150,7 @@ class WorkerLeasesTest {
   /** Extensions wait in the sockets while a virtual machine is suspended. */
   @Test
   void shouldGiveWorkersTimeToExtendTheirLeasesAfterAPause() {
-    enqueue(1);
+    publish(1);
     subscribe(10, sink);
     Delivery job = sink.deliveries().getFirst();
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + GRACE_MILLIS / 2);
@@ -166,7 +166,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldKeepAMessageForAWorkerThatConnectsAgainAfterALongRestart() {
-    enqueue(1);
+    publish(1);
     Subscription worker = subscribe(1, sink);
     Delivery job = sink.deliveries().getFirst();
     worker.grant(1); // Confirms that the message was sent.
@@ -189,7 +189,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldKeepAMessageForAWorkerThatConnectsAgain() {
-    enqueue(3);
+    publish(3);
     Subscription broken = subscribe(3, sink);
     Delivery job = sink.deliveries().getFirst();
     broken.started(job.lease());
@@ -211,7 +211,7 @@ class WorkerLeasesTest {
   @Test
   void shouldKeepAMessageThroughSeveralConnections() {
     node.accepted(node.engine().admin().createQueue(new NewQueue("short", "", "", 1_000)));
-    node.enqueued("short", "job");
+    node.published("short", "job");
     SubscribeRequest request = new SubscribeRequest("short", 1, 0, AtEnd.RELEASE);
     Subscription connection = node.subscribe(request, sink);
     node.scheduler.runReady();
@@ -224,7 +224,7 @@ class WorkerLeasesTest {
       assertThat(
               node.accepted(
                   connection.settle(
-                      new SettleBatch(
+                      new SettleInput(
                           "short", List.of(new Settlement.Extend(leased, 1_000)), true))))
           .containsExactly(Result.accepted(Settled.APPLIED));
     }
@@ -234,7 +234,7 @@ class WorkerLeasesTest {
   /** A job that blocks the event loop of its worker also keeps it from connecting again. */
   @Test
   void shouldCountAFailedAttemptAtTheDeadlineIfTheWorkerDoesNotReturn() {
-    enqueue(2);
+    publish(2);
     Subscription broken = subscribe(3, sink);
     broken.disconnected();
     RecordingSink next = new RecordingSink().handingOver();
@@ -257,7 +257,7 @@ class WorkerLeasesTest {
   /** Clients of {@code fila.v1} cannot extend leases. */
   @Test
   void shouldDeliverEachMessageOnceToASlowWorker() {
-    enqueue(100);
+    publish(100);
     consume(sink);
     assertThat(sink.deliveries()).hasSize(100);
 
@@ -272,7 +272,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldNotWaitForAMessageThatOthersHaveOvertaken() {
-    enqueue(10);
+    publish(10);
     consume(sink);
 
     for (int i = 1; i < 10; i++) {
@@ -287,7 +287,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldNotSendEverythingToTheFirstWorker() {
-    enqueue(250);
+    publish(250);
     consume(sink);
     assertThat(sink.deliveries()).hasSize(100);
 
@@ -299,38 +299,38 @@ class WorkerLeasesTest {
 
   @Test
   void shouldSendLessAheadToASlowWorkerAndMoreToAFastOne() {
-    enqueue(500);
+    publish(500);
     consume(sink);
     for (int i = 0; i < 100; i++) {
       node.accepted(node.ack("jobs", sink.deliveries().get(i).message().id(), LeaseId.NONE));
       node.scheduler.runReady();
     }
-    assertThat(node.summary("jobs").inFlight()).isEqualTo(200);
+    assertThat(node.summary("jobs").leased()).isEqualTo(200);
 
     for (int i = 100; i < 300; i++) {
       node.scheduler.advanceMillis(VISIBILITY_MILLIS / 10);
       node.accepted(node.ack("jobs", sink.deliveries().get(i).message().id(), LeaseId.NONE));
       node.scheduler.runReady();
     }
-    assertThat(node.summary("jobs").inFlight()).isBetween(10L, 20L);
+    assertThat(node.summary("jobs").leased()).isBetween(10L, 20L);
   }
 
   /** Its first message has failed, but it has never started the others. */
   @Test
   void shouldSendOneMessageAtATimeToAWorkerThatHangs() {
-    enqueue(110);
+    publish(110);
     consume(sink);
 
     expire();
     expire();
 
-    assertThat(node.summary("jobs").inFlight()).isOne();
+    assertThat(node.summary("jobs").leased()).isOne();
   }
 
   /** A worker that takes longer than its lease, and does not extend it. */
   @Test
   void shouldCountEachExpiredAttemptOfASlowWorker() {
-    enqueue(1);
+    publish(1);
     Subscription subscription = subscribe(10, sink);
     for (int attempt = 0; attempt < 3; attempt++) {
       Delivery job = sink.deliveries().getLast();
@@ -344,7 +344,7 @@ class WorkerLeasesTest {
   /** A worker that swallows its exceptions, and neither acks nor nacks. */
   @Test
   void shouldCountEachExpiredAttemptOfAWorkerThatReportsNothing() {
-    enqueue(1);
+    publish(1);
     consume(sink);
 
     node.scheduler.advanceMillis(4 * (VISIBILITY_MILLIS + 10_000));
@@ -357,7 +357,7 @@ class WorkerLeasesTest {
   /** Otherwise, messages would stay with a worker that does not read them. */
   @Test
   void shouldGiveMessagesToOthersThatWereNeverSent() {
-    enqueue(10);
+    publish(10);
     sink.setRoom(1);
     consume(sink);
     RecordingSink other = new RecordingSink().handingOver();
@@ -375,7 +375,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldEndAStoppedJobInTimeDespiteALongExtensionAndARestart() {
-    enqueue(1);
+    publish(1);
     subscribe(1, sink);
     Delivery job = sink.deliveries().getFirst();
     MessageId id = job.message().id();
@@ -402,7 +402,7 @@ class WorkerLeasesTest {
   /** The broker extends the leases of such a worker, which is never told of a stop. */
   @Test
   void shouldNotBlameOtherMessagesOfAFilaWorkerWhenAStoppedOneEnds() {
-    enqueue(4);
+    publish(4);
     consume(sink);
     List<Delivery> jobs = List.copyOf(sink.deliveries());
     node.accepted(
@@ -427,7 +427,7 @@ class WorkerLeasesTest {
 
   @Test
   void shouldRetryAtOnceAndThenWaitLongerAndLonger() {
-    enqueue(1);
+    publish(1);
     subscribe(100, sink);
     for (int attempt = 0; attempt < 6; attempt++) {
       Delivery failed = sink.deliveries().getLast();
@@ -443,7 +443,7 @@ class WorkerLeasesTest {
   /** With the default number of attempts. */
   @Test
   void shouldNotDeadLetterMessagesThatFailForAnHour() {
-    enqueue(1);
+    publish(1);
     subscribe(100, sink);
     int failed = 0;
     for (int second = 0; second < 3_600; second++) {
@@ -462,11 +462,11 @@ class WorkerLeasesTest {
     node.scheduler.advanceMillis(VISIBILITY_MILLIS + GRACE_MILLIS + 100);
   }
 
-  private void enqueue(int count) {
+  private void publish(int count) {
     for (int from = 0; from < count; from += 100) {
       List<String> bodies =
           IntStream.range(from, Math.min(count, from + 100)).mapToObj(i -> "job " + i).toList();
-      node.accepted(node.enqueueBatch("jobs", 1, bodies.toArray(String[]::new)));
+      node.accepted(node.publishAll("jobs", 1, bodies.toArray(String[]::new)));
     }
   }
 

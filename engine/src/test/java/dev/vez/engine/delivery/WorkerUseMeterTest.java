@@ -23,7 +23,7 @@ class WorkerUseMeterTest {
 
     WorkerUse use = meter.read(START + 15 * SECOND);
 
-    assertThat(use.busiestKeys()).containsExactly("a", "b");
+    assertThat(use.busiestTenants()).containsExactly("a", "b");
     assertThat(use.periods())
         .containsExactly(
             List.of(2_000L, 0L, 0L), List.of(5_000L, 0L, 0L), List.of(2_000L, 1_000L, 0L));
@@ -38,14 +38,14 @@ class WorkerUseMeterTest {
 
     WorkerUse use = meter.read(START + 400 * SECOND);
 
-    assertThat(use.busiestKeys()).containsExactly("long");
+    assertThat(use.busiestTenants()).containsExactly("long");
     assertThat(use.periods()).hasSize(36).containsOnly(List.of(5_000L, 0L));
     assertThat(meter.read(START + 900 * SECOND).share("long")).isEmpty();
   }
 
   /** A thousand tenants with short jobs, and one whose jobs take as long as those of a hundred. */
   @Test
-  void shouldFindTheBusiestOfManyKeys() {
+  void shouldFindTheBusiestOfManyTenants() {
     long now = START;
     for (int i = 0; i < 20_000; i++) {
       now += SECOND / 1_000;
@@ -55,7 +55,7 @@ class WorkerUseMeterTest {
 
     WorkerUse use = meter.read(now);
 
-    assertThat(use.busiestKeys()).hasSize(8).startsWith("big");
+    assertThat(use.busiestTenants()).hasSize(8).startsWith("big");
     assertThat(use.share("big").orElseThrow()).isCloseTo(0.33, within(0.02));
     assertThat(use.share("small-7")).as("not counted").isEmpty();
     assertThat(use.periods())
@@ -67,7 +67,7 @@ class WorkerUseMeterTest {
   }
 
   @Test
-  void shouldNoticeWhenAKeyBecomesBusy() {
+  void shouldNoticeWhenATenantBecomesBusy() {
     long now = START;
     for (int i = 0; i < 20_000; i++) {
       now += SECOND / 1_000;
@@ -77,15 +77,15 @@ class WorkerUseMeterTest {
 
     WorkerUse use = meter.read(now);
 
-    assertThat(use.busiestKeys()).startsWith("big");
+    assertThat(use.busiestTenants()).startsWith("big");
     assertThat(use.share("big").orElseThrow()).isCloseTo(0.2, within(0.02));
   }
 
   @Test
-  void shouldNotClaimThatAKeyThatWasReplacedHasUsedNothing() {
+  void shouldNotClaimThatATenantThatWasReplacedHasUsedNothing() {
     meter.used("old", START, START + 100 * SECOND);
     long now = START + 250 * SECOND;
-    for (int i = 2; i < WorkerUseMeter.KEYS_MAX; i++) {
+    for (int i = 2; i < WorkerUseMeter.TENANTS_MAX; i++) {
       meter.used("key-" + i, now - 10 * SECOND, now);
     }
     meter.used("small", now - SECOND, now);

@@ -70,7 +70,7 @@ class GroupReplicaDurabilityTest {
     group.commitAll();
     TestRequest second = group.submit("b");
     group.scheduler.runReady();
-    assertThat(group.store().unsyncedBatches()).isEqualTo(2);
+    assertThat(group.store().unsyncedWrites()).isEqualTo(2);
     assertThat(group.process.waiting(TestGroup.SYNC)).isEqualTo(1);
 
     group.process.resume(TestGroup.SYNC);
@@ -123,7 +123,7 @@ class GroupReplicaDurabilityTest {
     group.commitAll();
 
     assertThat(batch.isDone()).isFalse();
-    assertThat(group.store().unsyncedBatches()).isEqualTo(2);
+    assertThat(group.store().unsyncedWrites()).isEqualTo(2);
   }
 
   @Test
@@ -170,7 +170,7 @@ class GroupReplicaDurabilityTest {
     group.commitAll();
 
     assertThat(request.isAnswered()).isTrue();
-    assertThat(group.store().unsyncedBatches()).isEqualTo(2);
+    assertThat(group.store().unsyncedWrites()).isEqualTo(2);
   }
 
   @Test

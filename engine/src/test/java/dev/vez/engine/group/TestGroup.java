@@ -125,7 +125,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
             bytes,
             () -> {
               events.add("answered " + name);
-              unsyncedAtAnswers.add(store().unsyncedBatches());
+              unsyncedAtAnswers.add(store().unsyncedWrites());
             });
     replica.submit(request);
     return request;

@@ -12,17 +12,17 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Collections;
@@ -48,7 +48,8 @@ class BatchesTest {
 
   @Test
   void shouldPublishWithTheTenantOfTheJobAndTheScriptOfTheQueue() {
-    node.hooks.deciding("scripted", input -> EnqueueVerdict.withoutScript("of " + input.tenant()));
+    node.hooks.deciding(
+        "scripted", input -> EnqueueHookOutput.withoutScript("of " + input.requestedTenant()));
     node.createQueue("mail", "scripted");
     Delivery job = running();
 
@@ -56,7 +57,7 @@ class BatchesTest {
         .isEqualTo(Result.accepted(Settled.APPLIED));
 
     assertThat(node.summary("mail").depth()).isEqualTo(20);
-    assertThat(take("mail").fairnessKey()).isEqualTo("of acme");
+    assertThat(take("mail").tenant()).isEqualTo("of acme");
     assertThat(node.telemetry.sums())
         .containsEntry("rows ACKED", 1L)
         .containsEntry("mail ENQUEUED", 20L);
@@ -75,7 +76,7 @@ class BatchesTest {
 
     assertThat(node.summary("mail").depth()).isEqualTo(3);
     assertThat(node.rejected(publish("mail", "acme", NONE)))
-        .isInstanceOf(Rejection.KeyBacklogFull.class);
+        .isInstanceOf(Rejection.TenantBacklogFull.class);
   }
 
   static Stream<Arguments> invalidMessages() {
@@ -237,7 +238,7 @@ class BatchesTest {
 
   private CompletableFuture<Result<MessageId>> publish(
       String queue, String tenant, RequestedTiming timing) {
-    return node.enqueue(queue, new EnqueueBatch.Message(content(tenant), "", timing), 1);
+    return node.publish(queue, new PublishInput.Message(content(tenant), "", timing), 1);
   }
 
   private Result<Settled> ack(Delivery job, List<Next> publish) {
@@ -245,10 +246,7 @@ class BatchesTest {
         new Settlement.AckAndPublish(
             new LeasedMessage(job.message().id(), job.lease()), WorkReport.NONE, publish, null);
     return node.await(
-        node.engine()
-            .messaging()
-            .settleBatch(SettleBatch.of("rows", ack))
-            .thenApply(Result::single));
+        node.engine().messaging().settle(SettleInput.of("rows", ack)).thenApply(Result::single));
   }
 
   private static Next next(String queue, RequestedTiming timing) {
@@ -256,6 +254,6 @@ class BatchesTest {
   }
 
   private static MessageContent content(String tenant) {
-    return MessageContent.of(Map.of(), TestNode.bytes("job")).withTenant(tenant);
+    return MessageContent.of(Map.of(), TestNode.bytes("job")).withRequestedTenant(tenant);
   }
 }

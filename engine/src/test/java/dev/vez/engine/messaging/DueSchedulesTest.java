@@ -28,7 +28,7 @@ class DueSchedulesTest {
     waiting.add(due(FIRST, "small", "n"));
 
     assertThat(waiting.take(FIRST, 2))
-        .extracting(ScheduleDue::fairnessKey)
+        .extracting(ScheduleDue::tenant)
         .containsExactly("large", "small");
     assertThat(waiting.take(FIRST, 100_000)).hasSize(DueSchedules.MAX / 5 - 1);
   }

@@ -17,12 +17,12 @@ import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.storage.AppliedPosition;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,10 +167,10 @@ class FailureHookTest {
     assertThat(sink.deliveries()).hasSize(2);
   }
 
-  /** Other queues may use the same throttle key. */
+  /** Other queues may use the same shared limit. */
   @Test
-  void shouldShortenPausesOfThrottleKeysByRestrictedScripts() {
-    node.hooks.deciding("throttled", _ -> new EnqueueVerdict("key", 1, List.of("llm")));
+  void shouldShortenPausesOfSharedLimitsByRestrictedScripts() {
+    node.hooks.deciding("throttled", _ -> new EnqueueHookOutput("key", 1, List.of("llm")));
     node.hooks.decidingOnFailure(SCRIPT, _ -> new NackVerdict.Pause(604_800_000, "llm"));
     node.accepted(
         node.engine()
@@ -196,7 +196,7 @@ class FailureHookTest {
     node.accepted(nack(delivery, ""));
 
     assertThat(node.summary("q").depth()).isEqualTo(1);
-    assertThat(node.summary("q").inFlight()).isZero();
+    assertThat(node.summary("q").leased()).isZero();
   }
 
   @Test
@@ -228,7 +228,7 @@ class FailureHookTest {
     Settlement nack =
         new Settlement.Nack(new LeasedMessage(new MessageId(1, 1), new LeaseId(1, 1)), "");
 
-    assertThat(node.settleManyAndEnqueue("q", nack))
+    assertThat(node.settleManyAndPublish("q", nack))
         .hasSize(1_500)
         .containsOnly(
             Result.rejected(new Rejection.LeaseNotFound("q", new MessageId(1, 1).toString())));
@@ -256,7 +256,7 @@ class FailureHookTest {
       String queue = "q" + events;
       node.accepted(
           node.engine().admin().createQueue(new NewQueue(queue, "", SCRIPT, VISIBILITY_MILLIS)));
-      MessageId message = node.enqueued(queue, "m");
+      MessageId message = node.published(queue, "m");
       var _ = node.consumeLater(queue, 1, new RecordingSink().handingOver());
       IntStream.range(0, events).forEach(_ -> node.scheduler.runOne());
       CompletableFuture<Result<Settled>> nack = node.nack(queue, message, LeaseId.NONE, "");
@@ -359,7 +359,7 @@ class FailureHookTest {
     node.crash(unsynced -> unsynced);
     node.replaceProcess();
     var store = node.disk.open(QueueGroup.NUMBER);
-    store.write(new StoreBatch(new AppliedPosition(applied.index() + 1, applied.term()), losses));
+    store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
     store.sync();
     store.close();
     node.start();
@@ -411,7 +411,7 @@ class FailureHookTest {
   }
 
   private Delivery delivered(RecordingSink sink, String body) {
-    node.enqueued("q", body);
+    node.published("q", body);
     node.scheduler.runReady();
     return sink.deliveries().getFirst();
   }

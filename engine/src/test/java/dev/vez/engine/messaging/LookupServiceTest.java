@@ -19,13 +19,13 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -126,7 +126,7 @@ class LookupServiceTest {
     publish(0, 0, KEEP_MILLIS);
     Delivery job = receive();
 
-    assertThat(cancel()).isEqualTo(CancelMessages.Result.IN_FLIGHT);
+    assertThat(cancel()).isEqualTo(CancelMessages.Result.RUNNING);
     assertThat(status().state()).isEqualTo(State.RUNNING);
     settle(nack(job, new Verdict.Permanent()));
 
@@ -158,10 +158,10 @@ class LookupServiceTest {
     publish(0, 0, KEEP_MILLIS);
     settle(ack(receive(), bytes("summary")));
 
-    node.enqueued(QUEUE, "fills the backlog");
+    node.published(QUEUE, "fills the backlog");
 
     assertThat(node.rejected(send(NAME, 0, 0, KEEP_MILLIS)))
-        .isInstanceOf(Rejection.KeyBacklogFull.class);
+        .isInstanceOf(Rejection.TenantBacklogFull.class);
     assertThat(status().result()).isEqualTo(bytes("summary"));
   }
 
@@ -181,7 +181,7 @@ class LookupServiceTest {
   void shouldRejectOnlyTheSettlementsThatAreTooLarge() {
     publish(0, 0, KEEP_MILLIS);
     Delivery job = receive();
-    node.enqueued(QUEUE, "other");
+    node.published(QUEUE, "other");
     List<Settlement> batch =
         List.of(
             ack(job, Bytes.wrap(new byte[65_537])),
@@ -189,8 +189,7 @@ class LookupServiceTest {
             ack(receive(), Bytes.EMPTY));
 
     assertThat(
-            node.accepted(
-                node.engine().messaging().settleBatch(new SettleBatch(QUEUE, batch, false))))
+            node.accepted(node.engine().messaging().settle(new SettleInput(QUEUE, batch, false))))
         .containsExactly(
             Result.rejected(
                 new Rejection.InvalidArgument(
@@ -254,8 +253,7 @@ class LookupServiceTest {
     publish(0, 0, KEEP_MILLIS);
     Delivery job = receive();
     node.process().pause("group-sync");
-    var _ =
-        node.engine().messaging().settleBatch(SettleBatch.of(QUEUE, ack(job, bytes("summary"))));
+    var _ = node.engine().messaging().settle(SettleInput.of(QUEUE, ack(job, bytes("summary"))));
     node.scheduler.advanceMillis(100);
 
     CompletableFuture<Result<JobStatus>> answer = lookup(0);
@@ -287,8 +285,8 @@ class LookupServiceTest {
 
   private CompletionStage<Result<MessageId>> send(String name, long delay, long ttl, long keep) {
     RequestedTiming timing = new RequestedTiming(delay, ttl, name, 0).with(keep, null);
-    return node.enqueue(
-        QUEUE, new EnqueueBatch.Message(MessageContent.of(Map.of(), bytes("doc")), "", timing), 1);
+    return node.publish(
+        QUEUE, new PublishInput.Message(MessageContent.of(Map.of(), bytes("doc")), "", timing), 1);
   }
 
   private Delivery receive() {
@@ -318,7 +316,7 @@ class LookupServiceTest {
     node.accepted(
         node.engine()
             .messaging()
-            .settleBatch(SettleBatch.of(QUEUE, settlement))
+            .settle(SettleInput.of(QUEUE, settlement))
             .thenApply(Result::single));
   }
 

@@ -10,9 +10,9 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.hooks.HookOptions;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.SeededRandomSource;
@@ -36,13 +36,13 @@ class MessagingServiceTest {
     TestNode node = withScriptedQueue();
 
     RecordingSink sink = node.consume("scripted", 5);
-    node.enqueued("scripted", "acme");
+    node.published("scripted", "acme");
     node.scheduler.runReady();
 
     Delivery delivery = sink.deliveries().getFirst();
-    assertThat(delivery.fairnessKey()).isEqualTo("acme");
+    assertThat(delivery.tenant()).isEqualTo("acme");
     assertThat(delivery.message().weight()).isEqualTo(4);
-    assertThat(delivery.message().throttleKeys()).containsExactly("t-acme");
+    assertThat(delivery.message().sharedLimits()).containsExactly("t-acme");
     assertThat(node.hooks.runs(BY_TENANT)).isEqualTo(1);
   }
 
@@ -52,10 +52,10 @@ class MessagingServiceTest {
     node.crashAndRestart();
 
     RecordingSink sink = node.consume("scripted", 5);
-    node.enqueued("scripted", "acme");
+    node.published("scripted", "acme");
     node.scheduler.runReady();
 
-    assertThat(sink.deliveries().getFirst().fairnessKey()).isEqualTo("acme");
+    assertThat(sink.deliveries().getFirst().tenant()).isEqualTo("acme");
   }
 
   @Test
@@ -65,15 +65,15 @@ class MessagingServiceTest {
     node.createQueue("q", "failing");
 
     RecordingSink sink = node.consume("q", 5);
-    node.enqueued("q", "m");
-    node.enqueued("q", "m");
+    node.published("q", "m");
+    node.published("q", "m");
     node.scheduler.runReady();
 
     assertThat(sink.deliveries())
         .hasSize(2)
         .allSatisfy(
             delivery -> {
-              assertThat(delivery.fairnessKey()).isEqualTo("default");
+              assertThat(delivery.tenant()).isEqualTo("default");
               assertThat(delivery.message().weight()).isEqualTo(1);
             });
     assertThat(node.telemetry.scriptFailures()).isEqualTo(2);
@@ -85,15 +85,15 @@ class MessagingServiceTest {
     node.hooks.deciding(
         "throttling",
         input ->
-            new EnqueueVerdict(
+            new EnqueueHookOutput(
                 "key", 1, IntStream.range(0, 17).mapToObj(Integer::toString).toList()));
     node.createQueue("q", "throttling");
 
     RecordingSink sink = node.consume("q", 5);
-    node.enqueued("q", "m");
+    node.published("q", "m");
     node.scheduler.runReady();
 
-    assertThat(sink.deliveries().getFirst().message().throttleKeys()).isEmpty();
+    assertThat(sink.deliveries().getFirst().message().sharedLimits()).isEmpty();
     assertThat(node.telemetry.scriptFailures()).isEqualTo(1);
   }
 
@@ -102,7 +102,7 @@ class MessagingServiceTest {
     TestNode node =
         new TestNode(new VirtualScheduler(new SeededRandomSource(seed)), withRoomForHooks(200));
     node.start();
-    node.hooks.deciding("same key", input -> EnqueueVerdict.DEFAULT);
+    node.hooks.deciding("same key", input -> EnqueueHookOutput.DEFAULT);
     node.createQueue("hooked", "same key");
     node.createQueue("plain");
     SeededRandomSource choices = new SeededRandomSource(seed);
@@ -110,8 +110,8 @@ class MessagingServiceTest {
     for (int i = 0; i < 40; i++) {
       long choice = choices.nextLong();
       String queue = (choice & 1) == 0 ? "hooked" : "plain";
-      ofFirst.add(node.enqueue(queue, "a" + i, 1));
-      var _ = node.enqueue(queue, "b" + i, 2);
+      ofFirst.add(node.publish(queue, "a" + i, 1));
+      var _ = node.publish(queue, "b" + i, 2);
       if ((choice & 2) == 0) {
         node.scheduler.runOne();
       }
@@ -145,7 +145,7 @@ class MessagingServiceTest {
         usual.group(),
         usual.payloadCacheBytesMax(),
         usual.limits(),
-        new HookOptions(hooks.threads(), requests, hooks.keyBytesMax(), hooks.onError(), true),
+        new HookOptions(hooks.threads(), requests, hooks.nameBytesMax(), hooks.onError(), true),
         usual.admin(),
         usual.initialSettings(),
         usual.messageCacheBytesMax(),
@@ -158,14 +158,14 @@ class MessagingServiceTest {
   void shouldRefuseMoreMessagesThanMayWaitForAHook() {
     TestNode node = withScriptedQueue();
     List<CompletableFuture<Result<MessageId>>> waiting =
-        IntStream.range(0, 50).mapToObj(i -> node.enqueue("scripted", "m" + i, i)).toList();
+        IntStream.range(0, 50).mapToObj(i -> node.publish("scripted", "m" + i, i)).toList();
 
-    assertThat(node.rejected(node.enqueue("scripted", "one too many")))
+    assertThat(node.rejected(node.publish("scripted", "one too many")))
         .isInstanceOfSatisfying(
             Rejection.ResourceExhausted.class,
             it -> assertThat(it.limit()).isEqualTo("script_backlog_requests"));
     assertThat(waiting).allSatisfy(node::accepted);
-    node.enqueued("scripted", "now there is room");
+    node.published("scripted", "now there is room");
   }
 
   @Test
@@ -173,7 +173,7 @@ class MessagingServiceTest {
     TestNode node = TestNode.withQueue("orders");
     MessageId id = new MessageId(1, 2);
 
-    assertThat(node.rejected(node.enqueue("no good", "m")))
+    assertThat(node.rejected(node.publish("no good", "m")))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(node.rejected(node.ack("", id))).isInstanceOf(Rejection.InvalidArgument.class);
     for (long duration : List.of(0L, -1L, 43_200_001L)) {
@@ -187,7 +187,7 @@ class MessagingServiceTest {
   @Test
   void shouldSayThatNoLeaseIsAlive() {
     TestNode node = TestNode.withQueue("orders");
-    MessageId id = node.enqueued("orders", "m");
+    MessageId id = node.published("orders", "m");
     Rejection expected = new Rejection.LeaseNotFound("orders", id.toString());
 
     assertThat(node.rejected(node.ack("orders", id))).isEqualTo(expected);
@@ -199,16 +199,16 @@ class MessagingServiceTest {
   @Test
   void shouldCheckAMessageBeforeItsQueue() {
     TestNode node = withScriptedQueue();
-    EnqueueBatch.Message tooLarge =
+    PublishInput.Message tooLarge =
         TestNode.message(
             Map.of(), Bytes.wrap(new byte[RequestLimits.DEFAULT.messageBytesMax() + 1]));
     node.freeSpace.leave(0);
     node.scheduler.advanceMillis(10_000);
 
     for (String queue : List.of("missing", "scripted")) {
-      assertThat(node.rejected(node.enqueue(queue, tooLarge, 1)))
+      assertThat(node.rejected(node.publish(queue, tooLarge, 1)))
           .isInstanceOf(Rejection.InvalidArgument.class);
-      assertThat(node.rejected(node.enqueue(queue, "valid")))
+      assertThat(node.rejected(node.publish(queue, "valid")))
           .isNotInstanceOf(Rejection.InvalidArgument.class);
     }
   }
@@ -219,7 +219,7 @@ class MessagingServiceTest {
         BY_TENANT,
         input -> {
           String tenant = String.valueOf(input.headers().get("header"));
-          return new EnqueueVerdict(tenant, tenant.length(), List.of("t-" + tenant));
+          return new EnqueueHookOutput(tenant, tenant.length(), List.of("t-" + tenant));
         });
     node.createQueue("scripted", BY_TENANT);
     return node;

@@ -11,7 +11,7 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.SubscribeRequest.AtEnd;
@@ -47,7 +47,7 @@ class PoisonMessageTest {
 
   @Test
   void shouldCountOnlyTheMessagesThatHandlersHadStarted() {
-    enqueue("a", "b", "c", "d", "e");
+    publish("a", "b", "c", "d", "e");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
     List<Delivery> first = sink.deliveries();
@@ -61,7 +61,7 @@ class PoisonMessageTest {
 
   @Test
   void shouldAssumeThatAConsumerWorksOnItsOldestMessageIfItReportsNothing() {
-    enqueue("a", "b", "c", "d");
+    publish("a", "b", "c", "d");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
     settle(consumer, sink.deliveries().get(1));
@@ -75,7 +75,7 @@ class PoisonMessageTest {
   @ParameterizedTest
   @EnumSource(AtEnd.class)
   void shouldNotCountPrefetchedMessagesIfALaterOneWasNotSent(AtEnd atEnd) {
-    enqueue("a", "b", "c", "d");
+    publish("a", "b", "c", "d");
     RecordingSink sink = new RecordingSink();
     Subscription consumer = subscribe(sink, atEnd);
     consumer.sent(sink.deliveries().get(2).lease(), 3);
@@ -90,7 +90,7 @@ class PoisonMessageTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldIgnoreLeasesThatTheConsumerNeverHad(boolean isSettled) {
-    enqueue("a", "b", "c");
+    publish("a", "b", "c");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
     LeasedMessage unknown =
@@ -98,7 +98,7 @@ class PoisonMessageTest {
 
     if (isSettled) {
       node.await(
-          consumer.settle(new SettleBatch("orders", List.of(new Settlement.Ack(unknown)), true)));
+          consumer.settle(new SettleInput("orders", List.of(new Settlement.Ack(unknown)), true)));
     } else {
       consumer.started(unknown.lease());
     }
@@ -110,7 +110,7 @@ class PoisonMessageTest {
   /** The client reports on its new stream that its handler still works on the old delivery. */
   @Test
   void shouldCountAMessageOncePerCrashAlthoughItIsDeliveredAgain() {
-    enqueue("a", "b", "c");
+    publish("a", "b", "c");
     RecordingSink first = new RecordingSink().handingOver();
     Subscription broken = subscribe(first, AtEnd.RELEASE);
     LeaseId old = first.deliveries().getFirst().lease();
@@ -139,7 +139,7 @@ class PoisonMessageTest {
   /** The settlement and the end of the connection may arrive together. */
   @Test
   void shouldNotCountAMessageThatWasSettledJustBefore() {
-    enqueue("a", "b");
+    publish("a", "b");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
 
@@ -153,7 +153,7 @@ class PoisonMessageTest {
   /** A consumer of another node reports its broken connection, and then closes the stream. */
   @Test
   void shouldCountAStartedMessageAlthoughAnotherIsBeingSettled() {
-    enqueue("a", "b", "c");
+    publish("a", "b", "c");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
 
@@ -168,7 +168,7 @@ class PoisonMessageTest {
 
   @Test
   void shouldNotCountARegularEndOrTheShutdownOfTheBroker() {
-    enqueue("a", "b");
+    publish("a", "b");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.RELEASE);
     consumer.started(sink.deliveries().get(1).lease());
@@ -189,7 +189,7 @@ class PoisonMessageTest {
 
   @Test
   void shouldCountOnlyTheMessageInProgressWhenLeasesExpire() {
-    enqueue("a", "b", "c", "d");
+    publish("a", "b", "c", "d");
     RecordingSink sink = new RecordingSink().handingOver();
     node.consume("orders", 100, sink);
     node.scheduler.runReady();
@@ -203,13 +203,13 @@ class PoisonMessageTest {
 
   @Test
   void shouldNotCountAMessageThatWaitedForAnotherWithAnExtendedLease() {
-    enqueue("a", "b", "c");
+    publish("a", "b", "c");
     RecordingSink sink = new RecordingSink().handingOver();
     Subscription consumer = subscribe(sink, AtEnd.KEEP);
     Delivery working = sink.deliveries().get(0);
     node.accepted(
         consumer.settle(
-            new SettleBatch(
+            new SettleInput(
                 "orders",
                 List.of(
                     new Settlement.Extend(
@@ -226,7 +226,7 @@ class PoisonMessageTest {
 
   @Test
   void shouldNotCountLeasesThatExpireAfterARestart() {
-    enqueue("a", "b");
+    publish("a", "b");
     node.consume("orders", 100, new RecordingSink().handingOver());
     node.scheduler.runReady();
     node.crashAndRestart();
@@ -242,7 +242,7 @@ class PoisonMessageTest {
         IntStream.range(0, 1_000)
             .mapToObj(i -> i == 400 ? "poison" : "m" + i)
             .toArray(String[]::new);
-    enqueue(bodies);
+    publish(bodies);
     Map<String, Integer> processed = new HashMap<>();
 
     int crashes = 0;
@@ -273,7 +273,7 @@ class PoisonMessageTest {
   void shouldLetTheScriptDecideAfterABrokenConnection() {
     createQueueWithScript(new NackVerdict.DeadLetter());
     RecordingSink sink = new RecordingSink().handingOver();
-    node.enqueued("judged", "m");
+    node.published("judged", "m");
     Subscription consumer =
         node.subscribe(new SubscribeRequest("judged", 10, 0, AtEnd.RELEASE), sink);
     node.scheduler.runReady();
@@ -292,7 +292,7 @@ class PoisonMessageTest {
   @Timeout(30)
   void shouldProposeNothingWhileAVerdictIsMissing() {
     createQueueWithScript(new NackVerdict.DeadLetter());
-    node.enqueued("judged", "m");
+    node.published("judged", "m");
     Subscription consumer =
         node.subscribe(
             new SubscribeRequest("judged", 10, 0, AtEnd.RELEASE),
@@ -313,7 +313,7 @@ class PoisonMessageTest {
   @Test
   void shouldLetTheScriptDecideAfterAnExpiredLease() {
     createQueueWithScript(new NackVerdict.Retry(60_000));
-    node.enqueued("judged", "m");
+    node.published("judged", "m");
     RecordingSink sink = new RecordingSink().handingOver();
     node.consume("judged", 10, sink);
 
@@ -331,7 +331,7 @@ class PoisonMessageTest {
   @Test
   void shouldRunTheScriptAgainIfTheLeaderChangesBeforeItsVerdict() {
     createQueueWithScript(new NackVerdict.DeadLetter());
-    node.enqueued("judged", "m");
+    node.published("judged", "m");
     node.consume("judged", 10, new RecordingSink().handingOver());
     node.scheduler.runReady();
     node.process().pause("hooks-0");
@@ -359,10 +359,10 @@ class PoisonMessageTest {
         node.engine().admin().createQueue(new NewQueue("judged", "", SCRIPT, VISIBILITY_MILLIS)));
   }
 
-  private void enqueue(String... bodies) {
+  private void publish(String... bodies) {
     for (int from = 0; from < bodies.length; from += 100) {
       String[] batch = Arrays.copyOfRange(bodies, from, Math.min(from + 100, bodies.length));
-      node.accepted(node.enqueueBatch("orders", 1, batch));
+      node.accepted(node.publishAll("orders", 1, batch));
     }
   }
 
@@ -382,8 +382,8 @@ class PoisonMessageTest {
     node.accepted(consumer.settle(acking(delivery)));
   }
 
-  private static SettleBatch acking(Delivery delivery) {
-    return new SettleBatch(
+  private static SettleInput acking(Delivery delivery) {
+    return new SettleInput(
         delivery.queue(),
         List.of(new Settlement.Ack(new LeasedMessage(delivery.message().id(), delivery.lease()))),
         true);

@@ -18,7 +18,7 @@ import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.Collections;
@@ -42,7 +42,7 @@ class RekeyTest {
 
   @BeforeEach
   void createQueue() {
-    node.hooks.deciding("old", _ -> new EnqueueVerdict("all", 1, List.of()));
+    node.hooks.deciding("old", _ -> new EnqueueHookOutput("all", 1, List.of()));
     // The key is the first character of the header.
     node.hooks.deciding(
         "new",
@@ -51,15 +51,15 @@ class RekeyTest {
           if (header.startsWith("x")) {
             throw new IllegalArgumentException("no tenant");
           }
-          return new EnqueueVerdict(header.substring(0, 1), 2, List.of("api"));
+          return new EnqueueHookOutput(header.substring(0, 1), 2, List.of("api"));
         });
     node.createQueue(QUEUE, "old");
   }
 
   @Test
   void shouldApplyTheNewScriptToTheBacklog() {
-    enqueue(300, "a", "b", "c");
-    node.enqueued(QUEUE, "x1");
+    publish(300, "a", "b", "c");
+    node.published(QUEUE, "x1");
 
     RekeyProgress done = rekey();
 
@@ -75,11 +75,11 @@ class RekeyTest {
   @Test
   void shouldIncludeMessagesThatWaitForTheLog() {
     AtomicReference<String> key = new AtomicReference<>("old");
-    node.hooks.deciding("changing", _ -> new EnqueueVerdict(key.get(), 1, List.of()));
+    node.hooks.deciding("changing", _ -> new EnqueueHookOutput(key.get(), 1, List.of()));
     update(QUEUE, "changing");
     node.process().pause(GROUP_THREAD);
     String[] messages = Collections.nCopies(300, "m").toArray(String[]::new);
-    var batch = node.enqueueBatch(QUEUE, 1, messages);
+    var batch = node.publishAll(QUEUE, 1, messages);
     node.scheduler.runUntil(() -> node.hooks.runs("changing") == 300);
     node.scheduler.runReady();
     key.set("new");
@@ -95,7 +95,7 @@ class RekeyTest {
 
   @Test
   void shouldContinueAfterCrashes() {
-    enqueue(600, "a", "b");
+    publish(600, "a", "b");
     update();
     RekeyProgress started = node.accepted(node.engine().maintenance().startRekey(QUEUE));
     assertThat(started.isDone()).isFalse();
@@ -122,7 +122,7 @@ class RekeyTest {
 
   @Test
   void shouldGiveLeasedMessagesTheirKeyWhenTheyReturn() {
-    enqueue(4, "a", "b");
+    publish(4, "a", "b");
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
     rekey();
@@ -146,13 +146,13 @@ class RekeyTest {
     small.start();
     List<String> keys =
         IntStream.range(0, 16).mapToObj(i -> Character.toString('a' + i).repeat(1_024)).toList();
-    small.hooks.deciding("old", _ -> new EnqueueVerdict("all", 1, List.of()));
-    small.hooks.deciding("long", _ -> new EnqueueVerdict("new", 1, keys));
+    small.hooks.deciding("old", _ -> new EnqueueHookOutput("all", 1, List.of()));
+    small.hooks.deciding("long", _ -> new EnqueueHookOutput("new", 1, keys));
     List<String> queues = IntStream.range(0, 5).mapToObj(i -> "queue" + i).toList();
     for (String queue : queues) {
       small.createQueue(queue, "old");
       for (int i = 0; i < 100; i++) {
-        small.enqueued(queue, "message");
+        small.published(queue, "message");
       }
       small.accepted(
           small.change(
@@ -175,7 +175,7 @@ class RekeyTest {
     List<String> queues = IntStream.range(0, 20).mapToObj(i -> "queue" + i).toList();
     for (String queue : queues) {
       node.createQueue(queue, "old");
-      node.enqueued(queue, "a");
+      node.published(queue, "a");
       update(queue, "new");
     }
 
@@ -187,8 +187,8 @@ class RekeyTest {
     for (String queue : queues) {
       node.scheduler.runUntil(
           () -> node.accepted(node.engine().maintenance().rekeyProgress(queue)).isDone());
-      assertThat(node.stats(queue).keys())
-          .extracting(QueueStats.KeyStats::fairnessKey)
+      assertThat(node.stats(queue).tenants())
+          .extracting(QueueStats.TenantStats::tenant)
           .containsExactly("a");
     }
   }
@@ -201,7 +201,7 @@ class RekeyTest {
         "tenant",
         _ -> {
           runs.incrementAndGet();
-          return EnqueueVerdict.DEFAULT;
+          return EnqueueHookOutput.DEFAULT;
         });
     List<String> queues = IntStream.range(0, 9).mapToObj(i -> "tenant" + i).toList();
     for (String queue : queues) {
@@ -209,11 +209,11 @@ class RekeyTest {
       assertThat(node.accepted(node.engine().admin().createQueue(plain.restrictedTo("tenant"))))
           .isNotEmpty();
       for (int i = 0; i < 50; i++) {
-        node.enqueued(queue, "a");
+        node.published(queue, "a");
       }
       update(queue, "tenant");
     }
-    enqueue(1, "a");
+    publish(1, "a");
     update();
 
     queues.forEach(queue -> node.engine().maintenance().startRekey(queue));
@@ -227,28 +227,28 @@ class RekeyTest {
   @Test
   void shouldShowTheAmountsThatAScriptWouldChange() {
     node.hooks.deciding(
-        "estimate", _ -> new EnqueueVerdict("all", 1, List.of("llm:tokens"), List.of(950)));
+        "estimate", _ -> new EnqueueHookOutput("all", 1, List.of("llm:tokens"), List.of(950)));
     node.createQueue("llm", "estimate");
-    node.enqueued("llm", "a");
+    node.published("llm", "a");
 
     assertThat(
             node.accepted(node.engine().maintenance().previewScript("llm", "old", false))
                 .previews())
         .extracting(ScriptPreview::present)
-        .containsExactly(new EnqueueVerdict("all", 1, List.of("llm:tokens"), List.of(950)));
+        .containsExactly(new EnqueueHookOutput("all", 1, List.of("llm:tokens"), List.of(950)));
   }
 
   @Test
   void shouldShowWhatAScriptWouldDecide() {
-    enqueue(2, "a", "x");
+    publish(2, "a", "x");
 
     List<ScriptPreview> previews =
         node.accepted(node.engine().maintenance().previewScript(QUEUE, "new", false)).previews();
 
     assertThat(previews)
         .extracting(ScriptPreview::present)
-        .containsOnly(new EnqueueVerdict("all", 1, List.of()));
-    assertThat(previews.getFirst().next()).isEqualTo(new EnqueueVerdict("a", 2, List.of("api")));
+        .containsOnly(new EnqueueHookOutput("all", 1, List.of()));
+    assertThat(previews.getFirst().next()).isEqualTo(new EnqueueHookOutput("a", 2, List.of("api")));
     assertThat(previews.getLast().next()).isNull();
     assertThat(previews.getLast().error()).isNotEmpty();
     assertThat(keys()).as("nothing has changed").isEqualTo(Map.of("all", 2));
@@ -260,10 +260,10 @@ class RekeyTest {
   void shouldTryAScriptOnMessagesOfEachKey() {
     node.createQueue("busy", "new");
     for (int i = 0; i < 150; i++) {
-      node.enqueued("busy", "a");
+      node.published("busy", "a");
     }
-    node.enqueued("busy", "b");
-    node.enqueued("busy", "z");
+    node.published("busy", "b");
+    node.published("busy", "z");
 
     ScriptPreview.Sample sample =
         node.accepted(node.engine().maintenance().previewScript("busy", "old", false));
@@ -271,7 +271,7 @@ class RekeyTest {
     assertThat(sample.depth()).isEqualTo(152);
     assertThat(sample.previews())
         .hasSizeBetween(30, ScriptPreview.MESSAGES_MAX)
-        .extracting(preview -> preview.present().fairnessKey())
+        .extracting(preview -> preview.present().tenant())
         .contains("a", "b", "z");
   }
 
@@ -283,9 +283,9 @@ class RekeyTest {
         "slow",
         _ -> {
           runs.incrementAndGet();
-          return EnqueueVerdict.DEFAULT;
+          return EnqueueHookOutput.DEFAULT;
         });
-    enqueue(50, "a");
+    publish(50, "a");
     CompletableFuture<Result<ScriptPreview.Sample>> preview =
         node.engine().maintenance().previewScript(QUEUE, "slow", false).toCompletableFuture();
     node.scheduler.runUntil(() -> runs.get() > 0);
@@ -320,9 +320,9 @@ class RekeyTest {
     return node.accepted(node.engine().maintenance().rekeyProgress(QUEUE));
   }
 
-  private void enqueue(int count, String... tenants) {
+  private void publish(int count, String... tenants) {
     for (int i = 0; i < count; i++) {
-      node.enqueued(QUEUE, tenants[i % tenants.length] + i);
+      node.published(QUEUE, tenants[i % tenants.length] + i);
     }
   }
 
@@ -335,7 +335,7 @@ class RekeyTest {
           node.accepted(
               node.engine().maintenance().peek(new Peek(QUEUE, null, null, "", token, 100, false)));
       for (PeekedMessage each : page.messages()) {
-        keys.merge(each.fairnessKey(), 1, Integer::sum);
+        keys.merge(each.tenant(), 1, Integer::sum);
       }
       token = page.nextPageToken();
     } while (!token.isEmpty());

@@ -15,14 +15,14 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Explanation;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Peek;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.time.Instant;
@@ -59,7 +59,7 @@ class SchedulesTest {
         .allSatisfy(
             run -> {
               assertThat(run.name()).isEmpty();
-              assertThat(run.fairnessKey()).isEqualTo("acme");
+              assertThat(run.tenant()).isEqualTo("acme");
               assertThat(run.message().id()).isNotEqualTo(schedule);
             });
     assertThat(node.telemetry.sums()).containsEntry("reports RUN_STARTED", 3L);
@@ -163,7 +163,7 @@ class SchedulesTest {
           if (isBroken.get()) {
             throw new IllegalStateException("broken");
           }
-          return new EnqueueVerdict("of-script", 1, List.of("api"));
+          return new EnqueueHookOutput("of-script", 1, List.of("api"));
         });
     publish("report", EVERY_MINUTE);
     override(Settings.NONE.with(Setting.ON_ENQUEUE, "script"));
@@ -177,7 +177,7 @@ class SchedulesTest {
 
     assertThat(sink.deliveries())
         .singleElement()
-        .satisfies(run -> assertThat(run.message().throttleKeys()).containsExactly("api"));
+        .satisfies(run -> assertThat(run.message().sharedLimits()).containsExactly("api"));
     assertThat(node.accepted(node.engine().maintenance().cancelAll(QUEUE, "of-script"))).isOne();
     assertThat(lookup()).isEqualTo(JobStatus.UNKNOWN);
   }
@@ -301,8 +301,9 @@ class SchedulesTest {
   }
 
   private CompletionStage<Result<MessageId>> send(String body, RequestedTiming timing) {
-    MessageContent content = MessageContent.of(Map.of(), TestNode.bytes(body)).withTenant("acme");
-    return node.enqueue(QUEUE, new EnqueueBatch.Message(content, "", timing), 1);
+    MessageContent content =
+        MessageContent.of(Map.of(), TestNode.bytes(body)).withRequestedTenant("acme");
+    return node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1);
   }
 
   private RecordingSink work() {

@@ -12,7 +12,7 @@ import dev.vez.engine.hooks.OnScriptError;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.ScriptStatus;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.runtime.VirtualScheduler;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScriptFailureTest {
 
   /**
-   * Uses the body as fairness and throttle key. Raises an error if it begins with {@code bad};
+   * Uses the body as fairness and shared limit. Raises an error if it begins with {@code bad};
    * needs all steps and more if it begins with {@code endless}, half of them with {@code heavy}.
    */
   private static final String SCRIPT = "by body";
@@ -34,12 +34,12 @@ class ScriptFailureTest {
   @Test
   void shouldRejectOnlyTheMessageForWhichTheScriptFails() {
     for (int i = 0; i < 10; i++) {
-      assertThat(node.rejected(node.enqueue("q", "bad")))
+      assertThat(node.rejected(node.publish("q", "bad")))
           .isEqualTo(
               new Rejection.ScriptFailed("q", "the hook threw java.lang.IllegalArgumentException"));
     }
 
-    node.enqueued("q", "heavy");
+    node.published("q", "heavy");
 
     assertThat(keys(node)).containsExactly("heavy");
     assertThat(node.telemetry.scriptFailures()).isEqualTo(10);
@@ -49,9 +49,9 @@ class ScriptFailureTest {
   void shouldUseDefaultsForFailuresOfSingleMessagesWhereConfigured() {
     TestNode lenient = node(OnScriptError.DEFAULT);
 
-    lenient.enqueued("q", "bad");
-    lenient.enqueued("q", "endless");
-    lenient.enqueued("q", "acme");
+    lenient.published("q", "bad");
+    lenient.published("q", "endless");
+    lenient.published("q", "acme");
 
     assertThat(keys(lenient)).containsExactlyInAnyOrder("default", "default", "acme");
   }
@@ -62,7 +62,7 @@ class ScriptFailureTest {
     TestNode chosen = node(onError);
     chosen.hooks.refusing(SCRIPT, "line 1: no configuration");
     for (int i = 0; i < 5; i++) {
-      assertThat(chosen.rejected(chosen.enqueue("q", "acme")))
+      assertThat(chosen.rejected(chosen.publish("q", "acme")))
           .isEqualTo(new Rejection.ScriptFailed("q", "line 1: no configuration"));
     }
     assertThat(scripts(chosen, "q"))
@@ -70,7 +70,7 @@ class ScriptFailureTest {
             new ScriptStatus("on_enqueue", ScriptStatus.State.BROKEN, "line 1: no configuration"));
 
     chosen.hooks.acceptingAgain(SCRIPT);
-    chosen.enqueued("q", "heavy");
+    chosen.published("q", "heavy");
 
     assertThat(scripts(chosen, "q"))
         .containsExactly(new ScriptStatus("on_enqueue", ScriptStatus.State.ACTIVE, ""));
@@ -84,7 +84,7 @@ class ScriptFailureTest {
     long compilations = node.hooks.compilations();
 
     node.crashAndRestart();
-    node.enqueued("other", "m");
+    node.published("other", "m");
 
     assertThat(node.hooks.compilations()).isEqualTo(compilations);
     assertThat(node.hooks.runs(SCRIPT)).isEqualTo(runs);
@@ -99,7 +99,7 @@ class ScriptFailureTest {
     node.hooks.forgetting(SCRIPT);
     node.crashAndRestart();
 
-    assertThat(node.rejected(node.enqueue("q", "acme")))
+    assertThat(node.rejected(node.publish("q", "acme")))
         .isInstanceOfSatisfying(
             Rejection.ScriptFailed.class,
             it -> assertThat(it.reason()).startsWith("the script does not compile: line 1"));
@@ -110,7 +110,7 @@ class ScriptFailureTest {
   void shouldServeEverythingElseWithScriptsSwitchedOff() {
     node.hooks.decidingOnFailure("to dlq", input -> new NackVerdict.DeadLetter());
     node.accepted(node.engine().admin().createQueue(new NewQueue("both", SCRIPT, "to dlq", 0)));
-    node.enqueued("both", "acme");
+    node.published("both", "acme");
     long compilations = node.hooks.compilations();
     node.crashAndRestart(options(new HookOptions(2, 100, 1 << 20, OnScriptError.DEFAULT, false)));
     RecordingSink sink = node.consume("both", 10, new RecordingSink().handingOver());
@@ -126,13 +126,13 @@ class ScriptFailureTest {
 
     assertThat(sink.bodies()).as("retried at once").containsExactly("acme", "acme");
     Rejection reason = new Rejection.ScriptFailed("both", ScriptRunner.OFF);
-    assertThat(node.rejected(node.enqueue("both", "acme"))).isEqualTo(reason);
-    assertThat(node.rejected(node.enqueueBatch("both", 1, "acme", "b"))).isEqualTo(reason);
+    assertThat(node.rejected(node.publish("both", "acme"))).isEqualTo(reason);
+    assertThat(node.rejected(node.publishAll("both", 1, "acme", "b"))).isEqualTo(reason);
     assertThat(scripts(node, "both"))
         .extracting(ScriptStatus::state)
         .containsExactly(ScriptStatus.State.OFF, ScriptStatus.State.OFF);
     node.createQueue("plain");
-    node.enqueued("plain", "m");
+    node.published("plain", "m");
     assertThat(node.rejected(node.engine().admin().createQueue(new NewQueue("r", SCRIPT, "", 0))))
         .isInstanceOf(Rejection.InvalidArgument.class);
     assertThat(node.hooks.compilations()).isEqualTo(compilations);
@@ -151,7 +151,7 @@ class ScriptFailureTest {
               if (body.startsWith("bad")) {
                 throw new IllegalArgumentException("on purpose");
               }
-              return new EnqueueVerdict(body, 7, List.of("limit:" + body));
+              return new EnqueueHookOutput(body, 7, List.of("limit:" + body));
             })
         .taking(
             SCRIPT,
@@ -187,6 +187,6 @@ class ScriptFailureTest {
   private static List<String> keys(TestNode node) {
     RecordingSink sink = node.consume("q", 100);
     node.scheduler.runReady();
-    return sink.deliveries().stream().map(delivery -> delivery.fairnessKey()).toList();
+    return sink.deliveries().stream().map(delivery -> delivery.tenant()).toList();
   }
 }

@@ -22,19 +22,19 @@ import dev.vez.engine.access.TokenHash;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewApiKey;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ class TenantsTest {
     node.scheduler.advanceMillis(100);
 
     assertThat(sink.deliveries())
-        .extracting(each -> each.fairnessKey() + "/" + each.content().tenant())
+        .extracting(each -> each.tenant() + "/" + each.content().requestedTenant())
         .containsExactly("acme/acme", "zenith/zenith", "default/", "acme/acme", "acme/acme");
   }
 
@@ -89,7 +89,7 @@ class TenantsTest {
     RecordingSink sink = node.consume(QUEUE, 10);
     node.scheduler.advanceMillis(100);
 
-    assertThat(sink.deliveries()).extracting(each -> each.fairnessKey()).containsExactly("ab");
+    assertThat(sink.deliveries()).extracting(each -> each.tenant()).containsExactly("ab");
     assertThat(problem(of("*"))).startsWith("tenant: Expected one tenant");
   }
 
@@ -104,15 +104,16 @@ class TenantsTest {
 
   @Test
   void shouldKeepNamesApartByTheTenantAsSent() {
-    node.hooks.deciding("one key", _ -> new EnqueueVerdict("all", 1, List.of()));
+    node.hooks.deciding("one key", _ -> new EnqueueHookOutput("all", 1, List.of()));
     node.createQueue(QUEUE, "one key");
     // All but the last would be equal if tenant and name were only joined.
     publish(
         named("a", "bc"), named("ab", "c"), named("", "abc"), named("", "1:abc"), named("z", "bc"));
-    EnqueuedMessage replacement = accepted(named("a", "bc"));
+    PublishedMessage replacement = accepted(named("a", "bc"));
 
     assertThat(peek(null, ""))
-        .extracting(each -> each.content().tenant() + " " + each.message().lifetime().name())
+        .extracting(
+            each -> each.content().requestedTenant() + " " + each.message().lifetime().name())
         .containsExactly("a bc", "ab c", " abc", " 1:abc", "z bc");
     assertThat(peek("a", "bc"))
         .extracting(each -> each.message().id())
@@ -141,17 +142,15 @@ class TenantsTest {
         "from size",
         input ->
             input.payloadSize() > 0
-                ? new EnqueueVerdict("big", 1, List.of())
-                : EnqueueVerdict.withoutScript(input.tenant()));
+                ? new EnqueueHookOutput("big", 1, List.of())
+                : EnqueueHookOutput.withoutScript(input.requestedTenant()));
     node.createQueue(
         QUEUE, Settings.of(Setting.REQUIRE_TENANT, true).with(Setting.ON_ENQUEUE, "from size"));
 
     assertThat(problem(of(""))).startsWith("tenant: Expected a tenant").contains("require_tenant");
     publish(of("acme"), TestNode.message(Map.of(), TestNode.bytes("body")));
 
-    assertThat(peek(null, ""))
-        .extracting(PeekedMessage::fairnessKey)
-        .containsExactly("acme", "big");
+    assertThat(peek(null, "")).extracting(PeekedMessage::tenant).containsExactly("acme", "big");
   }
 
   @Test
@@ -171,8 +170,8 @@ class TenantsTest {
     node.hooks.deciding(
         "estimate",
         input ->
-            new EnqueueVerdict(
-                "of-" + input.tenant(),
+            new EnqueueHookOutput(
+                "of-" + input.requestedTenant(),
                 1,
                 List.of("llm:tokens", "endpoint:a", "own"),
                 List.of(100, 2 * input.limits().getOrDefault("endpoint:a", 1), 7)));
@@ -190,7 +189,8 @@ class TenantsTest {
     node.hooks.deciding(
         "long",
         input ->
-            new EnqueueVerdict(input.tenant().isEmpty() ? "k".repeat(1_024) : "*", 1, List.of()));
+            new EnqueueHookOutput(
+                input.requestedTenant().isEmpty() ? "k".repeat(1_024) : "*", 1, List.of()));
     node.createQueue(
         QUEUE,
         Settings.of(Setting.SHARED_LIMITS, List.of("customer:{tenant}"))
@@ -242,9 +242,9 @@ class TenantsTest {
     node.hooks.deciding(
         "timing",
         input ->
-            EnqueueVerdict.withoutScript(input.tenant())
+            EnqueueHookOutput.withoutScript(input.requestedTenant())
                 .with(
-                    input.tenant().startsWith("script")
+                    input.requestedTenant().startsWith("script")
                         ? new RequestedTiming(2_000, 0, "", 0)
                         : RequestedTiming.NONE));
     node.createQueue(
@@ -266,7 +266,7 @@ class TenantsTest {
             each ->
                 "%s %d %d"
                     .formatted(
-                        each.fairnessKey(),
+                        each.tenant(),
                         Math.ceilDiv(each.remainingMillis(), 1_000),
                         Math.ceilDiv(each.expiresInMillis(), 1_000)))
         .containsExactlyInAnyOrder(
@@ -283,7 +283,7 @@ class TenantsTest {
           return new NackVerdict.DeadLetter();
         });
     node.createQueue(QUEUE, LIMITS.with(Setting.ON_FAILURE, "note"));
-    EnqueuedMessage message = accepted(of("acme", Map.of("llm:tokens", 950)));
+    PublishedMessage message = accepted(of("acme", Map.of("llm:tokens", 950)));
     node.consume(QUEUE, 1);
 
     node.accepted(node.nack(QUEUE, message.id(), LeaseId.NONE, "failed"));
@@ -308,14 +308,13 @@ class TenantsTest {
 
     assertThat(preview.next())
         .isEqualTo(
-            new EnqueueVerdict("acme", 1, List.of("llm:tokens", "region:acme"), List.of(950, 1)));
+            new EnqueueHookOutput(
+                "acme", 1, List.of("llm:tokens", "region:acme"), List.of(950, 1)));
     assertThat(limits())
         .containsExactly(
             Map.of("llm:tokens", 950, "region:acme", 1),
             Map.of("llm:tokens", 1, "region:default", 1));
-    assertThat(peek(null, ""))
-        .extracting(PeekedMessage::fairnessKey)
-        .containsExactly("acme", "default");
+    assertThat(peek(null, "")).extracting(PeekedMessage::tenant).containsExactly("acme", "default");
   }
 
   @Test
@@ -323,7 +322,7 @@ class TenantsTest {
     node.createQueue(
         QUEUE,
         Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens")).with(Setting.MAX_ATTEMPTS, 1));
-    EnqueuedMessage message = accepted(of("acme", Map.of("llm:tokens", 950)));
+    PublishedMessage message = accepted(of("acme", Map.of("llm:tokens", 950)));
     RecordingSink sink = node.consume(QUEUE, 1);
     node.accepted(node.nack(QUEUE, message.id(), LeaseId.NONE, "failed"));
     sink.close();
@@ -343,14 +342,14 @@ class TenantsTest {
   void shouldFillInTheTenantOfABoundKeyAndRejectAnyOther() {
     node.createQueue(QUEUE, LIMITS);
 
-    List<Result<EnqueuedMessage>> results =
+    List<Result<PublishedMessage>> results =
         results(boundTo("acme"), of(""), of("zenith"), of("acme"), of("", Map.of("llm:tokens", 9)));
 
     assertThat(results.get(1))
         .isEqualTo(Result.rejected(Rejection.PermissionDenied.boundTo("acme")));
     assertThat(results.get(3).toString()).contains("PermissionDenied", "cannot send limits");
     assertThat(peek(null, ""))
-        .extracting(each -> each.content().tenant())
+        .extracting(each -> each.content().requestedTenant())
         .containsExactly("acme", "acme");
     assertThat(limits()).containsOnly(Map.of("customer:acme", 1, "llm:tokens", 1));
   }
@@ -455,27 +454,28 @@ class TenantsTest {
     return clients.useCases().messaging(caller(clients, key.token()));
   }
 
-  private static EnqueueBatch.Message of(String tenant) {
+  private static PublishInput.Message of(String tenant) {
     return of(tenant, Map.of());
   }
 
-  private static EnqueueBatch.Message of(String tenant, Map<String, Integer> limits) {
-    return new EnqueueBatch.Message(
-        MessageContent.of(Map.of(), Bytes.EMPTY).withTenant(tenant).withLimits(limits), "");
+  private static PublishInput.Message of(String tenant, Map<String, Integer> limits) {
+    return new PublishInput.Message(
+        MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant(tenant).withLimits(limits),
+        "");
   }
 
-  private static EnqueueBatch.Message named(String tenant, String name) {
-    return new EnqueueBatch.Message(
+  private static PublishInput.Message named(String tenant, String name) {
+    return new PublishInput.Message(
         of(tenant).content(), "", new RequestedTiming(UNSET, UNSET, name, 0));
   }
 
-  private static EnqueueBatch.Message timed(String tenant, long delayMillis, long ttlMillis) {
-    return new EnqueueBatch.Message(
+  private static PublishInput.Message timed(String tenant, long delayMillis, long ttlMillis) {
+    return new PublishInput.Message(
         of(tenant).content(), "", new RequestedTiming(delayMillis, ttlMillis, "", 0));
   }
 
-  private static EnqueueBatch.Message keyed(String tenant, String idempotencyKey) {
-    return new EnqueueBatch.Message(of(tenant).content(), idempotencyKey);
+  private static PublishInput.Message keyed(String tenant, String idempotencyKey) {
+    return new PublishInput.Message(of(tenant).content(), idempotencyKey);
   }
 
   private static Map<String, Integer> endpoints(int count) {
@@ -488,30 +488,29 @@ class TenantsTest {
     return node.engine().messaging();
   }
 
-  private List<Result<EnqueuedMessage>> results(
-      Messaging producer, EnqueueBatch.Message... messages) {
-    return node.accepted(
-        producer.enqueueBatch(new EnqueueBatch(QUEUE, List.of(messages), 1, null)));
+  private List<Result<PublishedMessage>> results(
+      Messaging producer, PublishInput.Message... messages) {
+    return node.accepted(producer.publish(new PublishInput(QUEUE, List.of(messages), 1, null)));
   }
 
-  private void publish(EnqueueBatch.Message... messages) {
+  private void publish(PublishInput.Message... messages) {
     assertThat(duplicates(messages)).containsOnly(false);
   }
 
-  private List<Boolean> duplicates(EnqueueBatch.Message... messages) {
+  private List<Boolean> duplicates(PublishInput.Message... messages) {
     return results(messaging(), messages).stream().map(each -> value(each).isDuplicate()).toList();
   }
 
-  private EnqueuedMessage accepted(EnqueueBatch.Message message) {
+  private PublishedMessage accepted(PublishInput.Message message) {
     return value(results(messaging(), message).getFirst());
   }
 
-  private EnqueuedMessage value(Result<EnqueuedMessage> result) {
+  private PublishedMessage value(Result<PublishedMessage> result) {
     return node.accepted(CompletableFuture.completedFuture(result));
   }
 
-  private String problem(EnqueueBatch.Message message) {
-    return text(node.rejected(node.enqueue(QUEUE, message, 1)));
+  private String problem(PublishInput.Message message) {
+    return text(node.rejected(node.publish(QUEUE, message, 1)));
   }
 
   private static String text(Rejection rejection) {
@@ -523,7 +522,7 @@ class TenantsTest {
     return node.accepted(producer.cancel(new CancelRequest(QUEUE, tenant, List.of(name))));
   }
 
-  /** Returns pending messages, ordered by fairness key, and then delayed ones. */
+  /** Returns pending messages, ordered by tenant, and then delayed ones. */
   private List<PeekedMessage> peek(@Nullable String tenant, String name) {
     return (name.isEmpty()
             ? Stream.of(MessageState.PENDING, MessageState.DELAYED)
@@ -547,8 +546,8 @@ class TenantsTest {
 
   private static Map<String, Integer> amounts(MessageMetadata message) {
     Map<String, Integer> amounts = new TreeMap<>();
-    for (int i = 0; i < message.throttleKeys().size(); i++) {
-      amounts.put(message.throttleKeys().get(i), message.amount(i));
+    for (int i = 0; i < message.sharedLimits().size(); i++) {
+      amounts.put(message.sharedLimits().get(i), message.amount(i));
     }
     return amounts;
   }

@@ -8,11 +8,11 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +44,7 @@ class TimedMessagesTest {
   @Test
   void shouldAcceptNoAckBeforeTheFirstDelivery() {
     MessageId reminder =
-        node.accepted(node.enqueue(QUEUE, message("reminder", 60_000, 0, "", 0), 1));
+        node.accepted(node.publish(QUEUE, message("reminder", 60_000, 0, "", 0), 1));
 
     assertThat(node.rejected(node.ack(QUEUE, reminder)))
         .isInstanceOf(Rejection.LeaseNotFound.class);
@@ -92,7 +92,7 @@ class TimedMessagesTest {
     node.hooks.deciding(
         "script",
         _ ->
-            new EnqueueVerdict("a", 1, List.of())
+            new EnqueueHookOutput("a", 1, List.of())
                 .with(new RequestedTiming(60_000, 1_000, "of script", 0)));
     node.createQueue("scripted", "script");
 
@@ -127,14 +127,14 @@ class TimedMessagesTest {
   })
   void shouldRejectInvalidSchedules(
       long delay, long ttl, String name, long maxDelay, String field) {
-    assertThat(node.rejected(node.enqueue(QUEUE, message("m", delay, ttl, name, maxDelay), 1)))
+    assertThat(node.rejected(node.publish(QUEUE, message("m", delay, ttl, name, maxDelay), 1)))
         .isInstanceOfSatisfying(
             Rejection.InvalidArgument.class, it -> assertThat(it.field()).isEqualTo(field));
   }
 
   @Test
   void shouldExplainThatADelayIsNoPointInTime() {
-    assertThat(node.rejected(node.enqueue(QUEUE, message("m", 1_766_500_000_000L, 0, "", 0), 1)))
+    assertThat(node.rejected(node.publish(QUEUE, message("m", 1_766_500_000_000L, 0, "", 0), 1)))
         .hasToString(
             "InvalidArgument[field=delay_ms, problem=Expected a duration of 0 to 315360000000"
                 + " milliseconds (ten years), but got 1766500000000]");
@@ -162,9 +162,9 @@ class TimedMessagesTest {
     return new CancelRequest(QUEUE, "", List.of(names));
   }
 
-  private static EnqueueBatch.Message message(
+  private static PublishInput.Message message(
       String body, long delay, long ttl, String name, long maxDelay) {
-    return new EnqueueBatch.Message(
+    return new PublishInput.Message(
         TestNode.message(Map.of(), TestNode.bytes(body)).content(),
         "",
         new RequestedTiming(delay, ttl, name, maxDelay));
@@ -175,10 +175,10 @@ class TimedMessagesTest {
   }
 
   private void send(String queue, String body, RequestedTiming timing) {
-    EnqueueBatch.Message message =
+    PublishInput.Message message =
         message(
             body, timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
-    assertThat(node.accepted(node.enqueue(queue, message, 1))).isNotNull();
+    assertThat(node.accepted(node.publish(queue, message, 1))).isNotNull();
   }
 
   private List<CancelMessages.Result> cancel(String... names) {

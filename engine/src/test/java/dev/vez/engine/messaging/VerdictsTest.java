@@ -9,11 +9,11 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -165,7 +165,7 @@ class VerdictsTest {
   }
 
   private Delivery start(NewQueue queue) {
-    node.hooks.deciding("limited", _ -> new EnqueueVerdict("acme", 1, List.of("llm")));
+    node.hooks.deciding("limited", _ -> new EnqueueHookOutput("acme", 1, List.of("llm")));
     node.hooks.decidingOnFailure(
         "retry",
         input -> {
@@ -178,7 +178,7 @@ class VerdictsTest {
   }
 
   private Delivery next() {
-    node.enqueued("q", "m");
+    node.published("q", "m");
     node.scheduler.runReady();
     return sink.deliveries().getLast();
   }
@@ -186,9 +186,7 @@ class VerdictsTest {
   private List<Result<Settled>> settle(Settlement... settlements) {
     List<Result<Settled>> results =
         node.accepted(
-            node.engine()
-                .messaging()
-                .settleBatch(new SettleBatch("q", List.of(settlements), false)));
+            node.engine().messaging().settle(new SettleInput("q", List.of(settlements), false)));
     node.scheduler.runReady();
     return results;
   }

@@ -2,7 +2,7 @@ package dev.vez.ports.consensus;
 
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class RecordingListener implements ConsensusListener {
       return;
     }
     entries.add(new Heard(index, term, new String(entry, StandardCharsets.UTF_8)));
-    store.write(new StoreBatch(new AppliedPosition(index, term), List.of()));
+    store.write(new StoreWrite(new AppliedPosition(index, term), List.of()));
   }
 
   @Override

@@ -27,7 +27,7 @@ public final class FakeHookCompiler implements HookCompiler {
 
   /** Registers an {@code on_enqueue} script that returns the result of {@code rule}. */
   public FakeHookCompiler deciding(
-      String source, Function<EnqueueHook.Input, EnqueueVerdict> rule) {
+      String source, Function<EnqueueHook.Input, EnqueueHookOutput> rule) {
     hooks.put(source, input -> within(rule.apply(input)));
     return this;
   }
@@ -142,23 +142,23 @@ public final class FakeHookCompiler implements HookCompiler {
   }
 
   /** Enforces the limits that every compiler enforces. */
-  private static HookResult<EnqueueVerdict> within(EnqueueVerdict verdict) {
-    return verdict.throttleKeys().size() > EnqueueVerdict.THROTTLE_KEYS_MAX
+  private static HookResult<EnqueueHookOutput> within(EnqueueHookOutput output) {
+    return output.sharedLimits().size() > EnqueueHookOutput.SHARED_LIMITS_MAX
         ? new Failed<>(
             "throttle_keys holds more than the limit of "
-                + EnqueueVerdict.THROTTLE_KEYS_MAX
+                + EnqueueHookOutput.SHARED_LIMITS_MAX
                 + " keys")
         : new Decided<>(
-            new EnqueueVerdict(
-                usable(verdict.fairnessKey()),
-                verdict.weight(),
-                verdict.throttleKeys().stream().map(FakeHookCompiler::usable).toList(),
-                verdict.amounts(),
-                verdict.timing()));
+            new EnqueueHookOutput(
+                usable(output.tenant()),
+                output.weight(),
+                output.sharedLimits().stream().map(FakeHookCompiler::usable).toList(),
+                output.amounts(),
+                output.timing()));
   }
 
   private static String usable(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-    return bytes.length > EnqueueVerdict.KEY_BYTES_MAX ? KeyDigest.of(bytes) : key;
+    return bytes.length > EnqueueHookOutput.NAME_BYTES_MAX ? NameDigest.of(bytes) : key;
   }
 }

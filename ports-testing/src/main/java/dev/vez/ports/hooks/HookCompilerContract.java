@@ -30,33 +30,34 @@ public abstract class HookCompilerContract {
   void shouldDecideFromHeaders() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
 
-    HookResult<EnqueueVerdict> result =
+    HookResult<EnqueueHookOutput> result =
         hook.run(input(Map.of("tenant", "acme", "weight", "3", "bucket", "smtp")));
 
-    assertThat(result).isEqualTo(new Decided<>(new EnqueueVerdict("acme", 3, List.of("smtp"))));
+    assertThat(result).isEqualTo(new Decided<>(new EnqueueHookOutput("acme", 3, List.of("smtp"))));
   }
 
   @Test
   void shouldSeeQueueAndPayloadSize() {
     EnqueueHook hook = compile(HookScripts.FROM_QUEUE_AND_SIZE);
 
-    HookResult<EnqueueVerdict> result = hook.run(new EnqueueHook.Input("orders", Map.of(), 4_096));
+    HookResult<EnqueueHookOutput> result =
+        hook.run(new EnqueueHook.Input("orders", Map.of(), 4_096));
 
-    assertThat(result).isEqualTo(new Decided<>(new EnqueueVerdict("orders/4096", 1, List.of())));
+    assertThat(result).isEqualTo(new Decided<>(new EnqueueHookOutput("orders/4096", 1, List.of())));
   }
 
   @Test
   void shouldUseDefaultsForWhatIsNotChosen() {
     EnqueueHook hook = compile(HookScripts.EMPTY_TABLE);
 
-    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueVerdict.DEFAULT));
+    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueHookOutput.DEFAULT));
   }
 
   @Test
   void shouldUseDefaultsForHeadersThatAreMissing() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
 
-    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueVerdict.DEFAULT));
+    assertThat(hook.run(input(Map.of()))).isEqualTo(new Decided<>(EnqueueHookOutput.DEFAULT));
   }
 
   @Test
@@ -70,30 +71,30 @@ public abstract class HookCompilerContract {
 
   @Test
   void shouldWorkAfterAFailure() {
-    EnqueueHook hook = compile(HookScripts.MANY_THROTTLE_KEYS);
+    EnqueueHook hook = compile(HookScripts.MANY_SHARED_LIMITS);
     failure(hook.run(input(Map.of("count", "33"))));
 
     assertThat(hook.run(input(Map.of("count", "1"))))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("default", 1, List.of("1"))));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("default", 1, List.of("1"))));
   }
 
   @Test
   void shouldTakeAKeyOfTheLongestLengthInBytes() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
-    String longest = "\u00e9".repeat(EnqueueVerdict.KEY_BYTES_MAX / 2);
+    String longest = "\u00e9".repeat(EnqueueHookOutput.NAME_BYTES_MAX / 2);
 
     assertThat(hook.run(input(Map.of("tenant", longest, "bucket", longest))))
-        .isEqualTo(new Decided<>(new EnqueueVerdict(longest, 1, List.of(longest))));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput(longest, 1, List.of(longest))));
   }
 
   @Test
   void shouldReplaceKeysThatAreTooLongInBytesByTheirDigests() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
-    String tooLong = "\u00e9".repeat(EnqueueVerdict.KEY_BYTES_MAX / 2) + "x";
-    String digest = KeyDigest.of(tooLong.getBytes(StandardCharsets.UTF_8));
+    String tooLong = "\u00e9".repeat(EnqueueHookOutput.NAME_BYTES_MAX / 2) + "x";
+    String digest = NameDigest.of(tooLong.getBytes(StandardCharsets.UTF_8));
 
     assertThat(hook.run(input(Map.of("tenant", tooLong, "bucket", tooLong))))
-        .isEqualTo(new Decided<>(new EnqueueVerdict(digest, 1, List.of(digest))));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput(digest, 1, List.of(digest))));
   }
 
   @Test
@@ -101,7 +102,7 @@ public abstract class HookCompilerContract {
     Map<String, String> headers = Map.of("tenant", "acme");
 
     assertThat(hook(compiler().loadOnEnqueue(HookScripts.FROM_HEADERS)).run(input(headers)))
-        .isEqualTo(new Decided<>(new EnqueueVerdict("acme", 1, List.of())));
+        .isEqualTo(new Decided<>(new EnqueueHookOutput("acme", 1, List.of())));
     assertThat(
             hook(compiler().loadOnFailure(HookScripts.FAILURE_EMPTY_TABLE))
                 .run(failed(headers, 1, "")))
@@ -109,21 +110,21 @@ public abstract class HookCompilerContract {
   }
 
   @Test
-  void shouldTakeAsManyThrottleKeysAsTheLimitAllows() {
-    EnqueueHook hook = compile(HookScripts.MANY_THROTTLE_KEYS);
+  void shouldTakeAsManySharedLimitsAsTheLimitAllows() {
+    EnqueueHook hook = compile(HookScripts.MANY_SHARED_LIMITS);
 
-    HookResult<EnqueueVerdict> result = hook.run(input(Map.of("count", "32")));
+    HookResult<EnqueueHookOutput> result = hook.run(input(Map.of("count", "32")));
 
     assertThat(result).isInstanceOf(Decided.class);
-    assertThat(((Decided<EnqueueVerdict>) result).verdict().throttleKeys())
-        .hasSize(EnqueueVerdict.THROTTLE_KEYS_MAX)
+    assertThat(((Decided<EnqueueHookOutput>) result).verdict().sharedLimits())
+        .hasSize(EnqueueHookOutput.SHARED_LIMITS_MAX)
         .startsWith("1", "2")
         .endsWith("32");
   }
 
   @Test
-  void shouldFailForTooManyThrottleKeys() {
-    EnqueueHook hook = compile(HookScripts.MANY_THROTTLE_KEYS);
+  void shouldFailForTooManySharedLimits() {
+    EnqueueHook hook = compile(HookScripts.MANY_SHARED_LIMITS);
 
     assertThat(failure(hook.run(input(Map.of("count", "33")))))
         .contains("throttle_keys", "limit of 32");
@@ -135,7 +136,7 @@ public abstract class HookCompilerContract {
 
     for (int call = 0; call < 3; call++) {
       assertThat(hook.run(input(Map.of())))
-          .isEqualTo(new Decided<>(new EnqueueVerdict("1,1,1", 1, List.of())));
+          .isEqualTo(new Decided<>(new EnqueueHookOutput("1,1,1", 1, List.of())));
     }
   }
 
@@ -144,8 +145,9 @@ public abstract class HookCompilerContract {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
     List<Callable<Boolean>> callers = new ArrayList<>();
     for (int thread = 0; thread < THREADS; thread++) {
-      HookResult<EnqueueVerdict> expected =
-          new Decided<>(new EnqueueVerdict("tenant-" + thread, thread + 1, List.of("b" + thread)));
+      HookResult<EnqueueHookOutput> expected =
+          new Decided<>(
+              new EnqueueHookOutput("tenant-" + thread, thread + 1, List.of("b" + thread)));
       EnqueueHook.Input input =
           input(
               Map.of(
@@ -221,9 +223,9 @@ public abstract class HookCompilerContract {
     return ((Compiled.Refused<?>) compiled).reason();
   }
 
-  private static String failure(HookResult<EnqueueVerdict> result) {
+  private static String failure(HookResult<EnqueueHookOutput> result) {
     assertThat(result).isInstanceOf(Failed.class);
-    return ((Failed<EnqueueVerdict>) result).reason();
+    return ((Failed<EnqueueHookOutput>) result).reason();
   }
 
   private static FailureHook.Input failed(Map<String, String> headers, int attempts, String error) {

@@ -35,9 +35,9 @@ public final class HookScripts {
       """;
 
   /**
-   * Returns the throttle keys {@code 1} to {@code n}, where {@code n} is the header {@code count}.
+   * Returns the shared limits {@code 1} to {@code n}, where {@code n} is the header {@code count}.
    */
-  public static final String MANY_THROTTLE_KEYS =
+  public static final String MANY_SHARED_LIMITS =
       """
       function on_enqueue(msg)
         local keys = {}

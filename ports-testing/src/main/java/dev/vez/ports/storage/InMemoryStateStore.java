@@ -37,7 +37,7 @@ public final class InMemoryStateStore implements StateStore {
   private final int group;
   private final RecordImage synced;
   private final RecordImage current;
-  private final List<StoreBatch> unsynced = new ArrayList<>();
+  private final List<StoreWrite> unsynced = new ArrayList<>();
   private final InMemoryCheckpoints checkpoints;
   private final Runnable onClosed;
   private @Nullable Operation failNext;
@@ -75,7 +75,7 @@ public final class InMemoryStateStore implements StateStore {
   }
 
   /** Returns the number of batches written since the last sync. */
-  public synchronized int unsyncedBatches() {
+  public synchronized int unsyncedWrites() {
     return unsynced.size();
   }
 
@@ -90,16 +90,16 @@ public final class InMemoryStateStore implements StateStore {
   }
 
   @Override
-  public synchronized void write(StoreBatch batch) {
+  public synchronized void write(StoreWrite write) {
     enter(Operation.WRITE);
-    if (batch.position().index() <= current.position().index()) {
+    if (write.position().index() <= current.position().index()) {
       throw new IllegalArgumentException(
           "Expected an index above "
               + current.position().index()
               + ", but got "
-              + batch.position().index());
+              + write.position().index());
     }
-    var own = new StoreBatch(batch.position(), List.copyOf(batch.mutations()));
+    var own = new StoreWrite(write.position(), List.copyOf(write.mutations()));
     current.apply(own);
     unsynced.add(own);
   }
@@ -125,34 +125,34 @@ public final class InMemoryStateStore implements StateStore {
 
   @Override
   public synchronized List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+      QueueId queue, String tenant, MessagePosition from, int limit) {
     enter(Operation.READ);
-    return current.messages(queue, fairnessKey, from, limit);
+    return current.messages(queue, tenant, from, limit);
   }
 
   @Override
-  public synchronized Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
+  public synchronized Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
     enter(Operation.READ);
-    return current.payload(queue, enqueued);
+    return current.payload(queue, published);
   }
 
   @Override
   public synchronized Optional<FailureHistory> readFailures(
-      QueueId queue, MessagePosition enqueued) {
+      QueueId queue, MessagePosition published) {
     enter(Operation.READ);
-    return current.failures(queue, enqueued);
+    return current.failures(queue, published);
   }
 
   @Override
   public synchronized List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
       int limit) {
     enter(Operation.READ);
-    return current.delayed(queue, fairnessKey, fromMicros, from, untilMicros, limit);
+    return current.delayed(queue, tenant, fromMicros, from, untilMicros, limit);
   }
 
   @Override
@@ -163,10 +163,9 @@ public final class InMemoryStateStore implements StateStore {
   }
 
   @Override
-  public synchronized Optional<LaneRecord> readLane(
-      QueueId queue, String fairnessKey, String lane) {
+  public synchronized Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     enter(Operation.READ);
-    return current.lane(queue, fairnessKey, lane);
+    return current.lane(queue, tenant, lane);
   }
 
   @Override
@@ -183,9 +182,9 @@ public final class InMemoryStateStore implements StateStore {
 
   @Override
   public synchronized List<FlowRecord> readFlows(
-      QueueId queue, @Nullable String afterKey, int limit) {
+      QueueId queue, @Nullable String afterTenant, int limit) {
     enter(Operation.READ);
-    return current.flows(queue, afterKey, limit);
+    return current.flows(queue, afterTenant, limit);
   }
 
   @Override

@@ -2,12 +2,12 @@ package dev.vez.ports.storage;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingType;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.config.TextMap;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
@@ -23,11 +23,11 @@ import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.Lifetime;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.ThrottleAmount;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -42,7 +42,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -59,8 +58,9 @@ import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ public final class RandomRecords {
   public static final List<QueueId> QUEUES =
       List.of(new QueueId(1, 0), new QueueId(1, 1), new QueueId(2, 0));
 
-  public static final List<String> FAIRNESS_KEYS =
+  public static final List<String> TENANTS =
       List.of("", "a", "a\0", "ab", "\uFFFF", "\uD83D\uDE00");
 
   public static final List<MessagePosition> PLACES =
@@ -134,7 +134,7 @@ public final class RandomRecords {
       case 2 ->
           new FlowRecord(
               queue(),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               number(),
               number(),
               number(),
@@ -144,7 +144,7 @@ public final class RandomRecords {
               number(),
               new RingPosition(natural(), random.nextInt(3)),
               random.nextBoolean(),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               random.nextBoolean(),
               flowLimits(),
               number(),
@@ -156,15 +156,15 @@ public final class RandomRecords {
       case 3 ->
           new MessageRecord(
               queue(),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               oneOf(PLACES),
-              info(oneOf(PLACES)).inLane(oneOf(FAIRNESS_KEYS), anyPlace()));
+              info(oneOf(PLACES)).inLane(oneOf(TENANTS), anyPlace()));
       case 4 -> new PayloadRecord(queue(), oneOf(PLACES), bytes());
       case 5 ->
           new LeaseRecord(
               queue(),
               new LeaseId(1, random.nextInt(3)),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               anyPlace(),
               info(anyPlace()),
               new ConsumerId(1, 1L + random.nextInt(3)),
@@ -185,35 +185,34 @@ public final class RandomRecords {
       case 7 -> new DigestRecord(queue(), new Digest(number(), number()));
       case 8 ->
           random.nextBoolean()
-              ? new CatalogueRecord(oneOf(FAIRNESS_KEYS), queue(), oneOf(FAIRNESS_KEYS))
+              ? new CatalogueRecord(oneOf(TENANTS), queue(), oneOf(TENANTS))
               : settingsRecord();
       case 9 -> bucket();
-      case 10 -> new ConfigRecord(oneOf(FAIRNESS_KEYS), "v" + oneOf(FAIRNESS_KEYS));
+      case 10 -> new ConfigRecord(oneOf(TENANTS), "v" + oneOf(TENANTS));
       case 11 ->
           new DelayedMessageRecord(
               queue(),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               random.nextInt(4),
               oneOf(PLACES),
               info(anyPlace()),
-              oneOf(List.of(WhenDue.values())));
+              oneOf(List.of(RowKind.values())));
       case 14 -> idempotencyKey();
       case 15 -> new IdempotencyKeyCheckRecord(idempotencyKey(), random.nextBoolean());
-      case 19 ->
-          new UnkeyedMessageRecord(queue(), oneOf(PLACES), oneOf(FAIRNESS_KEYS), info(anyPlace()));
+      case 19 -> new UnkeyedMessageRecord(queue(), oneOf(PLACES), oneOf(TENANTS), info(anyPlace()));
       case 20 ->
           new NameRecord(
               queue(),
-              "n" + oneOf(FAIRNESS_KEYS),
+              "n" + oneOf(TENANTS),
               id(),
-              oneOf(FAIRNESS_KEYS),
-              Place.of(natural(), oneOf(List.of(WhenDue.values()))),
+              oneOf(TENANTS),
+              Place.of(natural(), oneOf(List.of(RowKind.values()))),
               anyPlace(),
               nameState());
       case 22 ->
           new LaneRecord(
               queue(),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               oneOf(LANES),
               number(),
               number(),
@@ -226,16 +225,15 @@ public final class RandomRecords {
               natural());
       case 23 ->
           new LaneMessageRecord(
-              queue(), oneOf(FAIRNESS_KEYS), info(anyPlace()).inLane(oneOf(LANES), oneOf(PLACES)));
-      case 24 ->
-          new LaneTimerRecord(queue(), oneOf(FAIRNESS_KEYS), random.nextInt(4), oneOf(LANES));
+              queue(), oneOf(TENANTS), info(anyPlace()).inLane(oneOf(LANES), oneOf(PLACES)));
+      case 24 -> new LaneTimerRecord(queue(), oneOf(TENANTS), random.nextInt(4), oneOf(LANES));
       case 16 -> new IdempotencyKeyDeadlineRecord(queue(), number(), oneOf(PLACES));
       case 12 -> new FailureHistoryRecord(queue(), oneOf(PLACES), history());
       case 13 ->
-          new KeySettingsRecord(
+          new TenantSettingsRecord(
               queue(),
-              oneOf(FAIRNESS_KEYS),
-              new KeySettings(
+              oneOf(TENANTS),
+              new TenantSettings(
                   value(Setting.CONCURRENCY),
                   value(Setting.BACKLOG),
                   value(Setting.WEIGHT),
@@ -243,25 +241,25 @@ public final class RandomRecords {
                   random.nextBoolean(),
                   random.nextBoolean() ? null : limits()),
               new RingPosition(natural(), random.nextInt(3)),
-              new KeySettingsRecord.Rounds(natural(), natural()));
+              new TenantSettingsRecord.Rounds(natural(), natural()));
       case 17 ->
           new ApiKeyRecord(
-              oneOf(FAIRNESS_KEYS),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
+              oneOf(TENANTS),
               Bytes.wrap(randomHash()),
               natural(),
               natural(),
               random.nextBoolean(),
               List.of(new Grant(oneOf(List.of(Grant.Kind.values())), "orders.*")),
-              oneOf(FAIRNESS_KEYS),
-              oneOf(FAIRNESS_KEYS),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
+              oneOf(TENANTS),
+              oneOf(TENANTS),
               natural());
       case 18 -> new AuthenticationRecord();
       default ->
           new MemberRecord(
               1 + random.nextInt(3),
-              oneOf(FAIRNESS_KEYS),
+              oneOf(TENANTS),
               "a:" + random.nextInt(3),
               "b:" + random.nextInt(3),
               random.nextBoolean() ? MemberRecord.Role.VOTER : MemberRecord.Role.LEARNER);
@@ -271,7 +269,7 @@ public final class RandomRecords {
   private IdempotencyKeyRecord idempotencyKey() {
     return new IdempotencyKeyRecord(
         queue(),
-        "i" + oneOf(FAIRNESS_KEYS),
+        "i" + oneOf(TENANTS),
         id(),
         anyPlace(),
         random.nextInt(4),
@@ -293,14 +291,14 @@ public final class RandomRecords {
     return new RateLimit(micros(), micros());
   }
 
-  private TokenBucketRecord bucket() {
+  private SharedLimitRecord bucket() {
     long burst = micros();
-    return new TokenBucketRecord(
-        throttleKey(),
+    return new SharedLimitRecord(
+        sharedLimit(),
         micros(),
         burst,
-        random.nextLong(-TokenBucketRecord.DEBT_MICROS_MAX, burst + 1),
-        random.nextInt(TokenBucketRecord.MICROS),
+        random.nextLong(-SharedLimitRecord.DEBT_MICROS_MAX, burst + 1),
+        random.nextInt(SharedLimitRecord.MICROS),
         natural(),
         queue(),
         random.nextBoolean(),
@@ -310,43 +308,43 @@ public final class RandomRecords {
         random.nextBoolean(),
         natural(),
         natural(),
-        random.nextBoolean() ? null : oneOf(FAIRNESS_KEYS));
+        random.nextBoolean() ? null : oneOf(TENANTS));
   }
 
   private FlowLimits flowLimits() {
     return random.nextBoolean()
         ? FlowLimits.NONE
         : new FlowLimits(
-            FAIRNESS_KEYS,
+            TENANTS,
             random.nextInt(9),
             random.nextBoolean(),
             natural(),
             natural(),
             number(),
-            random.nextInt(TokenBucketRecord.MICROS),
+            random.nextInt(SharedLimitRecord.MICROS),
             natural(),
             natural());
   }
 
-  private String throttleKey() {
-    return "k" + oneOf(FAIRNESS_KEYS);
+  private String sharedLimit() {
+    return "k" + oneOf(TENANTS);
   }
 
   private long micros() {
-    return random.nextLong(TokenBucketRecord.BURST_MICROS_MAX + 1);
+    return random.nextLong(SharedLimitRecord.BURST_MICROS_MAX + 1);
   }
 
   private QueueRecord queueRecord() {
-    return new QueueRecord(queue(), settings(), queue(), throttleKey(), List.of());
+    return new QueueRecord(queue(), settings(), queue(), sharedLimit(), List.of());
   }
 
   private SettingsRecord settingsRecord() {
     return new SettingsRecord(
-        new Target(oneOf(FAIRNESS_KEYS), oneOf(FAIRNESS_KEYS)),
+        new Target(oneOf(TENANTS), oneOf(TENANTS)),
         new SettingsRecord.Layer(settings(), settings().present()),
         new SettingsRecord.Layer(settings(), settings().present()),
-        random.nextBoolean() ? List.of() : List.of(new ConfigRecord(oneOf(FAIRNESS_KEYS), "v")),
-        oneOf(FAIRNESS_KEYS));
+        random.nextBoolean() ? List.of() : List.of(new ConfigRecord(oneOf(TENANTS), "v")),
+        oneOf(TENANTS));
   }
 
   private Settings settings() {
@@ -359,9 +357,9 @@ public final class RandomRecords {
                 Long.valueOf(random.nextLong(type.min(), type.max() + 1));
             case BOOLEAN -> Boolean.valueOf(random.nextBoolean());
             case CHOICE -> oneOf(type.choices());
-            case QUEUE, SCRIPT -> throttleKey();
-            case MAP -> new TextMap(Map.of("owner", throttleKey(), "empty", ""));
-            case LIST -> List.of("llm:tokens", throttleKey());
+            case QUEUE, SCRIPT -> sharedLimit();
+            case MAP -> new TextMap(Map.of("owner", sharedLimit(), "empty", ""));
+            case LIST -> List.of("llm:tokens", sharedLimit());
           };
       settings = random.nextInt(4) == 0 ? settings.with(setting, value) : settings;
     }
@@ -378,30 +376,30 @@ public final class RandomRecords {
                   positive(),
                   oneOf(List.of(FailedAttempt.Kind.values())),
                   natural(),
-                  oneOf(FAIRNESS_KEYS)));
+                  oneOf(TENANTS)));
     }
     return history;
   }
 
-  private MessageMetadata info(MessagePosition enqueued) {
-    List<String> throttleKeys = random.nextBoolean() ? List.of() : FAIRNESS_KEYS;
+  private MessageMetadata info(MessagePosition published) {
+    List<String> sharedLimits = random.nextBoolean() ? List.of() : TENANTS;
     return new MessageMetadata(
         id(),
-        enqueued,
+        published,
         positive(),
-        throttleKeys,
+        sharedLimits,
         random.nextBoolean()
             ? List.of()
-            : throttleKeys.stream().map(_ -> 1 + random.nextInt(ThrottleAmount.MAX)).toList(),
+            : sharedLimits.stream().map(_ -> 1 + random.nextInt(LimitAmount.MAX)).toList(),
         random.nextInt(5),
         number(),
         number(),
         number(),
         random.nextBoolean()
             ? Lifetime.NONE
-            : new Lifetime(oneOf(FAIRNESS_KEYS), natural(), natural())
+            : new Lifetime(oneOf(TENANTS), natural(), natural())
                 .withBatch(
-                    random.nextBoolean() ? null : new BatchRef(queue(), oneOf(FAIRNESS_KEYS), id()))
+                    random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
                 .withCounts(random.nextBoolean() ? null : counts()));
   }
 
@@ -456,7 +454,7 @@ public final class RandomRecords {
       case 3 -> oneOf(List.of(NameState.Outcome.values()));
       default ->
           new NameState.Schedule(
-              new Recurrence(natural(), oneOf(FAIRNESS_KEYS), oneOf(FAIRNESS_KEYS)),
+              new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS)),
               natural() - 1,
               natural(),
               natural(),

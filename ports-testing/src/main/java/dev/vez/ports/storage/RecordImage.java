@@ -19,7 +19,6 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfApiKey;
 import dev.vez.domain.record.RecordKey.OfAuthentication;
-import dev.vez.domain.record.RecordKey.OfBucket;
 import dev.vez.domain.record.RecordKey.OfCatalogue;
 import dev.vez.domain.record.RecordKey.OfConfig;
 import dev.vez.domain.record.RecordKey.OfConsumer;
@@ -31,7 +30,6 @@ import dev.vez.domain.record.RecordKey.OfGroup;
 import dev.vez.domain.record.RecordKey.OfIdempotencyKey;
 import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfKeyDeadline;
-import dev.vez.domain.record.RecordKey.OfKeySettings;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
@@ -39,6 +37,8 @@ import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
+import dev.vez.domain.record.RecordKey.OfSharedLimit;
+import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
@@ -91,8 +91,8 @@ public final class RecordImage {
   }
 
   /** Applies a batch. */
-  public void apply(StoreBatch batch) {
-    for (var mutation : batch.mutations()) {
+  public void apply(StoreWrite write) {
+    for (var mutation : write.mutations()) {
       switch (mutation) {
         case Put(var record, _) -> {
           RecordKey key = record.key();
@@ -105,7 +105,7 @@ public final class RecordImage {
                 .forEach(ofType -> ofType.keySet().removeIf(key -> belongsTo(queue, key)));
       }
     }
-    position = batch.position();
+    position = write.position();
   }
 
   /** Returns the record with a key. */
@@ -125,14 +125,14 @@ public final class RecordImage {
 
   /** See {@link dev.vez.domain.record.StateReader#readMessages}. */
   public List<MessageRecord> messages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+      QueueId queue, String tenant, MessagePosition from, int limit) {
     var page = new ArrayList<MessageRecord>();
     for (var record :
-        of(RecordKey.Type.MESSAGE).tailMap(new OfMessage(queue, fairnessKey, from)).values()) {
+        of(RecordKey.Type.MESSAGE).tailMap(new OfMessage(queue, tenant, from)).values()) {
       if (page.size() < limit
           && record instanceof MessageRecord message
           && message.queue().equals(queue)
-          && message.fairnessKey().equals(fairnessKey)) {
+          && message.tenant().equals(tenant)) {
         page.add(message);
       } else {
         break;
@@ -142,31 +142,31 @@ public final class RecordImage {
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readPayload}. */
-  public Optional<Bytes> payload(QueueId queue, MessagePosition enqueued) {
-    return find(new OfPayload(queue, enqueued)).map(each -> ((PayloadRecord) each).payload());
+  public Optional<Bytes> payload(QueueId queue, MessagePosition published) {
+    return find(new OfPayload(queue, published)).map(each -> ((PayloadRecord) each).payload());
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readFailures}. */
-  public Optional<FailureHistory> failures(QueueId queue, MessagePosition enqueued) {
-    return find(new OfFailure(queue, enqueued))
+  public Optional<FailureHistory> failures(QueueId queue, MessagePosition published) {
+    return find(new OfFailure(queue, published))
         .map(each -> ((FailureHistoryRecord) each).history());
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readDelayed}. */
   public List<DelayedMessageRecord> delayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition position,
       long untilMicros,
       int limit) {
     List<DelayedMessageRecord> from =
         of(RecordKey.Type.DELAYED)
-            .tailMap(new OfDelayed(queue, fairnessKey, fromMicros, position))
+            .tailMap(new OfDelayed(queue, tenant, fromMicros, position))
             .values()
             .stream()
             .map(DelayedMessageRecord.class::cast)
-            .takeWhile(each -> each.queue().equals(queue) && each.fairnessKey().equals(fairnessKey))
+            .takeWhile(each -> each.queue().equals(queue) && each.tenant().equals(tenant))
             .toList();
     return until(untilMicros, DelayedMessageRecord::dueMicros, limit, from);
   }
@@ -186,8 +186,8 @@ public final class RecordImage {
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readLane}. */
-  public Optional<LaneRecord> lane(QueueId queue, String fairnessKey, String lane) {
-    return find(new RecordKey.OfLane(queue, fairnessKey, lane)).map(LaneRecord.class::cast);
+  public Optional<LaneRecord> lane(QueueId queue, String tenant, String lane) {
+    return find(new RecordKey.OfLane(queue, tenant, lane)).map(LaneRecord.class::cast);
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readLaneRecords}. */
@@ -203,10 +203,10 @@ public final class RecordImage {
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readFlows}. */
-  public List<FlowRecord> flows(QueueId queue, @Nullable String afterKey, int limit) {
-    boolean isFromFirst = afterKey == null;
+  public List<FlowRecord> flows(QueueId queue, @Nullable String afterTenant, int limit) {
+    boolean isFromFirst = afterTenant == null;
     return of(RecordKey.Type.FLOW)
-        .tailMap(new OfFlow(queue, afterKey == null ? "" : afterKey), isFromFirst)
+        .tailMap(new OfFlow(queue, afterTenant == null ? "" : afterTenant), isFromFirst)
         .values()
         .stream()
         .map(FlowRecord.class::cast)
@@ -260,12 +260,12 @@ public final class RecordImage {
       case OfIdempotencyKey(var owner, var _) -> owner.equals(queue);
       case OfKeyCheck(var owner, var _, var _) -> owner.equals(queue);
       case OfKeyDeadline(var owner) -> owner.equals(queue);
-      case OfKeySettings(var owner, var _) -> owner.equals(queue);
+      case OfTenantSettings(var owner, var _) -> owner.equals(queue);
       case OfGroup(),
           OfCatalogue(_),
           OfSettings(_),
           OfConfig(_),
-          OfBucket(_),
+          OfSharedLimit(_),
           OfApiKey(_),
           OfAuthentication(),
           OfMember(_) ->

@@ -4,7 +4,6 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfApiKey;
 import dev.vez.domain.record.RecordKey.OfAuthentication;
-import dev.vez.domain.record.RecordKey.OfBucket;
 import dev.vez.domain.record.RecordKey.OfCatalogue;
 import dev.vez.domain.record.RecordKey.OfConfig;
 import dev.vez.domain.record.RecordKey.OfConsumer;
@@ -16,7 +15,6 @@ import dev.vez.domain.record.RecordKey.OfGroup;
 import dev.vez.domain.record.RecordKey.OfIdempotencyKey;
 import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfKeyDeadline;
-import dev.vez.domain.record.RecordKey.OfKeySettings;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
@@ -24,6 +22,8 @@ import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
+import dev.vez.domain.record.RecordKey.OfSharedLimit;
+import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -63,9 +63,10 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfIdempotencyKey key -> compareIdempotencyKeys(key, (OfIdempotencyKey) right);
       case OfKeyCheck expiry -> compareKeyChecks(expiry, (OfKeyCheck) right);
       case OfKeyDeadline(var queue) -> queue.compareTo(((OfKeyDeadline) right).queue());
-      case OfKeySettings settings -> compareKeySettings(settings, (OfKeySettings) right);
+      case OfTenantSettings settings -> compareTenantSettings(settings, (OfTenantSettings) right);
       case OfCatalogue(var name) -> compareText(name, ((OfCatalogue) right).name());
-      case OfBucket(var throttleKey) -> compareText(throttleKey, ((OfBucket) right).throttleKey());
+      case OfSharedLimit(var sharedLimit) ->
+          compareText(sharedLimit, ((OfSharedLimit) right).sharedLimit());
       case OfSettings(var target) -> {
         Target other = ((OfSettings) right).target();
         int byQueue = compareText(target.queue(), other.queue());
@@ -78,14 +79,14 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
     };
   }
 
-  private static int compareKeySettings(OfKeySettings left, OfKeySettings right) {
+  private static int compareTenantSettings(OfTenantSettings left, OfTenantSettings right) {
     int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.fairnessKey(), right.fairnessKey());
+    return byQueue != 0 ? byQueue : compareText(left.tenant(), right.tenant());
   }
 
   private static int compareFlows(OfFlow left, OfFlow right) {
     int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.fairnessKey(), right.fairnessKey());
+    return byQueue != 0 ? byQueue : compareText(left.tenant(), right.tenant());
   }
 
   private static int compareMessages(OfMessage left, OfMessage right) {
@@ -93,13 +94,13 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
     if (byQueue != 0) {
       return byQueue;
     }
-    int byFairnessKey = compareText(left.fairnessKey(), right.fairnessKey());
-    return byFairnessKey != 0 ? byFairnessKey : left.position().compareTo(right.position());
+    int byTenant = compareText(left.tenant(), right.tenant());
+    return byTenant != 0 ? byTenant : left.position().compareTo(right.position());
   }
 
   private static int comparePayloads(OfPayload left, OfPayload right) {
     int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.enqueued().compareTo(right.enqueued());
+    return byQueue != 0 ? byQueue : left.published().compareTo(right.published());
   }
 
   private static int compareDelayed(OfDelayed left, OfDelayed right) {
@@ -107,9 +108,9 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
     if (byQueue != 0) {
       return byQueue;
     }
-    int byFairnessKey = compareText(left.fairnessKey(), right.fairnessKey());
-    if (byFairnessKey != 0) {
-      return byFairnessKey;
+    int byTenant = compareText(left.tenant(), right.tenant());
+    if (byTenant != 0) {
+      return byTenant;
     }
     int byTime = Long.compare(left.dueMicros(), right.dueMicros());
     return byTime != 0 ? byTime : left.position().compareTo(right.position());
@@ -123,7 +124,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
   private static int compareLanes(RecordKey.OfLanes left, RecordKey.OfLanes right) {
     int order = left.queue().compareTo(right.queue());
     if (order == 0) {
-      order = compareText(left.fairnessKey(), right.fairnessKey());
+      order = compareText(left.tenant(), right.tenant());
     }
     if (order == 0 && left instanceof RecordKey.OfLaneTimer timer) {
       order = Long.compare(timer.micros(), ((RecordKey.OfLaneTimer) right).micros());
@@ -143,7 +144,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
 
   private static int compareFailures(OfFailure left, OfFailure right) {
     int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : left.enqueued().compareTo(right.enqueued());
+    return byQueue != 0 ? byQueue : left.published().compareTo(right.published());
   }
 
   private static int compareIdempotencyKeys(OfIdempotencyKey left, OfIdempotencyKey right) {

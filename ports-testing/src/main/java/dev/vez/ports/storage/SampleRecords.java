@@ -2,11 +2,11 @@ package dev.vez.ports.storage;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -27,7 +27,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.AuthenticationRecord;
 import dev.vez.domain.record.CatalogueRecord;
@@ -42,7 +42,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -55,10 +54,11 @@ import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ import java.util.stream.Stream;
 public final class SampleRecords {
 
   private static final RateLimit GREATEST =
-      new RateLimit(TokenBucketRecord.RATE_MICROS_MAX, TokenBucketRecord.BURST_MICROS_MAX);
+      new RateLimit(SharedLimitRecord.RATE_MICROS_MAX, SharedLimitRecord.BURST_MICROS_MAX);
 
   /** A value of each class. */
   private static final Settings SETTINGS =
@@ -115,8 +115,8 @@ public final class SampleRecords {
         idempotencyKey(queue),
         new IdempotencyKeyCheckRecord(idempotencyKey(queue), true),
         new IdempotencyKeyDeadlineRecord(queue, 98, MessagePosition.NONE),
-        new KeySettingsRecord(
-            queue, "tenant-5", new KeySettings(99, 100, 101, true), new RingPosition(102, 103)),
+        new TenantSettingsRecord(
+            queue, "tenant-5", new TenantSettings(99, 100, 101, true), new RingPosition(102, 103)),
         new UnkeyedMessageRecord(
             queue, new MessagePosition(131, 132), "tenant-8", info(new MessagePosition(133, 134))),
         new NameRecord(
@@ -124,7 +124,7 @@ public final class SampleRecords {
             "invoice-1",
             new MessageId(135, 136),
             "tenant-9",
-            Place.of(137, WhenDue.TIME_OUT),
+            Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
             new NameState.Batch(new BatchCounts(201, 202, 203, 204), true)),
         new LaneRecord(
@@ -324,13 +324,13 @@ public final class SampleRecords {
         new CatalogueRecord("", last, ""),
         new ConfigRecord("", "\0"),
         new ConfigRecord("k".repeat(256), "\u20ac".repeat(341)),
-        new TokenBucketRecord("\0", 0, 0, 0, 0, 0, QueueId.NONE, false),
-        new TokenBucketRecord(
+        new SharedLimitRecord("\0", 0, 0, 0, 0, 0, QueueId.NONE, false),
+        new SharedLimitRecord(
             "k".repeat(1_024),
-            TokenBucketRecord.RATE_MICROS_MAX,
-            TokenBucketRecord.BURST_MICROS_MAX,
-            TokenBucketRecord.BURST_MICROS_MAX,
-            TokenBucketRecord.MICROS - 1,
+            SharedLimitRecord.RATE_MICROS_MAX,
+            SharedLimitRecord.BURST_MICROS_MAX,
+            SharedLimitRecord.BURST_MICROS_MAX,
+            SharedLimitRecord.MICROS - 1,
             Long.MAX_VALUE,
             last,
             true),
@@ -346,14 +346,14 @@ public final class SampleRecords {
             List.of(),
             ""),
         new DelayedMessageRecord(
-            last, "", 0, MessagePosition.NONE, info(MessagePosition.NONE), WhenDue.DELIVER),
+            last, "", 0, MessagePosition.NONE, info(MessagePosition.NONE), RowKind.MESSAGE),
         new DelayedMessageRecord(
             last,
             "z",
             Long.MAX_VALUE,
             new MessagePosition(Long.MAX_VALUE, Integer.MAX_VALUE),
             info(MessagePosition.NONE),
-            WhenDue.FORGET),
+            RowKind.RESULT),
         new FailureHistoryRecord(last, MessagePosition.NONE, FailureHistory.NONE),
         new FailureHistoryRecord(
             last,
@@ -379,11 +379,11 @@ public final class SampleRecords {
                 last, "k".repeat(128), new MessageId(0, 0), MessagePosition.NONE, 0, 0, List.of()),
             false),
         new IdempotencyKeyDeadlineRecord(last, Long.MAX_VALUE, MessagePosition.NONE),
-        new KeySettingsRecord(last, "", KeySettings.NONE, RingPosition.NONE),
-        new KeySettingsRecord(
+        new TenantSettingsRecord(last, "", TenantSettings.NONE, RingPosition.NONE),
+        new TenantSettingsRecord(
             last,
             "k".repeat(256),
-            new KeySettings(
+            new TenantSettings(
                 Setting.CONCURRENCY.type().max(),
                 Setting.BACKLOG.type().max(),
                 Setting.WEIGHT.type().max(),
@@ -402,10 +402,10 @@ public final class SampleRecords {
         /* clockOffsetMillis= */ 0);
   }
 
-  public static FlowRecord flow(QueueId queue, String fairnessKey) {
+  public static FlowRecord flow(QueueId queue, String tenant) {
     return new FlowRecord(
         queue,
-        fairnessKey,
+        tenant,
         12,
         13,
         54,
@@ -422,12 +422,12 @@ public final class SampleRecords {
   /** Returns records that only a queue has that is fair by time. */
   private static List<StateRecord> ofWorkerTime(QueueId queue) {
     return List.of(
-        new KeySettingsRecord(
+        new TenantSettingsRecord(
             queue,
-            KeySettings.EACH_KEY,
-            KeySettings.NONE.with(Setting.FAIR_BY, KeySettings.BY_TIME),
+            TenantSettings.EACH_TENANT,
+            TenantSettings.NONE.with(Setting.FAIR_BY, TenantSettings.BY_TIME),
             RingPosition.NONE,
-            new KeySettingsRecord.Rounds(104, 105)),
+            new TenantSettingsRecord.Rounds(104, 105)),
         new FlowRecord(
             queue,
             "tenant-6",
@@ -464,10 +464,10 @@ public final class SampleRecords {
             LeaseRecord.NOT_STOPPED));
   }
 
-  /** Returns records with everything that shared limits and rates of fairness keys add. */
+  /** Returns records with everything that shared limits and rates of tenants add. */
   private static List<StateRecord> ofSharedLimits(QueueId queue) {
     return List.of(
-        new TokenBucketRecord(
+        new SharedLimitRecord(
             "tenant:*",
             112,
             115,
@@ -483,10 +483,10 @@ public final class SampleRecords {
             121,
             122,
             "tenant:acme"),
-        new KeySettingsRecord(
+        new TenantSettingsRecord(
             queue,
             "tenant-7",
-            KeySettings.NONE.with(Setting.RATE, 123).with(Setting.BURST, 124),
+            TenantSettings.NONE.with(Setting.RATE, 123).with(Setting.BURST, 124),
             RingPosition.NONE),
         new FlowRecord(
             queue,
@@ -528,12 +528,12 @@ public final class SampleRecords {
                     .withCounts(new BatchCounts(211, 212, 213, 214)))));
   }
 
-  public static MessageRecord message(QueueId queue, String fairnessKey, MessagePosition position) {
-    return new MessageRecord(queue, fairnessKey, position, info(position));
+  public static MessageRecord message(QueueId queue, String tenant, MessagePosition position) {
+    return new MessageRecord(queue, tenant, position, info(position));
   }
 
-  public static PayloadRecord payload(QueueId queue, MessagePosition enqueued, String text) {
-    return new PayloadRecord(queue, enqueued, Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
+  public static PayloadRecord payload(QueueId queue, MessagePosition published, String text) {
+    return new PayloadRecord(queue, published, Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   public static LeaseRecord lease(QueueId queue, LeaseId id) {
@@ -573,9 +573,9 @@ public final class SampleRecords {
     return new ConfigRecord(key, "51, 52");
   }
 
-  public static TokenBucketRecord bucket(String throttleKey) {
-    return new TokenBucketRecord(
-        throttleKey, 51, 54, 53, 52, 1_700_000_000_055_055L, new QueueId(56, 57), true);
+  public static SharedLimitRecord bucket(String sharedLimit) {
+    return new SharedLimitRecord(
+        sharedLimit, 51, 54, 53, 52, 1_700_000_000_055_055L, new QueueId(56, 57), true);
   }
 
   public static DelayedMessageRecord delayed(
@@ -586,13 +586,13 @@ public final class SampleRecords {
         dueMicros,
         position,
         info(new MessagePosition(63, 64)),
-        WhenDue.DEAD_LETTER);
+        RowKind.DEAD_LETTER);
   }
 
-  public static FailureHistoryRecord failure(QueueId queue, MessagePosition enqueued) {
+  public static FailureHistoryRecord failure(QueueId queue, MessagePosition published) {
     return new FailureHistoryRecord(
         queue,
-        enqueued,
+        published,
         new FailureHistory(
             List.of(
                 new FailedAttempt(65, FailedAttempt.Kind.NACKED, 66, "it broke"),
@@ -622,10 +622,10 @@ public final class SampleRecords {
         0);
   }
 
-  private static MessageMetadata info(MessagePosition enqueued) {
+  private static MessageMetadata info(MessagePosition published) {
     return new MessageMetadata(
         new MessageId(0x0190_0000_0000_7000L, 0x8000_0000_0000_0001L),
-        enqueued,
+        published,
         43,
         List.of("api", "tenant-1", "api"),
         44,

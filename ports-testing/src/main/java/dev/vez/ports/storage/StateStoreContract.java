@@ -68,7 +68,7 @@ public abstract class StateStoreContract extends StoreFixture {
   @Test
   void shouldSetThePositionWithTheBatch() {
     // when
-    store.write(new StoreBatch(new AppliedPosition(11, 4), List.of()));
+    store.write(new StoreWrite(new AppliedPosition(11, 4), List.of()));
 
     // then
     assertThat(store.applied()).isEqualTo(new AppliedPosition(11, 4));
@@ -79,19 +79,19 @@ public abstract class StateStoreContract extends StoreFixture {
   @Test
   void shouldRefuseAnIndexThatIsNotAboveTheLast() {
     // given
-    store.write(new StoreBatch(new AppliedPosition(11, 4), List.of()));
+    store.write(new StoreWrite(new AppliedPosition(11, 4), List.of()));
     var mutations = List.<Mutation>of(new Put(SampleRecords.group()));
 
     // when
-    assertThatThrownBy(() -> store.write(new StoreBatch(new AppliedPosition(11, 5), mutations)))
+    assertThatThrownBy(() -> store.write(new StoreWrite(new AppliedPosition(11, 5), mutations)))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> store.write(new StoreBatch(new AppliedPosition(10, 5), mutations)))
+    assertThatThrownBy(() -> store.write(new StoreWrite(new AppliedPosition(10, 5), mutations)))
         .isInstanceOf(IllegalArgumentException.class);
 
     // then
     assertThat(store.applied()).isEqualTo(new AppliedPosition(11, 4));
     assertThat(everything()).isEmpty();
-    store.write(new StoreBatch(new AppliedPosition(12, 5), mutations));
+    store.write(new StoreWrite(new AppliedPosition(12, 5), mutations));
     assertThat(everything()).hasSize(1);
   }
 
@@ -170,7 +170,7 @@ public abstract class StateStoreContract extends StoreFixture {
             new QueueId(Long.MAX_VALUE, Integer.MAX_VALUE));
     var kept = new RecordImage();
     neighbours.forEach(
-        queue -> kept.apply(new StoreBatch(AppliedPosition.NONE, putsOfEveryType(queue))));
+        queue -> kept.apply(new StoreWrite(AppliedPosition.NONE, putsOfEveryType(queue))));
     put(kept.all().toArray(StateRecord[]::new));
     write(putsOfEveryType(QUEUE).toArray(Mutation[]::new));
     put(
@@ -212,7 +212,7 @@ public abstract class StateStoreContract extends StoreFixture {
             RecordKey.Type.CATALOGUE,
             RecordKey.Type.SETTINGS,
             RecordKey.Type.CONFIG,
-            RecordKey.Type.BUCKET,
+            RecordKey.Type.SHARED_LIMIT,
             RecordKey.Type.MEMBER,
             RecordKey.Type.API_KEY,
             RecordKey.Type.AUTHENTICATION);
@@ -254,7 +254,7 @@ public abstract class StateStoreContract extends StoreFixture {
       batch.add(new RemoveQueue(new QueueId(1 + round / 3, 2)));
 
       write(batch.toArray(Mutation[]::new));
-      kept.apply(new StoreBatch(AppliedPosition.NONE, batch));
+      kept.apply(new StoreWrite(AppliedPosition.NONE, batch));
     }
 
     // then
@@ -312,7 +312,7 @@ public abstract class StateStoreContract extends StoreFixture {
     // then
     for (var key : keys) {
       var page = store.readMessages(QUEUE, key, MessagePosition.NONE, 100);
-      assertThat(page).hasSize(4).allMatch(each -> each.fairnessKey().equals(key));
+      assertThat(page).hasSize(4).allMatch(each -> each.tenant().equals(key));
     }
     assertThat(store.readMessages(OTHER, "a", MessagePosition.NONE, 100)).isEmpty();
   }
@@ -339,7 +339,7 @@ public abstract class StateStoreContract extends StoreFixture {
         mutations.add(new Put(SampleRecords.consumer(queue, new ConsumerId(number, 1))));
       }
     }
-    image.apply(new StoreBatch(AppliedPosition.NONE, mutations));
+    image.apply(new StoreWrite(AppliedPosition.NONE, mutations));
 
     // when
     put(image.all().reversed().toArray(StateRecord[]::new));
@@ -360,7 +360,7 @@ public abstract class StateStoreContract extends StoreFixture {
     store.scan(
         RecordKey.Type.PAYLOAD,
         record ->
-            store.readPayload(QUEUE, ((PayloadRecord) record).enqueued()).ifPresent(seen::add));
+            store.readPayload(QUEUE, ((PayloadRecord) record).published()).ifPresent(seen::add));
     assertThatThrownBy(
             () ->
                 store.scan(
@@ -419,7 +419,7 @@ public abstract class StateStoreContract extends StoreFixture {
     assertThat(store.readPayload(QUEUE, at(4))).hasValue(Bytes.wrap(new byte[] {0}));
   }
 
-  /** Fairness keys can have 64 KiB. */
+  /** Tenants can have 64 KiB. */
   @Test
   void shouldKeepKeysOfAnySize() {
     // given
@@ -438,10 +438,10 @@ public abstract class StateStoreContract extends StoreFixture {
     reopen();
   }
 
-  private List<MessagePosition> placesOf(String fairnessKey, MessagePosition from, int limit) {
-    var page = store.readMessages(QUEUE, fairnessKey, from, limit);
+  private List<MessagePosition> placesOf(String tenant, MessagePosition from, int limit) {
+    var page = store.readMessages(QUEUE, tenant, from, limit);
     assertThat(page)
-        .allMatch(each -> each.equals(SampleRecords.message(QUEUE, fairnessKey, each.position())));
+        .allMatch(each -> each.equals(SampleRecords.message(QUEUE, tenant, each.position())));
     return page.stream().map(each -> each.position()).toList();
   }
 
@@ -449,9 +449,9 @@ public abstract class StateStoreContract extends StoreFixture {
     return SampleRecords.ofEveryType(queue).stream().<Mutation>map(Put::new).toList();
   }
 
-  private static StateRecord[] messages(String fairnessKey, int from, int to) {
+  private static StateRecord[] messages(String tenant, int from, int to) {
     return places(from, to).stream()
-        .map(position -> SampleRecords.message(QUEUE, fairnessKey, position))
+        .map(position -> SampleRecords.message(QUEUE, tenant, position))
         .toArray(StateRecord[]::new);
   }
 

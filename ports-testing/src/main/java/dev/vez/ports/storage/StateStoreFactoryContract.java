@@ -83,7 +83,7 @@ public abstract class StateStoreFactoryContract extends StoreFixture {
     // when
     try (var other = stores.open(GROUP + 1)) {
       other.write(
-          new StoreBatch(
+          new StoreWrite(
               new AppliedPosition(9, 2), List.of(new Put(SampleRecords.catalogue("fourth")))));
 
       // then
@@ -255,7 +255,7 @@ public abstract class StateStoreFactoryContract extends StoreFixture {
     put(SampleRecords.catalogue("third"));
     store.sync();
     try (var other = stores.open(GROUP + 1)) {
-      other.write(new StoreBatch(new AppliedPosition(9, 2), List.of()));
+      other.write(new StoreWrite(new AppliedPosition(9, 2), List.of()));
       other.checkpoint(folder.resolve("checkpoint"));
     }
     store.close();

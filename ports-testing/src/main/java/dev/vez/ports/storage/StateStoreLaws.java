@@ -64,9 +64,9 @@ public abstract class StateStoreLaws {
         number++;
         switch (step) {
           case Step.Write(var mutations) -> {
-            var batch = new StoreBatch(new AppliedPosition(number, number / 5 + 1), mutations);
-            store.write(batch);
-            model.apply(batch);
+            var write = new StoreWrite(new AppliedPosition(number, number / 5 + 1), mutations);
+            store.write(write);
+            model.apply(write);
           }
           case Step.SyncAndReopen() -> {
             store.sync();
@@ -91,7 +91,7 @@ public abstract class StateStoreLaws {
     assertThat(store.applied()).isEqualTo(model.position());
     assertThat(StoreFixture.everythingIn(store)).isEqualTo(model.all());
     for (var queue : RandomRecords.QUEUES) {
-      for (var key : RandomRecords.FAIRNESS_KEYS) {
+      for (var key : RandomRecords.TENANTS) {
         assertThat(store.readIdempotencyKey(queue, "i" + key))
             .isEqualTo(model.idempotencyKey(queue, "i" + key));
         assertThat(store.readName(queue, "n" + key)).isEqualTo(model.name(queue, "n" + key));
@@ -116,7 +116,7 @@ public abstract class StateStoreLaws {
           assertThat(store.readKeyChecks(queue, from, until, 2))
               .isEqualTo(model.keyChecks(queue, from, until, 2));
           for (var position : List.of(MessagePosition.NONE, new MessagePosition(1, 1))) {
-            for (var key : RandomRecords.FAIRNESS_KEYS) {
+            for (var key : RandomRecords.TENANTS) {
               assertThat(store.readDelayed(queue, key, from, position, until, 2))
                   .isEqualTo(model.delayed(queue, key, from, position, until, 2));
             }

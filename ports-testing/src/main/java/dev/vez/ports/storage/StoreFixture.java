@@ -59,7 +59,7 @@ public abstract class StoreFixture {
   /** Writes an entry with the next index. */
   protected final void write(Mutation... mutations) {
     long index = store.applied().index() + 1;
-    store.write(new StoreBatch(new AppliedPosition(index, TERM), List.of(mutations)));
+    store.write(new StoreWrite(new AppliedPosition(index, TERM), List.of(mutations)));
   }
 
   /** Writes records in an entry with the next index. */

@@ -5,7 +5,7 @@ import java.util.List;
 /** Texts that a careless encoding of keys would confuse or sort incorrectly. */
 public final class TextKeys {
 
-  /** Maximum length of a fairness key in bytes of UTF-8. */
+  /** Maximum length of a tenant in bytes of UTF-8. */
   private static final int BYTES_MAX = 1_024;
 
   /**

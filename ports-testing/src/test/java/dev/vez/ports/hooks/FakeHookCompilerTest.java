@@ -17,11 +17,12 @@ class FakeHookCompilerTest extends HookCompilerContract {
           .deciding(HookScripts.FROM_HEADERS, FakeHookCompilerTest::fromHeaders)
           .deciding(
               HookScripts.FROM_QUEUE_AND_SIZE,
-              input -> new EnqueueVerdict(input.queue() + "/" + input.payloadSize(), 1, List.of()))
-          .deciding(HookScripts.EMPTY_TABLE, input -> EnqueueVerdict.DEFAULT)
+              input ->
+                  new EnqueueHookOutput(input.queue() + "/" + input.payloadSize(), 1, List.of()))
+          .deciding(HookScripts.EMPTY_TABLE, input -> EnqueueHookOutput.DEFAULT)
           .failing(HookScripts.FAILING, "line 2: the script raised an error")
-          .deciding(HookScripts.MANY_THROTTLE_KEYS, FakeHookCompilerTest::manyThrottleKeys)
-          .deciding(HookScripts.COUNTING, input -> new EnqueueVerdict("1,1,1", 1, List.of()))
+          .deciding(HookScripts.MANY_SHARED_LIMITS, FakeHookCompilerTest::manySharedLimits)
+          .deciding(HookScripts.COUNTING, input -> new EnqueueHookOutput("1,1,1", 1, List.of()))
           .decidingOnFailure(HookScripts.BACK_OFF, FakeHookCompilerTest::backOff)
           .decidingOnFailure(HookScripts.FAILURE_EMPTY_TABLE, input -> new NackVerdict.Backoff())
           .refusing(HookScripts.SYNTAX_ERROR, "line 2: unexpected symbol near '}'")
@@ -52,11 +53,11 @@ class FakeHookCompilerTest extends HookCompilerContract {
     assertThat(fake.compileOnEnqueue("return 1")).isInstanceOf(Compiled.Refused.class);
   }
 
-  private static EnqueueVerdict fromHeaders(EnqueueHook.Input input) {
+  private static EnqueueHookOutput fromHeaders(EnqueueHook.Input input) {
     Map<String, String> headers = input.headers();
     String bucket = headers.get("bucket");
-    return new EnqueueVerdict(
-        headers.getOrDefault("tenant", EnqueueVerdict.DEFAULT_FAIRNESS_KEY),
+    return new EnqueueHookOutput(
+        headers.getOrDefault("tenant", EnqueueHookOutput.DEFAULT_TENANT),
         Integer.parseInt(headers.getOrDefault("weight", "1")),
         bucket == null ? List.of() : List.of(bucket));
   }
@@ -71,10 +72,10 @@ class FakeHookCompilerTest extends HookCompilerContract {
                 + input.id().toString().length());
   }
 
-  private static EnqueueVerdict manyThrottleKeys(EnqueueHook.Input input) {
+  private static EnqueueHookOutput manySharedLimits(EnqueueHook.Input input) {
     int count = Integer.parseInt(input.headers().getOrDefault("count", "0"));
-    return new EnqueueVerdict(
-        EnqueueVerdict.DEFAULT_FAIRNESS_KEY,
+    return new EnqueueHookOutput(
+        EnqueueHookOutput.DEFAULT_TENANT,
         1,
         IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList());
   }

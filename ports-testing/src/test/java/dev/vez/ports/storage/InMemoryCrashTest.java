@@ -25,7 +25,7 @@ class InMemoryCrashTest {
     writeEntries(1, 2);
     store.sync();
     writeEntries(3, 5);
-    assertThat(store.unsyncedBatches()).isEqualTo(3);
+    assertThat(store.unsyncedWrites()).isEqualTo(3);
 
     // when
     stores.crash();
@@ -116,7 +116,7 @@ class InMemoryCrashTest {
   private void writeEntries(long from, long to) {
     for (long index = from; index <= to; index++) {
       var record = new QueueRecord(new QueueId(index, 0), 30_000);
-      store.write(new StoreBatch(new AppliedPosition(index, 1), List.of(new Put(record))));
+      store.write(new StoreWrite(new AppliedPosition(index, 1), List.of(new Put(record))));
     }
   }
 

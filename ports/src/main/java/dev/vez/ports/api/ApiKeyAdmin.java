@@ -24,7 +24,7 @@ public interface ApiKeyAdmin {
    * @param name name for people, not unique
    * @param expiresAtMillis when the key expires, in milliseconds since 1970; 0 for never
    * @param isSuperadmin whether the key may do everything; requires a superadmin
-   * @param tenant binds the key to this tenant, at most {@link EnqueueBatch#TENANT_BYTES_MAX}
+   * @param tenant binds the key to this tenant, at most {@link PublishInput#TENANT_BYTES_MAX}
    *     bytes; empty for none. A bound key can only get {@code produce} grants, and cannot be a
    *     superadmin
    */

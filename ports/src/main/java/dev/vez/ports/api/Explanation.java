@@ -8,7 +8,7 @@ import dev.vez.domain.queue.stats.QueueLoad;
  *
  * @param status what they wait for
  * @param atMillis when this was read, as wall clock in epoch milliseconds
- * @param workers which fairness keys have occupied the consumers
+ * @param workers which tenants have occupied the consumers
  * @param load the workers wanted, and the age of the oldest running job
  * @param diagnosis problems, rates, errors and workers
  */

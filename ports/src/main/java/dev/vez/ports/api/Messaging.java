@@ -4,7 +4,7 @@ import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -26,7 +26,7 @@ public interface Messaging {
    * @return one result for each message, in order; or a rejection if the reason applies to the
    *     whole batch
    */
-  CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch);
+  CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input);
 
   /**
    * Cancels messages by name.
@@ -62,5 +62,5 @@ public interface Messaging {
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
    *     whole batch
    */
-  CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch);
+  CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input);
 }

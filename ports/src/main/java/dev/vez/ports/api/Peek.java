@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queue name of the queue
  * @param state only shows messages in this state; null for all
- * @param fairnessKey only shows messages with this key; null for all
+ * @param tenant only shows messages with this key; null for all
  * @param name only shows the message with this name; empty for all. With a name, {@code
  *     fairnessKey} is the tenant with which the message was published
  * @param pageToken from the previous page, empty for the first one
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record Peek(
     String queue,
     @Nullable MessageState state,
-    @Nullable String fairnessKey,
+    @Nullable String tenant,
     String name,
     String pageToken,
     long limit,
@@ -41,24 +41,24 @@ public record Peek(
   public Peek(
       String queue,
       @Nullable MessageState state,
-      @Nullable String fairnessKey,
+      @Nullable String tenant,
       String name,
       String pageToken,
       long limit,
       boolean hasBodies) {
-    this(queue, state, fairnessKey, name, pageToken, limit, hasBodies, "");
+    this(queue, state, tenant, name, pageToken, limit, hasBodies, "");
   }
 
   /** Creates a request without a lane. */
   public Peek(
       String queue,
       @Nullable MessageState state,
-      @Nullable String fairnessKey,
+      @Nullable String tenant,
       String name,
       String pageToken,
       long limit,
       boolean hasBodies,
       String place) {
-    this(queue, state, fairnessKey, name, pageToken, limit, hasBodies, place, "", null);
+    this(queue, state, tenant, name, pageToken, limit, hasBodies, place, "", null);
   }
 }

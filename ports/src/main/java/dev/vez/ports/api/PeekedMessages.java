@@ -26,7 +26,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    * A message at one moment.
    *
    * @param state what it waits for
-   * @param fairnessKey its fairness key
+   * @param tenant its tenant
    * @param message its metadata
    * @param content what its producer has sent, and headers that describe its failed attempts; with
    *     the payload only if it was requested
@@ -42,7 +42,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    */
   public record PeekedMessage(
       MessageState state,
-      String fairnessKey,
+      String tenant,
       MessageMetadata message,
       MessageContent content,
       int payloadBytes,
@@ -56,7 +56,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
     PeekedMessage withoutContent() {
       return new PeekedMessage(
           state,
-          fairnessKey,
+          tenant,
           message,
           new MessageContent(Bytes.EMPTY),
           payloadBytes,

@@ -6,26 +6,22 @@ import org.jspecify.annotations.Nullable;
  * A request to remove messages of a queue.
  *
  * @param queue name of the queue
- * @param fairnessKey only removes messages with this key; null for all
+ * @param tenant only removes messages with this key; null for all
  * @param olderThanMillis only removes messages that were enqueued at least this long ago; 0 for all
  * @param lane only removes messages of this lane of {@code fairnessKey}; empty for all
  * @param isReset whether running jobs are removed too, and all idempotency keys become invalid. It
  *     cannot be combined with a filter
  */
 public record Purge(
-    String queue,
-    @Nullable String fairnessKey,
-    long olderThanMillis,
-    String lane,
-    boolean isReset) {
+    String queue, @Nullable String tenant, long olderThanMillis, String lane, boolean isReset) {
 
   /** Creates a request that leaves running jobs and idempotency keys alone. */
-  public Purge(String queue, @Nullable String fairnessKey, long olderThanMillis, String lane) {
-    this(queue, fairnessKey, olderThanMillis, lane, /* isReset= */ false);
+  public Purge(String queue, @Nullable String tenant, long olderThanMillis, String lane) {
+    this(queue, tenant, olderThanMillis, lane, /* isReset= */ false);
   }
 
   /** Creates a request for all lanes, and for the messages without a lane. */
-  public Purge(String queue, @Nullable String fairnessKey, long olderThanMillis) {
-    this(queue, fairnessKey, olderThanMillis, "");
+  public Purge(String queue, @Nullable String tenant, long olderThanMillis) {
+    this(queue, tenant, olderThanMillis, "");
   }
 }

@@ -22,8 +22,8 @@ public interface QueueAdmin {
   CompletionStage<Result<Done>> deleteQueue(String queue);
 
   /**
-   * Moves dead letters back to their queue, the oldest message of each fairness key first, and
-   * removes their failed attempts. Works in small steps, between which other requests are handled.
+   * Moves dead letters back to their queue, the oldest message of each tenant first, and removes
+   * their failed attempts. Works in small steps, between which other requests are handled.
    * Completes with the number of moved messages once all are moved. A redrive continues even if the
    * caller no longer waits for it.
    */
@@ -33,9 +33,10 @@ public interface QueueAdmin {
   CompletionStage<Result<List<QueueSummary>>> listQueues();
 
   /**
-   * Returns the token buckets of shared limits, by name, at most {@link QueueStats#THROTTLES_MAX}.
+   * Returns the token buckets of shared limits, by name, at most {@link
+   * QueueStats#SHARED_LIMITS_MAX}.
    */
-  CompletionStage<Result<List<QueueStats.ThrottleStats>>> sharedLimits();
+  CompletionStage<Result<List<QueueStats.SharedLimitStats>>> sharedLimits();
 
   /** Returns statistics of one queue. */
   CompletionStage<Result<QueueStats>> queueStats(String queue);
@@ -43,9 +44,9 @@ public interface QueueAdmin {
   /**
    * Returns why the messages of a queue wait.
    *
-   * @param fairnessKey the only key to describe, or null for the first {@link QueueStats#KEYS_MAX}
+   * @param tenant the only key to describe, or null for the first {@link QueueStats#TENANTS_MAX}
    */
-  CompletionStage<Result<Explanation>> explain(String queue, @Nullable String fairnessKey);
+  CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant);
 
   /**
    * Returns the same with the 100 keys whose next messages have waited longest. The result may be a

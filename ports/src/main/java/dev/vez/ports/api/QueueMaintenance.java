@@ -77,8 +77,8 @@ public interface QueueMaintenance {
   CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue);
 
   /**
-   * Returns what a script would decide about some ready messages of each fairness key of a queue,
-   * at most {@link ScriptPreview#MESSAGES_MAX} in all. Changes nothing.
+   * Returns what a script would decide about some ready messages of each tenant of a queue, at most
+   * {@link ScriptPreview#MESSAGES_MAX} in all. Changes nothing.
    *
    * @param onEnqueueScript Lua source, empty for no script
    * @param isRestricted whether the script can read only the keys that {@link

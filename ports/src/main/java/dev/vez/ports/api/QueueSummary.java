@@ -7,7 +7,7 @@ import dev.vez.domain.catalogue.Catalogue;
  *
  * @param name name of the queue
  * @param depth number of messages in any state
- * @param inFlight number of messages with a lease
+ * @param leased number of messages with a lease
  * @param delayed number of scheduled and retrying messages
  * @param retrying how many of the delayed messages are retrying
  * @param consumers number of attached consumers
@@ -17,7 +17,7 @@ import dev.vez.domain.catalogue.Catalogue;
 public record QueueSummary(
     String name,
     long depth,
-    long inFlight,
+    long leased,
     long delayed,
     long retrying,
     int consumers,

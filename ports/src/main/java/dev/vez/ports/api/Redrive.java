@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterQueue name of the dead-letter queue
  * @param count maximum number of messages to move; 0 for all that are pending when the redrive
  *     starts
- * @param fairnessKey only move messages with this key; null for all
+ * @param tenant only move messages with this key; null for all
  * @param error only move messages whose last attempt failed with this error; null for all. Not for
  *     a dry run
  * @param ratePerSecond maximum number of messages moved per second, 0 to 1,000,000; 0 for unlimited
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record Redrive(
     String deadLetterQueue,
     long count,
-    @Nullable String fairnessKey,
+    @Nullable String tenant,
     @Nullable String error,
     long ratePerSecond,
     boolean isDryRun,
@@ -30,11 +30,11 @@ public record Redrive(
   public Redrive(
       String deadLetterQueue,
       long count,
-      @Nullable String fairnessKey,
+      @Nullable String tenant,
       @Nullable String error,
       long ratePerSecond,
       boolean isDryRun) {
-    this(deadLetterQueue, count, fairnessKey, error, ratePerSecond, isDryRun, "", false);
+    this(deadLetterQueue, count, tenant, error, ratePerSecond, isDryRun, "", false);
   }
 
   /** Returns the request that Fila's {@code Redrive} makes. */

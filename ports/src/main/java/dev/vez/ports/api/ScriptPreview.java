@@ -1,7 +1,7 @@
 package dev.vez.ports.api;
 
 import dev.vez.domain.id.MessageId;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param error why the script fails, without any content of the message; empty if it does not
  */
 public record ScriptPreview(
-    MessageId message, EnqueueVerdict present, @Nullable EnqueueVerdict next, String error) {
+    MessageId message, EnqueueHookOutput present, @Nullable EnqueueHookOutput next, String error) {
 
   /** Maximum number of messages in a preview. */
   public static final int MESSAGES_MAX = 100;
@@ -21,7 +21,7 @@ public record ScriptPreview(
   /**
    * Previews of some messages of a queue.
    *
-   * @param previews of the first ready messages of each fairness key
+   * @param previews of the first ready messages of each tenant
    * @param depth number of all messages in the queue, whatever their state is
    */
   public record Sample(List<ScriptPreview> previews, long depth) {

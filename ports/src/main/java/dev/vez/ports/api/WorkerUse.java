@@ -5,19 +5,19 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Which fairness keys have occupied the consumers of a queue lately. Worker time is the time for
- * which messages are in flight. Measured by the leader since it was elected.
+ * Which tenants have occupied the consumers of a queue lately. Worker time is the time for which
+ * messages are in flight. Measured by the leader since it was elected.
  *
- * @param busiestKeys the keys that used most worker time in all periods together, at most 8
+ * @param busiestTenants the keys that used most worker time in all periods together, at most 8
  * @param periods worker time in periods of 5 seconds, at most 36, the oldest first. Each contains
  *     the milliseconds of the busiest keys in the same order, followed by the sum of all others
  * @param lastMinute share in the worker time of the last minute, 0 to 1, of all keys that were
  *     counted
  * @param isComplete whether {@code lastMinute} contains all keys that have used worker time
- * @param lastDeliveries fairness keys of the last deliveries, at most 200, the newest last
+ * @param lastDeliveries tenants of the last deliveries, at most 200, the newest last
  */
 public record WorkerUse(
-    List<String> busiestKeys,
+    List<String> busiestTenants,
     List<List<Long>> periods,
     Map<String, Double> lastMinute,
     boolean isComplete,
@@ -28,15 +28,15 @@ public record WorkerUse(
       new WorkerUse(List.of(), List.of(), Map.of(), /* isComplete= */ false, List.of());
 
   public WorkerUse {
-    busiestKeys = List.copyOf(busiestKeys);
+    busiestTenants = List.copyOf(busiestTenants);
     periods = List.copyOf(periods);
     lastMinute = Map.copyOf(lastMinute);
     lastDeliveries = List.copyOf(lastDeliveries);
   }
 
   /** Returns the share of a key in the worker time of the last minute; empty if it is unknown. */
-  public OptionalDouble share(String key) {
-    Double counted = lastMinute.get(key);
+  public OptionalDouble share(String tenant) {
+    Double counted = lastMinute.get(tenant);
     if (counted != null) {
       return OptionalDouble.of(counted);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queue name of the queue
  * @param lease the lease
- * @param fairnessKey its fairness key
+ * @param tenant its tenant
  * @param message metadata
  * @param content what its producer has sent
  * @param leasedAtMillis wall clock of the delivery in epoch milliseconds, only for display
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record Delivery(
     String queue,
     LeaseId lease,
-    String fairnessKey,
+    String tenant,
     MessageMetadata message,
     MessageContent content,
     long leasedAtMillis,
@@ -49,7 +49,7 @@ public record Delivery(
   public Delivery(
       String queue,
       LeaseId lease,
-      String fairnessKey,
+      String tenant,
       MessageMetadata message,
       MessageContent content,
       long leasedAtMillis,
@@ -60,7 +60,7 @@ public record Delivery(
     this(
         queue,
         lease,
-        fairnessKey,
+        tenant,
         message,
         content,
         leasedAtMillis,
@@ -78,7 +78,7 @@ public record Delivery(
   public Delivery(
       String queue,
       LeaseId lease,
-      String fairnessKey,
+      String tenant,
       MessageMetadata message,
       MessageContent content,
       long leasedAtMillis,
@@ -93,7 +93,7 @@ public record Delivery(
     this(
         queue,
         lease,
-        fairnessKey,
+        tenant,
         message,
         content,
         leasedAtMillis,
@@ -105,7 +105,7 @@ public record Delivery(
         name,
         progress,
         batch,
-        MessageSize.of(content, fairnessKey, message.throttleKeys())
+        MessageSize.of(content, tenant, message.sharedLimits())
             + name.length()
             + progress.size()
             + sizeOf(batch));

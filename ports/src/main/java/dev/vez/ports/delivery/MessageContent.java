@@ -121,7 +121,7 @@ public record MessageContent(Bytes encoded) {
   }
 
   /** Returns the tenant as the producer has sent it; empty for none. */
-  public String tenant() {
+  public String requestedTenant() {
     return text(TENANT);
   }
 
@@ -176,7 +176,7 @@ public record MessageContent(Bytes encoded) {
   }
 
   /** Returns a copy with another tenant. */
-  public MessageContent withTenant(String tenant) {
+  public MessageContent withRequestedTenant(String tenant) {
     return withText(TENANT, tenant);
   }
 

@@ -7,12 +7,12 @@ import java.util.List;
  * into frames and responses.
  *
  * <p>It is the size of its encoded content in bytes, the length of all keys in characters, and 128
- * bytes each for the message and for every throttle key. So many empty messages cannot circumvent a
+ * bytes each for the message and for every shared limit. So many empty messages cannot circumvent a
  * limit.
  */
 public final class MessageSize {
 
-  /** Approximate size of the Java objects for a message, a header or a throttle key. */
+  /** Approximate size of the Java objects for a message, a header or a shared limit. */
   public static final int OBJECT_BYTES = 128;
 
   private MessageSize() {}
@@ -20,12 +20,12 @@ public final class MessageSize {
   /**
    * Computes the size of a message.
    *
-   * @param key its fairness key
+   * @param key its tenant
    */
-  public static int of(MessageContent content, String key, List<String> throttleKeys) {
-    int size = OBJECT_BYTES * (1 + throttleKeys.size()) + content.encoded().size() + key.length();
-    for (String throttleKey : throttleKeys) {
-      size += throttleKey.length();
+  public static int of(MessageContent content, String key, List<String> sharedLimits) {
+    int size = OBJECT_BYTES * (1 + sharedLimits.size()) + content.encoded().size() + key.length();
+    for (String sharedLimit : sharedLimits) {
+      size += sharedLimit.length();
     }
     return size;
   }

@@ -53,7 +53,7 @@ public interface Subscription {
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
    *     whole batch. Never completes exceptionally.
    */
-  CompletionStage<Result<List<Result<Settled>>>> settle(SettleBatch batch);
+  CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input);
 
   /**
    * Ends the subscription because the consumer has ended it. Messages that were not sent return to

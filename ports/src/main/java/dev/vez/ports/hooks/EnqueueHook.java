@@ -13,7 +13,7 @@ public interface EnqueueHook {
    *
    * @param input data for the script
    */
-  HookResult<EnqueueVerdict> run(Input input);
+  HookResult<EnqueueHookOutput> run(Input input);
 
   /**
    * Like {@link #run(Input)}, and reports what the script probably does by mistake, such as
@@ -21,7 +21,7 @@ public interface EnqueueHook {
    *
    * @param warnings receives one line for each mistake, without any content of the message
    */
-  default HookResult<EnqueueVerdict> run(Input input, Consumer<String> warnings) {
+  default HookResult<EnqueueHookOutput> run(Input input, Consumer<String> warnings) {
     return run(input);
   }
 
@@ -31,7 +31,7 @@ public interface EnqueueHook {
    * @param queue name of the queue
    * @param headers of the message
    * @param payloadSize in bytes
-   * @param tenant as the producer has sent it; empty for none
+   * @param requestedTenant as the producer has sent it; empty for none
    * @param limits the amounts that the producer has given, by shared limit
    * @param lane as the producer has sent it; empty for none
    */
@@ -39,7 +39,7 @@ public interface EnqueueHook {
       String queue,
       Map<String, String> headers,
       int payloadSize,
-      String tenant,
+      String requestedTenant,
       Map<String, Integer> limits,
       String lane) {
     /** Creates the input for a message without a lane. */
@@ -63,7 +63,7 @@ public interface EnqueueHook {
           queue,
           content.headers(),
           payloadSize,
-          content.tenant(),
+          content.requestedTenant(),
           content.limits(),
           content.lane());
     }

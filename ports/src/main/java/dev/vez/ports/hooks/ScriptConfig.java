@@ -23,7 +23,7 @@ public interface ScriptConfig {
    * Returns the part of the configuration that the scripts of a queue may read if their author is
    * not an admin of all queues: the keys {@code shared.*}, and {@code queue.NAME.KEY} without
    * further dots, because those belong to queues such as {@code NAME.other}. Otherwise a script
-   * could copy any value into a fairness key, which consumers see.
+   * could copy any value into a tenant, which consumers see.
    */
   default ScriptConfig restrictedTo(String queue) {
     String own = "queue." + queue + ".";

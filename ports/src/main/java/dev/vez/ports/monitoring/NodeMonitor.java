@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Current state of this node. The cost of a call depends on the number of queues, never on the
- * number of messages or fairness keys. Thread-safe, never blocks.
+ * number of messages or tenants. Thread-safe, never blocks.
  */
 public interface NodeMonitor {
 

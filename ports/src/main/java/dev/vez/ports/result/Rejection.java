@@ -19,7 +19,7 @@ public sealed interface Rejection {
 
   /**
    * The queue's {@code on_enqueue} script returned no verdict for the message. Accepting the
-   * message would ignore its fairness key and limits.
+   * message would ignore its tenant and limits.
    *
    * @param queue name of the queue
    * @param reason one line for the script's author, without any content of the message
@@ -81,12 +81,12 @@ public sealed interface Rejection {
       implements Rejection {}
 
   /**
-   * The fairness key of the message has reached its backlog limit. Nothing was done.
+   * The tenant of the message has reached its backlog limit. Nothing was done.
    *
    * @param max maximum number of pending messages
    * @param retryAfterMillis earliest time for a retry, 1 or greater
    */
-  record KeyBacklogFull(long max, long retryAfterMillis) implements Rejection {}
+  record TenantBacklogFull(long max, long retryAfterMillis) implements Rejection {}
 
   /**
    * The message cannot join its batch of jobs, because the batch is closed or its follow-up no

@@ -40,21 +40,21 @@ public interface StateStore extends StateReader, AutoCloseable {
    * @throws IllegalArgumentException if the index of the batch is not greater than that of {@link
    *     #applied()}
    */
-  void write(StoreBatch batch);
+  void write(StoreWrite write);
 
   /**
    * Reads the payloads of several messages. Costs less than {@link #readPayload} if they were
    * enqueued one after another. The result may lack payloads that exist; read those by {@link
    * #readPayload}.
    *
-   * @param enqueued positions at which the messages were enqueued, at least one
+   * @param published positions at which the messages were enqueued, at least one
    * @param bytesMax size of the payloads after which to stop; the last one may exceed it
    */
   default Map<MessagePosition, Bytes> readPayloads(
-      QueueId queue, SortedSet<MessagePosition> enqueued, long bytesMax) {
+      QueueId queue, SortedSet<MessagePosition> published, long bytesMax) {
     Map<MessagePosition, Bytes> found = new HashMap<>();
     long bytes = 0;
-    for (MessagePosition position : enqueued) {
+    for (MessagePosition position : published) {
       Optional<Bytes> payload = bytes < bytesMax ? readPayload(queue, position) : Optional.empty();
       if (payload.isPresent()) {
         found.put(position, payload.get());

@@ -3,7 +3,7 @@ package dev.vez.ports.telemetry;
 /** Events in the life of a message. They are reported once they are durable. */
 public enum QueueEvent {
   /** The message was enqueued. */
-  ENQUEUED,
+  PUBLISHED,
   /** The message was leased to a consumer. */
   LEASED,
   /** The message was acknowledged. */
@@ -18,7 +18,7 @@ public enum QueueEvent {
   SNOOZED,
   /** An operator told the running job to stop. */
   STOPPED,
-  /** A schedule has published a run, which also counts as {@link #ENQUEUED}. */
+  /** A schedule has published a run, which also counts as {@link #PUBLISHED}. */
   RUN_STARTED,
 
   /** A schedule has skipped a run, because the previous run had not ended. */

@@ -20,13 +20,13 @@ public interface Telemetry {
         public void dropped(String queue, MessagesDropped.Reason reason, long messages) {}
 
         @Override
-        public void delivered(String queue, String fairnessKey, int weight, long latencyMillis) {}
+        public void delivered(String queue, String tenant, int weight, long latencyMillis) {}
 
         @Override
         public void scheduled(String queue, long rounds, long visits) {}
 
         @Override
-        public void throttled(String throttleKey, boolean passed, long decisions) {}
+        public void throttled(String sharedLimit, boolean passed, long decisions) {}
 
         @Override
         public void committed(long durationNanos) {}
@@ -55,11 +55,11 @@ public interface Telemetry {
   /**
    * A message was passed to the transport of its consumer.
    *
-   * @param fairnessKey its fairness key
+   * @param tenant its tenant
    * @param weight the weight with which it was enqueued, 1 or greater
    * @param latencyMillis time since it was enqueued, by the wall clock, 0 or greater
    */
-  void delivered(String queue, String fairnessKey, int weight, long latencyMillis);
+  void delivered(String queue, String tenant, int weight, long latencyMillis);
 
   /**
    * The scheduler has visited flows of a queue.
@@ -75,7 +75,7 @@ public interface Telemetry {
    * @param passed whether tokens were available
    * @param decisions number of requests, 1 or greater
    */
-  void throttled(String throttleKey, boolean passed, long decisions);
+  void throttled(String sharedLimit, boolean passed, long decisions);
 
   /**
    * This node, as the leader, has made log entries durable: by a sync of its store, or in a cluster

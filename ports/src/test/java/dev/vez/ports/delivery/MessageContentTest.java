@@ -121,7 +121,7 @@ class MessageContentTest {
     // Tenant "a", a number in field 11, tenant "b", and the limit "c" with the amount 300.
     Bytes request = bytes(PAYLOAD + "5a0161" + "5801" + "5a0162" + "62060a016310ac02");
 
-    assertThat(MessageContent.ofRequest(request).tenant()).isEqualTo("b");
+    assertThat(MessageContent.ofRequest(request).requestedTenant()).isEqualTo("b");
     assertThat(MessageContent.ofRequest(request).limits()).containsExactly(Map.entry("c", 300));
     assertThat(MessageContent.ofFilaRequest(request).encoded()).isEqualTo(bytes(PAYLOAD));
   }

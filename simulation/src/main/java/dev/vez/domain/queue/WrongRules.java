@@ -34,8 +34,8 @@ public final class WrongRules {
   /** Fills all token buckets. */
   static void fillBuckets(QueueStateMachineParts parts) {
     for (TokenBucketLevel bucket : parts.limitTable.levels(Integer.MAX_VALUE)) {
-      parts.limitTable.remove(bucket.throttleKey());
-      parts.limitTable.set(bucket.throttleKey(), bucket.rateMicros(), bucket.burstMicros());
+      parts.limitTable.remove(bucket.sharedLimit());
+      parts.limitTable.set(bucket.sharedLimit(), bucket.rateMicros(), bucket.burstMicros());
     }
   }
 
@@ -58,7 +58,7 @@ public final class WrongRules {
       for (DelayedMessageRecord record :
           parts.group.reader.readDelayed(
               flow.queue.id,
-              flow.key,
+              flow.tenant,
               0,
               MessagePosition.NONE,
               Long.MAX_VALUE,
@@ -72,14 +72,14 @@ public final class WrongRules {
     }
   }
 
-  /** Ends the pauses of fairness keys that wait for their end. */
+  /** Ends the pauses of tenants that wait for their end. */
   static void endPauses(QueueStateMachineParts parts) {
     flows(parts, FlowState.PARKED).forEach(WrongFlows::endPause);
   }
 
   private static List<Flow> flows(QueueStateMachineParts parts, FlowState... states) {
     return parts.group.queues().stream()
-        .flatMap(queue -> WrongFlows.byKey(queue).stream())
+        .flatMap(queue -> WrongFlows.byTenant(queue).stream())
         .filter(flow -> List.of(states).contains(flow.state()))
         .toList();
   }

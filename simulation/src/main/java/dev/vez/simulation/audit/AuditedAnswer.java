@@ -46,7 +46,7 @@ public enum AuditedAnswer {
           Rejection.AlreadyRunning _,
           Rejection.MessageNotFound _,
           Rejection.ResourceExhausted _,
-          Rejection.KeyBacklogFull _,
+          Rejection.TenantBacklogFull _,
           Rejection.BatchClosed _,
           Rejection.NodeBehind _,
           Rejection.NodeFailed _,

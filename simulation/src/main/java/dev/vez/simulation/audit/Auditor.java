@@ -9,7 +9,7 @@ import dev.vez.simulation.audit.Event.CancelCalled;
 import dev.vez.simulation.audit.Event.CreateCalled;
 import dev.vez.simulation.audit.Event.DeleteCalled;
 import dev.vez.simulation.audit.Event.Delivered;
-import dev.vez.simulation.audit.Event.EnqueueCalled;
+import dev.vez.simulation.audit.Event.PublishCalled;
 import dev.vez.simulation.audit.Event.PurgeCalled;
 import dev.vez.simulation.audit.Event.RedriveCalled;
 import dev.vez.simulation.audit.Event.SetConfigCalled;
@@ -50,7 +50,7 @@ public final class Auditor {
   private final ClockAudit clocks;
   private final ThrottleAudit throttles;
   private final FairnessAudit fairness;
-  private final KeyLimitAudit keyLimits;
+  private final TenantLimitAudit tenantLimits;
   private final SlotAudit slots;
   private final StarvationAudit starvation;
   private final PauseAudit pauses;
@@ -97,7 +97,7 @@ public final class Auditor {
     clocks = new ClockAudit(isReplicated, facts.driftPpmMax(), findings);
     throttles = new ThrottleAudit(findings);
     fairness = new FairnessAudit(facts.quantum(), findings);
-    keyLimits = new KeyLimitAudit(findings);
+    tenantLimits = new TenantLimitAudit(findings);
     slots = new SlotAudit(findings);
     starvation = new StarvationAudit(facts.rotation(), findings);
     pauses = new PauseAudit(findings);
@@ -153,7 +153,7 @@ public final class Auditor {
         if (!isReplicated) {
           throttles.reopened(opened.index());
           fairness.reopened(opened.index());
-          keyLimits.reopened(opened.index());
+          tenantLimits.reopened(opened.index());
           slots.reopened(opened.index());
           starvation.reopened(opened.index());
           pauses.reopened(opened.index());
@@ -170,7 +170,7 @@ public final class Auditor {
       case Event.Scheduled scheduled -> {
         throttles.scheduled(scheduled);
         fairness.scheduled(scheduled);
-        keyLimits.scheduled(scheduled);
+        tenantLimits.scheduled(scheduled);
         slots.scheduled(scheduled);
         starvation.scheduled(scheduled);
         pauses.scheduled(scheduled);
@@ -228,7 +228,7 @@ public final class Auditor {
     GroupLog log = stores.log();
     calls.put(called.call(), new OpenCall(called, at, nowMicros, log.lastMicros(), log.lastTerm()));
     switch (called) {
-      case EnqueueCalled call -> {
+      case PublishCalled call -> {
         messages.put(call.call(), new MessageStory(call, at, log.lastMicros()));
         fairness.sent(call);
         keys.sent(call);
@@ -280,7 +280,7 @@ public final class Auditor {
     Called called = open.called();
     GroupLog log = stores.log();
     switch (called) {
-      case EnqueueCalled call -> {
+      case PublishCalled call -> {
         MessageStory message = message(call.call());
         boolean isRepeat = repeats.remove(call.call());
         if (!message.isConfirmed || answer.isFailure()) {
@@ -369,7 +369,7 @@ public final class Auditor {
               UpdateCalled _,
               SetConfigCalled _ ->
               true;
-          case EnqueueCalled _, CancelCalled _, SettleCalled _, SubscribeCalled _ -> false;
+          case PublishCalled _, CancelCalled _, SettleCalled _, SubscribeCalled _ -> false;
         };
     String queue = called.queue();
     if (answer == AuditedAnswer.QUEUE_NOT_FOUND
@@ -410,7 +410,7 @@ public final class Auditor {
     if (message == null
         || !isQueueOf(message, event.queue())
         || !isAsChosen(message, event)
-        || (message.position != null && !message.position.equals(event.enqueued()))) {
+        || (message.position != null && !message.position.equals(event.published()))) {
       findings.breach(
           Invariant.MESSAGE_UNCHANGED,
           "Lease "
@@ -426,8 +426,8 @@ public final class Auditor {
         jobs.delivered(event);
       }
     }
-    message.position = event.enqueued();
-    message.key = event.key();
+    message.position = event.published();
+    message.tenant = event.key();
     Event.LeaseBegun begun = undelivered.remove(event.lease());
     if (begun != null) {
       fairness.named(begun.queue(), event.queue());
@@ -445,10 +445,10 @@ public final class Auditor {
 
   /** Whatever fails or is overloaded, a message has the key and the limits of its script. */
   private boolean isAsChosen(MessageStory message, Delivered event) {
-    EnqueueCalled call = message.call;
+    PublishCalled call = message.call;
     return event.key().equals(call.key())
         && event.amounts().equals(call.amounts())
-        && (message.key == null || message.key.equals(event.key()));
+        && (message.tenant == null || message.tenant.equals(event.key()));
   }
 
   /** Whether a queue is the message's queue or one of its dead-letter queues. */
@@ -524,7 +524,7 @@ public final class Auditor {
   private void checkPatience(OpenCall open) {
     boolean isShort =
         switch (open.called()) {
-          case EnqueueCalled _, CancelCalled _, SettleCalled _, SubscribeCalled _ -> true;
+          case PublishCalled _, CancelCalled _, SettleCalled _, SubscribeCalled _ -> true;
           case CreateCalled _,
               DeleteCalled _,
               SetConfigCalled _,
@@ -577,7 +577,7 @@ public final class Auditor {
     }
     order.end();
     fairness.end();
-    keyLimits.end();
+    tenantLimits.end();
     slots.end();
     starvation.end();
     pauses.end();

@@ -56,7 +56,7 @@ final class ConfigAudit {
       }
     }
     for (CatalogueChange.SetConcurrency change : event.slots()) {
-      String key = "concurrency." + change.throttleKey();
+      String key = "concurrency." + change.sharedLimit();
       String value = change.max() == Setting.UNSET ? "" : Long.toString(change.max());
       Set<String> expected = stories.values(key);
       if (!expected.contains(value)) {
@@ -80,7 +80,7 @@ final class ConfigAudit {
   }
 
   private void checkRates(String key) {
-    // The rates of fairness keys are settings of their queues.
+    // The rates of tenants are settings of their queues.
     if (key.startsWith(THROTTLE_PREFIX) && !key.contains("/")) {
       checkRate(key, throttles.limits(key.substring(THROTTLE_PREFIX.length())));
     }

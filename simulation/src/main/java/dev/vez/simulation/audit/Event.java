@@ -7,7 +7,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Timing;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.LaneCounts;
@@ -57,23 +57,23 @@ public sealed interface Event {
    * Enqueues a message.
    *
    * @param origin the connection
-   * @param key the fairness key that the queue's script should choose
+   * @param key the tenant that the queue's script should choose
    * @param weight the weight that it should choose
-   * @param amounts the throttle keys that it should choose, and how much the message takes from
+   * @param amounts the shared limits that it should choose, and how much the message takes from
    *     each
    * @param failure the script's decision on failed attempts; null if the queue has no such script
    * @param isPoison whether the queue's script fails on this message
    * @param idempotencyKey identifies duplicates, empty for none
    * @param timing when it should be delivered, and which earlier message it replaces
    */
-  record EnqueueCalled(
+  record PublishCalled(
       long call,
       int incarnation,
       String queue,
       long origin,
       String key,
       int weight,
-      List<ThrottleAmount> amounts,
+      List<LimitAmount> amounts,
       @Nullable FailurePlan failure,
       boolean isPoison,
       String idempotencyKey,
@@ -181,10 +181,10 @@ public sealed interface Event {
       long message,
       LeaseId lease,
       String key,
-      MessagePosition enqueued,
+      MessagePosition published,
       int attempts,
       long leaseMillis,
-      List<ThrottleAmount> amounts,
+      List<LimitAmount> amounts,
       boolean hasLane,
       boolean isLastAttempt)
       implements Event {}
@@ -246,10 +246,10 @@ public sealed interface Event {
    * Effects of an entry. Reported once, when the first node writes the entry.
    *
    * @param logTimeMicros log time of the entry
-   * @param limits changes of throttle keys and their contents, in order, before any lease began
+   * @param limits changes of shared limits and their contents, in order, before any lease began
    * @param pauses keys and lanes that the entry has paused, in order, before any lease began
-   * @param keySettings settings of fairness keys that it has changed, in order
-   * @param slots concurrency limits of throttle keys that it has changed, in order
+   * @param tenantSettings settings of tenants that it has changed, in order
+   * @param slots concurrency limits of shared limits that it has changed, in order
    * @param endedLeases leases that it has ended, except those of deleted queues
    * @param deletedQueues queues that it has deleted
    * @param leases leases that it has started, in order, after everything else
@@ -266,7 +266,7 @@ public sealed interface Event {
       long logTimeMicros,
       List<LimitStep> limits,
       List<Paused> pauses,
-      List<CatalogueChange.SetKeySettings> keySettings,
+      List<CatalogueChange.SetTenantSettings> tenantSettings,
       List<CatalogueChange.SetConcurrency> slots,
       Set<LeaseId> endedLeases,
       Set<QueueId> deletedQueues,
@@ -319,24 +319,24 @@ public sealed interface Event {
   sealed interface LimitStep {
 
     /**
-     * The limits of a throttle key, or of each one with a prefix, were changed.
+     * The limits of a shared limit, or of each one with a prefix, were changed.
      *
      * @param limits null if they were removed
      */
-    record Set(String throttleKey, @Nullable RateLimit limits) implements LimitStep {}
+    record Set(String sharedLimit, @Nullable RateLimit limits) implements LimitStep {}
 
     /**
      * A consumer has reported how much it has used.
      *
      * @param returned what the lease has taken too much, negative if it has taken too little
      */
-    record Used(LeaseId lease, String throttleKey, long returned) implements LimitStep {}
+    record Used(LeaseId lease, String sharedLimit, long returned) implements LimitStep {}
   }
 
   /**
-   * A throttle key, a fairness key of a queue, or one of its lanes was paused.
+   * A shared limit, a tenant of a queue, or one of its lanes was paused.
    *
-   * @param queue {@link QueueId#NONE} for a throttle key
+   * @param queue {@link QueueId#NONE} for a shared limit
    * @param lane empty for the whole key
    * @param isReplacing whether an administrator has set the pause, which may shorten an earlier one
    */
@@ -353,7 +353,7 @@ public sealed interface Event {
       QueueId queue,
       String key,
       String lane,
-      List<ThrottleAmount> amounts,
+      List<LimitAmount> amounts,
       boolean isLastAttempt) {}
 
   /**
@@ -365,8 +365,8 @@ public sealed interface Event {
   record Backlog(
       QueueId queue, String key, long pending, long leased, boolean isPurged, LaneCounts lanes) {}
 
-  /** The next message of a key waits, and needs the limits of these throttle keys. */
-  record Waiting(QueueId queue, String key, List<String> throttleKeys) {}
+  /** The next message of a key waits, and needs the limits of these shared limits. */
+  record Waiting(QueueId queue, String key, List<String> sharedLimits) {}
 
   /** An invalid change of a message by an entry. */
   record Misstep(long index, Invariant invariant, String what) {}

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  *     {@link #BACKOFF}
  * @param deadFromAttempts number of failed attempts that makes the message a dead letter, 0 for
  *     never
- * @param paused what pauses instead of the message: {@link #FAIRNESS_KEY} or a throttle key, null
- *     for nothing
+ * @param paused what pauses instead of the message: {@link #TENANT} or a shared limit, null for
+ *     nothing
  */
 public record FailurePlan(long delayMillis, int deadFromAttempts, @Nullable String paused) {
 
-  /** Value of {@link #paused} for the fairness key of the message. */
-  public static final String FAIRNESS_KEY = "";
+  /** Value of {@link #paused} for the tenant of the message. */
+  public static final String TENANT = "";
 
   /** Immediate retries without a limit. */
   public static final FailurePlan NONE = new FailurePlan(0, 0, null);

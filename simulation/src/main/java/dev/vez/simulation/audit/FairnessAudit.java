@@ -19,17 +19,17 @@ import java.util.TreeMap;
  */
 final class FairnessAudit extends EntryAudit {
 
-  private record KeyOf(String queue, String key) {}
+  private record FlowId(String queue, String tenant) {}
 
   private final int quantum;
   private final Findings findings;
-  private final Map<KeyOf, Integer> weights = new HashMap<>();
+  private final Map<FlowId, Integer> weights = new HashMap<>();
 
   /**
    * Keys with throttled messages, or that workers or scripts pause. It cannot be known from outside
    * when these are eligible, so they are not checked.
    */
-  private final Set<KeyOf> throttled = new HashSet<>();
+  private final Set<FlowId> throttled = new HashSet<>();
 
   /** Queues in which every retry may pause a key. */
   private final Set<String> ordered = new HashSet<>();
@@ -42,18 +42,18 @@ final class FairnessAudit extends EntryAudit {
   }
 
   /** A message is being enqueued. */
-  void sent(Event.EnqueueCalled call) {
-    KeyOf key = new KeyOf(call.queue(), call.key());
-    weights.put(key, call.weight());
+  void sent(Event.PublishCalled call) {
+    FlowId tenant = new FlowId(call.queue(), call.key());
+    weights.put(tenant, call.weight());
     FailurePlan failure = call.failure();
     if (!call.amounts().isEmpty() || (failure != null && failure.paused() != null)) {
-      throttled.add(key);
+      throttled.add(tenant);
     }
   }
 
   /** A worker may pause a key. */
-  void paused(String queue, String key) {
-    throttled.add(new KeyOf(queue, key));
+  void paused(String queue, String tenant) {
+    throttled.add(new FlowId(queue, tenant));
   }
 
   /** A queue is being created. */
@@ -74,7 +74,7 @@ final class FairnessAudit extends EntryAudit {
   void judge(List<Scheduled> events) {
     Set<QueueId> changed = new HashSet<>();
     for (Scheduled event : events) {
-      event.keySettings().forEach(change -> changed.add(change.queue()));
+      event.tenantSettings().forEach(change -> changed.add(change.queue()));
     }
     Map<QueueId, Turns> queues = new HashMap<>();
     for (Scheduled event : events) {
@@ -137,7 +137,7 @@ final class FairnessAudit extends EntryAudit {
     void follow(List<Backlog> backlogs, List<LeaseBegun> leases) {
       List<Backlog> followed =
           backlogs.stream()
-              .filter(backlog -> !throttled.contains(new KeyOf(queue, backlog.key())))
+              .filter(backlog -> !throttled.contains(new FlowId(queue, backlog.key())))
               .toList();
       for (Backlog backlog : followed) {
         long started = leases.stream().filter(lease -> lease.key().equals(backlog.key())).count();
@@ -156,12 +156,12 @@ final class FairnessAudit extends EntryAudit {
           .forEach(backlog -> setWaiting(backlog.key(), backlog.pending()));
     }
 
-    private void setWaiting(String key, long count) {
+    private void setWaiting(String tenant, long count) {
       if (count > 0) {
-        waiting.put(key, count);
-      } else if (waiting.remove(key) != null) {
-        pairs.remove(key);
-        pairs.values().forEach(ofOther -> ofOther.remove(key));
+        waiting.put(tenant, count);
+      } else if (waiting.remove(tenant) != null) {
+        pairs.remove(tenant);
+        pairs.values().forEach(ofOther -> ofOther.remove(tenant));
       }
     }
 
@@ -210,8 +210,8 @@ final class FairnessAudit extends EntryAudit {
       }
     }
 
-    private long weight(String key) {
-      return weights.getOrDefault(new KeyOf(queue, key), 1);
+    private long weight(String tenant) {
+      return weights.getOrDefault(new FlowId(queue, tenant), 1);
     }
   }
 }

@@ -42,7 +42,7 @@ final class IdempotencyAudit extends EntryAudit {
   }
 
   /** A message is being enqueued. */
-  void sent(Event.EnqueueCalled call) {
+  void sent(Event.PublishCalled call) {
     if (!call.idempotencyKey().isEmpty()) {
       keys.put(call.call(), call.idempotencyKey());
     }

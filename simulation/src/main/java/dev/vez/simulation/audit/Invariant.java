@@ -78,7 +78,7 @@ public enum Invariant {
           + " message has left the queue, and duplicates are answered with the ID of that message;"
           + " after that, the key can be used again. A position of a retry key adds one message"
           + " within its window."),
-  FIFO_WITHIN_KEY(
+  FIFO_WITHIN_TENANT(
       "Messages of one connection to one queue are stored in the order of their calls, except those"
           + " with an unknown outcome. Messages of one key are first delivered in the order in which"
           + " they are stored, except those with a delay or a name."),
@@ -86,15 +86,15 @@ public enum Invariant {
       "While two keys of a queue have pending messages, their service per weight differs by"
           + " at most the quantum, also after a leader change."),
   THROTTLE_NEVER_EXCEEDED(
-      "In any period of log time, no more is taken from a throttle key than its rate and burst"
+      "In any period of log time, no more is taken from a shared limit than its rate and burst"
           + " allow, except by the last message, which leaves a debt; a change of the rate does not"
-          + " return tokens. Each key under a pattern has the limit of its pattern. Fairness keys with"
+          + " return tokens. Each key under a pattern has the limit of its pattern. Tenants with"
           + " a rate are limited in the same way."),
   CONCURRENCY_NEVER_EXCEEDED(
-      "No lease of a fairness key or throttle key begins while the key is paused or has reached"
+      "No lease of a tenant or shared limit begins while the key is paused or has reached"
           + " its concurrency limit, also after a leader change."),
   PAUSE_KEPT(
-      "In log time, a fairness key, lane or throttle key that was paused delivers nothing until"
+      "In log time, a tenant, lane or shared limit that was paused delivers nothing until"
           + " the pause has ended, also after a leader change."),
   PAUSE_BOUNDED(
       "A worker pauses a shared limit for ten minutes at most. In the queue of an admin of only some"
@@ -131,17 +131,17 @@ public enum Invariant {
   WORK_CONSERVING(
       "If an entry leaves no scheduling work, then no queue has a deliverable message, a"
           + " consumer with credit and capacity for another lease."),
-  NO_KEY_STARVES(
-      "A fairness key whose messages need several limits gets its turn, also next to keys that need"
+  NO_TENANT_STARVES(
+      "A tenant whose messages need several limits gets its turn, also next to keys that need"
           + " only one of these, if each of the limits frees capacity at least once a second."),
   WORKER_TIME_CHARGED(
-      "If a queue is fair by time, a message is charged to its fairness key while it runs, and a"
+      "If a queue is fair by time, a message is charged to its tenant while it runs, and a"
           + " key that has used more than its turn waits for a later round."),
-  BLOCKED_KEYS_COST_NOTHING(
+  BLOCKED_TENANTS_COST_NOTHING(
       "The work for scheduling grows with the number of messages and changes of limits, but not"
-          + " with the number of fairness keys that are at their limits."),
+          + " with the number of tenants that are at their limits."),
   WAITING_EXPLAINED(
-      "The broker reports the same reason why a fairness key waits as the one it acts on, and wants no workers for keys that are paused or at their concurrency limit."),
+      "The broker reports the same reason why a tenant waits as the one it acts on, and wants no workers for keys that are paused or at their concurrency limit."),
   JOB_DONE_ONCE(
       "A job whose worker stays alive is done once, also if the worker or the broker is suspended"
           + " for a while, or the connection breaks."),

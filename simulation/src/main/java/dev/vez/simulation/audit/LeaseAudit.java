@@ -223,10 +223,10 @@ final class LeaseAudit {
             .add(new LanePause(entry.logTimeMicros(), pause.untilMicros()));
       }
     }
-    entry.keySettings().stream()
+    entry.tenantSettings().stream()
         .flatMap(change -> change.values().stream())
         .filter(each -> each.setting() == Setting.PAUSED)
-        .forEach(each -> resumedMicros.merge(each.fairnessKey(), entry.logTimeMicros(), Math::max));
+        .forEach(each -> resumedMicros.merge(each.tenant(), entry.logTimeMicros(), Math::max));
   }
 
   /** A call that settles a message or extends its lease starts. */
@@ -354,7 +354,7 @@ final class LeaseAudit {
           millis <= VERDICT_MILLIS_MAX
               && (limit.isEmpty()
                   || message.call.amounts().stream()
-                      .anyMatch(each -> each.throttleKey().equals(limit)));
+                      .anyMatch(each -> each.sharedLimit().equals(limit)));
     };
   }
 
@@ -381,8 +381,8 @@ final class LeaseAudit {
       lease.isExcused =
           !lease.isDeadLetter
               && message.call.amounts().stream()
-                  .anyMatch(each -> each.throttleKey().equals(plan.paused()));
-      // A paused throttle key delays the message only as long as the key has a limit. PauseAudit
+                  .anyMatch(each -> each.sharedLimit().equals(plan.paused()));
+      // A paused shared limit delays the message only as long as the key has a limit. PauseAudit
       // checks that.
       lease.retryMicros =
           lease.isExcused ? 0 : calledAtMicros + millis(plan.delayMillisMin(lease.attempts + 1));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** What is known about one message. */
 final class MessageStory {
 
-  final Event.EnqueueCalled call;
+  final Event.PublishCalled call;
   final long calledAt;
 
   /** Log time at the call, in microseconds. */
@@ -34,8 +34,8 @@ final class MessageStory {
 
   @Nullable MessagePosition position;
 
-  /** Fairness key with which it was delivered; null before the first delivery. */
-  @Nullable String key;
+  /** Tenant with which it was delivered; null before the first delivery. */
+  @Nullable String tenant;
 
   /** Event number at which an ack or nack was last accepted. */
   long settledAt;
@@ -61,7 +61,7 @@ final class MessageStory {
   /** Nacks without a lease ID that have taken effect or may do so. */
   int namelessNacks;
 
-  MessageStory(Event.EnqueueCalled call, long calledAt, long calledMicros) {
+  MessageStory(Event.PublishCalled call, long calledAt, long calledMicros) {
     this.call = call;
     this.calledAt = calledAt;
     this.calledMicros = calledMicros;

@@ -77,19 +77,19 @@ final class OrderAudit {
     // A message from an earlier term may have been leased before without being observed.
     if (!spoilt.contains(stretch)
         && message.position != null
-        && message.key != null
+        && message.tenant != null
         && message.position.index() > log.firstIndexOf(term)) {
       if (isRouted) {
         firsts
             .computeIfAbsent(stretch, _ -> new LinkedHashMap<>())
-            .computeIfAbsent(message.key, _ -> new TreeMap<>())
+            .computeIfAbsent(message.tenant, _ -> new TreeMap<>())
             .put(lease.id, new First(message, message.position));
       } else {
         MessagePosition before =
             lastPlaces
                 .computeIfAbsent(stretch, _ -> new HashMap<>())
-                .put(message.key, message.position);
-        checkKey(before, new First(message, message.position));
+                .put(message.tenant, message.position);
+        checkTenant(before, new First(message, message.position));
       }
     }
   }
@@ -97,21 +97,21 @@ final class OrderAudit {
   /** Checks at the end of the run what needs all answers and all unobserved leases. */
   void end() {
     sent.values().forEach(this::checkConnection);
-    firsts.values().forEach(keys -> keys.values().forEach(this::checkKey));
+    firsts.values().forEach(tenants -> tenants.values().forEach(this::checkTenant));
   }
 
-  private void checkKey(NavigableMap<LeaseId, First> deliveries) {
+  private void checkTenant(NavigableMap<LeaseId, First> deliveries) {
     MessagePosition before = null;
     for (First first : deliveries.values()) {
-      checkKey(before, first);
+      checkTenant(before, first);
       before = first.position();
     }
   }
 
-  private void checkKey(@Nullable MessagePosition before, First first) {
+  private void checkTenant(@Nullable MessagePosition before, First first) {
     if (before != null && before.compareTo(first.position()) > 0) {
       findings.breach(
-          Invariant.FIFO_WITHIN_KEY,
+          Invariant.FIFO_WITHIN_TENANT,
           first.message()
               + " lies at "
               + first.position()
@@ -142,7 +142,7 @@ final class OrderAudit {
       }
       if (before.compareTo(each.position()) >= 0) {
         findings.breach(
-            Invariant.FIFO_WITHIN_KEY,
+            Invariant.FIFO_WITHIN_TENANT,
             each.message()
                 + " is stored at "
                 + each.position()

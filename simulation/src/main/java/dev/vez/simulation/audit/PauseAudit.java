@@ -3,7 +3,7 @@ package dev.vez.simulation.audit;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.simulation.audit.Event.LeaseBegun;
 import dev.vez.simulation.audit.Event.LimitStep;
 import dev.vez.simulation.audit.Event.Paused;
@@ -15,14 +15,14 @@ import java.util.Map;
 
 /**
  * Checks that paused keys and lanes deliver nothing until the pause has ended. A later failure
- * never shortens a pause, but removing a limit of a throttle key ends it, and so does resuming a
+ * never shortens a pause, but removing a limit of a shared limit ends it, and so does resuming a
  * tenant. An administrator can replace the pause of a lane.
  */
 final class PauseAudit extends EntryAudit {
 
   /** A key, or one of its lanes. */
-  private record KeyOf(QueueId queue, String key, String lane) {
-    KeyOf(QueueId queue, String key) {
+  private record FlowId(QueueId queue, String key, String lane) {
+    FlowId(QueueId queue, String key) {
       this(queue, key, "");
     }
   }
@@ -35,34 +35,34 @@ final class PauseAudit extends EntryAudit {
 
   @Override
   void judge(List<Scheduled> events) {
-    Map<KeyOf, Long> ends = new HashMap<>();
+    Map<FlowId, Long> ends = new HashMap<>();
     for (Scheduled event : events) {
       for (Paused pause : event.pauses()) {
         ends.merge(
-            new KeyOf(pause.queue(), pause.key(), pause.lane()),
+            new FlowId(pause.queue(), pause.key(), pause.lane()),
             pause.untilMicros(),
             (earlier, later) -> pause.isReplacing() ? later : Math.max(earlier, later));
       }
-      removedLimits(event).forEach(key -> ends.remove(new KeyOf(QueueId.NONE, key)));
-      for (CatalogueChange.SetKeySettings change : event.keySettings()) {
+      removedLimits(event).forEach(key -> ends.remove(new FlowId(QueueId.NONE, key)));
+      for (CatalogueChange.SetTenantSettings change : event.tenantSettings()) {
         change.values().stream()
             .filter(each -> each.setting() == Setting.PAUSED && each.value() == Setting.UNSET)
-            .forEach(each -> ends.remove(new KeyOf(change.queue(), each.fairnessKey())));
+            .forEach(each -> ends.remove(new FlowId(change.queue(), each.tenant())));
       }
       if (ends.isEmpty()) {
         continue;
       }
       for (LeaseBegun lease : event.leases()) {
-        judge(event, new KeyOf(lease.queue(), lease.key()), ends);
-        judge(event, new KeyOf(lease.queue(), lease.key(), lease.lane()), ends);
-        for (ThrottleAmount each : lease.amounts()) {
-          judge(event, new KeyOf(QueueId.NONE, each.throttleKey()), ends);
+        judge(event, new FlowId(lease.queue(), lease.key()), ends);
+        judge(event, new FlowId(lease.queue(), lease.key(), lease.lane()), ends);
+        for (LimitAmount each : lease.amounts()) {
+          judge(event, new FlowId(QueueId.NONE, each.sharedLimit()), ends);
         }
       }
     }
   }
 
-  /** Returns the throttle keys whose pause the entry has ended by removing one of their limits. */
+  /** Returns the shared limits whose pause the entry has ended by removing one of their limits. */
   private static List<String> removedLimits(Scheduled event) {
     List<String> keys = new ArrayList<>();
     for (LimitStep step : event.limits()) {
@@ -72,13 +72,13 @@ final class PauseAudit extends EntryAudit {
     }
     for (CatalogueChange.SetConcurrency change : event.slots()) {
       if (change.max() == Setting.UNSET) {
-        keys.add(change.throttleKey());
+        keys.add(change.sharedLimit());
       }
     }
     return keys;
   }
 
-  private void judge(Scheduled event, KeyOf key, Map<KeyOf, Long> ends) {
+  private void judge(Scheduled event, FlowId key, Map<FlowId, Long> ends) {
     long leftMicros = ends.getOrDefault(key, 0L) - event.logTimeMicros();
     if (leftMicros > 0) {
       findings.breach(

@@ -8,9 +8,9 @@ import java.util.List;
  * @param digestAgrees whether the stored digest matches the records
  * @param misplaced inconsistencies between messages, payloads, leases and counts
  * @param idle queues that could deliver messages but do not
- * @param uncharged worker time that is not charged to its fairness key
- * @param misexplained fairness keys for which the broker reports another reason to wait than the
- *     one in the records
+ * @param uncharged worker time that is not charged to its tenant
+ * @param misexplained tenants for which the broker reports another reason to wait than the one in
+ *     the records
  */
 public record RecountResult(
     boolean digestAgrees,

@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that scheduling costs nothing for fairness keys that cannot deliver. A key is written when
- * its messages or leases change. Apart from that, it is written a few times for each lease, for
- * example when it reaches a limit, and when limits change.
+ * Checks that scheduling costs nothing for tenants that cannot deliver. A key is written when its
+ * messages or leases change. Apart from that, it is written a few times for each lease, for example
+ * when it reaches a limit, and when limits change.
  */
 final class SchedulingCostAudit {
 
-  private record KeyOf(Object queue, String key) {}
+  private record FlowId(Object queue, String tenant) {}
 
   /** Writes that a lease, or a change of the messages of a key, may cause in addition. */
   private static final int MOVES_PER_CHANGE = 20;
@@ -21,7 +21,7 @@ final class SchedulingCostAudit {
   private static final int MOVES_PER_SETTING = 200;
 
   private final Findings findings;
-  private final Map<KeyOf, Backlog> known = new HashMap<>();
+  private final Map<FlowId, Backlog> known = new HashMap<>();
   private long moves;
   private long allowed = 1_000;
 
@@ -31,10 +31,10 @@ final class SchedulingCostAudit {
 
   void scheduled(Scheduled event) {
     allowed += MOVES_PER_CHANGE * (long) event.leases().size();
-    allowed += MOVES_PER_SETTING * (long) (event.keySettings().size() + event.limits().size());
+    allowed += MOVES_PER_SETTING * (long) (event.tenantSettings().size() + event.limits().size());
     for (Backlog backlog : event.backlogs()) {
-      KeyOf key = new KeyOf(backlog.queue(), backlog.key());
-      if (backlog.equals(known.put(key, backlog))) {
+      FlowId tenant = new FlowId(backlog.queue(), backlog.key());
+      if (backlog.equals(known.put(tenant, backlog))) {
         moves++;
       } else {
         allowed += MOVES_PER_CHANGE;
@@ -42,8 +42,8 @@ final class SchedulingCostAudit {
     }
     if (moves > allowed) {
       findings.breach(
-          Invariant.BLOCKED_KEYS_COST_NOTHING,
-          "Until entry %d, fairness keys were written %d times without a change"
+          Invariant.BLOCKED_TENANTS_COST_NOTHING,
+          "Until entry %d, tenants were written %d times without a change"
               .formatted(event.index(), moves));
     }
   }

@@ -3,7 +3,7 @@ package dev.vez.simulation.audit;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.simulation.audit.Event.Backlog;
 import dev.vez.simulation.audit.Event.LeaseBegun;
 import dev.vez.simulation.audit.Event.Scheduled;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * <p>Limits keep capacity for such messages only while the limits that these lack free some at
  * least once a second. If one of their limits has delivered nothing for longer, the count starts
- * anew. Nothing is counted while throttle keys have concurrency limits, because these can keep
+ * anew. Nothing is counted while shared limits have concurrency limits, because these can keep
  * capacity for other messages for a long time.
  */
 final class StarvationAudit extends EntryAudit {
@@ -34,10 +34,10 @@ final class StarvationAudit extends EntryAudit {
    */
   private static final int OVERTAKING_MAX = 20;
 
-  private record KeyOf(QueueId queue, String key) {}
+  private record FlowId(QueueId queue, String tenant) {}
 
   /** What the next messages of some keys of a queue need. */
-  private record Needs(QueueId queue, List<String> throttleKeys) {}
+  private record Needs(QueueId queue, List<String> sharedLimits) {}
 
   private final int mostOvertaking;
   private final Findings findings;
@@ -53,16 +53,16 @@ final class StarvationAudit extends EntryAudit {
 
   @Override
   void judge(List<Scheduled> events) {
-    WaitingKeys keys = new WaitingKeys();
+    WaitingTenants tenants = new WaitingTenants();
     for (Scheduled event : events) {
-      keys.follow(event);
-      keys.overtaking.forEach(
+      tenants.follow(event);
+      tenants.overtaking.forEach(
           (needs, counts) -> {
             if (counts.rounds > mostOvertaking) {
               findings.breach(
-                  Invariant.NO_KEY_STARVES,
+                  Invariant.NO_TENANT_STARVES,
                   "Until entry %d, messages of queue %s that need %s have waited while each of these limits has delivered others %d times"
-                      .formatted(event.index(), needs.queue, needs.throttleKeys, counts.rounds));
+                      .formatted(event.index(), needs.queue, needs.sharedLimits, counts.rounds));
             }
           });
     }
@@ -76,8 +76,8 @@ final class StarvationAudit extends EntryAudit {
     int rounds;
 
     void count(Needs needs, Set<String> taken) {
-      needs.throttleKeys.stream().filter(taken::contains).forEach(limits::add);
-      if (limits.size() == needs.throttleKeys.size()) {
+      needs.sharedLimits.stream().filter(taken::contains).forEach(limits::add);
+      if (limits.size() == needs.sharedLimits.size()) {
         limits.clear();
         rounds++;
       }
@@ -85,14 +85,14 @@ final class StarvationAudit extends EntryAudit {
   }
 
   /** The keys that wait for several limits. The order of its maps has no effect. */
-  private static final class WaitingKeys {
+  private static final class WaitingTenants {
 
-    private final Map<KeyOf, Needs> needs = new HashMap<>();
+    private final Map<FlowId, Needs> needs = new HashMap<>();
 
     /** What their limits have delivered to other keys since they began to wait. */
     final Map<Needs, Overtaking> overtaking = new HashMap<>();
 
-    /** Log time of the last delivery, by throttle key. */
+    /** Log time of the last delivery, by shared limit. */
     private final Map<String, Long> lastMicros = new HashMap<>();
 
     private final Set<String> withConcurrency = new HashSet<>();
@@ -100,9 +100,9 @@ final class StarvationAudit extends EntryAudit {
     void follow(Scheduled event) {
       for (CatalogueChange.SetConcurrency change : event.slots()) {
         if (change.max() == Setting.UNSET) {
-          withConcurrency.remove(change.throttleKey());
+          withConcurrency.remove(change.sharedLimit());
         } else {
-          withConcurrency.add(change.throttleKey());
+          withConcurrency.add(change.sharedLimit());
         }
       }
       if (!withConcurrency.isEmpty()) {
@@ -110,11 +110,11 @@ final class StarvationAudit extends EntryAudit {
       }
       event.leases().forEach(lease -> delivered(lease, event.logTimeMicros()));
       for (Backlog backlog : event.backlogs()) {
-        needs.remove(new KeyOf(backlog.queue(), backlog.key()));
+        needs.remove(new FlowId(backlog.queue(), backlog.key()));
       }
       for (Waiting each : event.waiting()) {
         needs.put(
-            new KeyOf(each.queue(), each.key()), new Needs(each.queue(), each.throttleKeys()));
+            new FlowId(each.queue(), each.key()), new Needs(each.queue(), each.sharedLimits()));
       }
       if (!overtaking.isEmpty()) {
         overtaking.keySet().retainAll(Set.copyOf(needs.values()));
@@ -123,11 +123,11 @@ final class StarvationAudit extends EntryAudit {
 
     private void delivered(LeaseBegun lease, long nowMicros) {
       Set<String> taken =
-          lease.amounts().stream().map(ThrottleAmount::throttleKey).collect(Collectors.toSet());
-      for (String throttleKey : taken) {
-        Long last = lastMicros.put(throttleKey, nowMicros);
+          lease.amounts().stream().map(LimitAmount::sharedLimit).collect(Collectors.toSet());
+      for (String sharedLimit : taken) {
+        Long last = lastMicros.put(sharedLimit, nowMicros);
         if (last == null || nowMicros - last > PAUSE_MICROS_MAX) {
-          overtaking.keySet().removeIf(each -> each.throttleKeys.contains(throttleKey));
+          overtaking.keySet().removeIf(each -> each.sharedLimits.contains(sharedLimit));
         }
       }
       if (taken.isEmpty() || !withConcurrency.isEmpty()) {
@@ -137,7 +137,7 @@ final class StarvationAudit extends EntryAudit {
         if (!each.queue.equals(lease.queue())) {
           continue;
         }
-        if (taken.containsAll(each.throttleKeys)) {
+        if (taken.containsAll(each.sharedLimits)) {
           overtaking.remove(each);
         } else {
           overtaking.computeIfAbsent(each, _ -> new Overtaking()).count(each, taken);

@@ -1,7 +1,7 @@
 package dev.vez.simulation.audit;
 
 import dev.vez.domain.config.LimitName;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.simulation.audit.Event.LeaseBegun;
 import dev.vez.simulation.audit.Event.LimitStep;
 import dev.vez.simulation.audit.Event.Scheduled;
@@ -28,8 +28,8 @@ final class ThrottleAudit {
   }
 
   /** Returns the limits that apply under this name, or null if there are none. */
-  @Nullable RateLimit limits(String name) {
-    return buckets.configured.named(name);
+  @Nullable RateLimit limits(String each) {
+    return buckets.configured.named(each);
   }
 
   void scheduled(Scheduled event) {
@@ -59,58 +59,59 @@ final class ThrottleAudit {
     }
   }
 
-  /** The limits, and what may be taken from each throttle key. */
+  /** The limits, and what may be taken from each shared limit. */
   private static final class Buckets {
 
     final ConfiguredLimits<RateLimit> configured = new ConfiguredLimits<>();
     private final Map<String, TokenAllowance> allowances = new TreeMap<>();
 
-    /** Returns a throttle key whose limit was exceeded, or null. */
+    /** Returns a shared limit whose limit was exceeded, or null. */
     @Nullable String follow(Scheduled event) {
       for (LimitStep step : event.limits()) {
         switch (step) {
-          case LimitStep.Set(var name, var limits) -> set(name, limits, event);
-          case LimitStep.Used(var lease, var key, var returned) ->
-              allowance(key, event).correct(returned, lease.index(), event.logTimeMicros());
+          case LimitStep.Set(var each, var limits) -> set(each, limits, event);
+          case LimitStep.Used(var lease, var name, var returned) ->
+              allowance(name, event).correct(returned, lease.index(), event.logTimeMicros());
         }
       }
       String exceeded = null;
       for (LeaseBegun lease : event.leases()) {
         Set<String> taken = new HashSet<>();
-        for (ThrottleAmount each : lease.amounts()) {
-          String key = each.throttleKey();
-          if (taken.add(key) && !allowance(key, event).take(each.amount(), event.logTimeMicros())) {
-            exceeded = key;
+        for (LimitAmount each : lease.amounts()) {
+          String name = each.sharedLimit();
+          if (taken.add(name)
+              && !allowance(name, event).take(each.amount(), event.logTimeMicros())) {
+            exceeded = name;
           }
         }
       }
       return exceeded;
     }
 
-    private void set(String name, @Nullable RateLimit limits, Scheduled event) {
-      TokenAllowance own = allowance(name, event);
-      configured.set(name, limits);
-      if (LimitName.isPattern(name)) {
+    private void set(String each, @Nullable RateLimit limits, Scheduled event) {
+      TokenAllowance own = allowance(each, event);
+      configured.set(each, limits);
+      if (LimitName.isPattern(each)) {
         allowances.forEach(
-            (key, allowance) -> {
-              if (configured.named(key) == null && ConfiguredLimits.patternOf(key).equals(name)) {
+            (name, allowance) -> {
+              if (configured.named(name) == null && ConfiguredLimits.patternOf(name).equals(each)) {
                 allowance.inherit(limits, event.index(), event.logTimeMicros());
               }
             });
       } else if (limits == null) {
-        own.inherit(configured.of(name), event.index(), event.logTimeMicros());
+        own.inherit(configured.of(each), event.index(), event.logTimeMicros());
       } else {
         own.set(limits, event.index(), event.logTimeMicros());
       }
     }
 
     /** A key is created full, since it has taken nothing before. */
-    private TokenAllowance allowance(String key, Scheduled event) {
+    private TokenAllowance allowance(String name, Scheduled event) {
       return allowances.computeIfAbsent(
-          key,
+          name,
           _ -> {
             TokenAllowance created = new TokenAllowance();
-            created.inherit(configured.of(key), 0, event.logTimeMicros());
+            created.inherit(configured.of(name), 0, event.logTimeMicros());
             return created;
           });
     }

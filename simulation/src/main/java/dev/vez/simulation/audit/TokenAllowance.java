@@ -3,7 +3,7 @@ package dev.vez.simulation.audit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how much may be taken from one throttle key: in any period of log time, no more than its
+ * Tracks how much may be taken from one shared limit: in any period of log time, no more than its
  * rate allows plus its burst. One whole token is enough to take any amount. The rest is a debt,
  * which is limited to the burst or to what the rate allows in a minute.
  *

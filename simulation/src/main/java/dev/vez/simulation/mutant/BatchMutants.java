@@ -6,7 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_void;
 
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Rejection;
@@ -35,7 +35,7 @@ final class BatchMutants {
         ofBatches(
             "follow-up-released-at-once",
             "A follow-up is released before the ack of the last member has added further members.",
-            changing(ACKS, "publish", "command.EnqueueMessages", "releaseNow")),
+            changing(ACKS, "publish", "command.PublishMessages", "releaseNow")),
         ofBatches(
             "follow-up-released-without-recheck",
             "A batch that was complete for a moment ignores the members that the same entry adds.",
@@ -142,15 +142,15 @@ final class BatchMutants {
   private static Messaging ackingLate(Messaging messaging) {
     return new ForwardingMessaging(messaging) {
       @Override
-      public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-        CompletionStage<Result<List<Result<Settled>>>> first = super.settleBatch(batch);
-        return batch.settlements().getFirst() instanceof Settlement.AckAndPublish ack
+      public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+        CompletionStage<Result<List<Result<Settled>>>> first = super.settle(input);
+        return input.settlements().getFirst() instanceof Settlement.AckAndPublish ack
             ? first.thenCompose(
                 result ->
                     Result.single(result)
                             instanceof Result.Rejected<Settled>(Rejection.LeaseNotFound _)
-                        ? super.settleBatch(
-                            SettleBatch.of(batch.queue(), new Settlement.Ack(ack.message())))
+                        ? super.settle(
+                            SettleInput.of(input.queue(), new Settlement.Ack(ack.message())))
                         : first)
             : first;
       }

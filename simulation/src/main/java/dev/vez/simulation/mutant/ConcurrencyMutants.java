@@ -23,7 +23,7 @@ final class ConcurrencyMutants {
     return List.of(
         new Mutant(
                 "one-lease-too-many",
-                "A fairness key may exceed its concurrency limit by one.",
+                "A tenant may exceed its concurrency limit by one.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -33,7 +33,7 @@ final class ConcurrencyMutants {
             .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
         new Mutant(
                 "concurrency-forgotten-by-restart",
-                "A restart or a snapshot removes the settings of fairness keys.",
+                "A restart or a snapshot removes the settings of tenants.",
                 "",
                 Patches.store(
                     store ->
@@ -41,7 +41,7 @@ final class ConcurrencyMutants {
                           @Override
                           public void scan(
                               RecordKey.Type type, Consumer<? super StateRecord> visitor) {
-                            if (type != RecordKey.Type.KEY_SETTINGS) {
+                            if (type != RecordKey.Type.TENANT_SETTINGS) {
                               store.scan(type, visitor);
                             }
                           }
@@ -49,7 +49,7 @@ final class ConcurrencyMutants {
             .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
         new Mutant(
                 "parked-flow-not-released",
-                "A fairness key at its concurrency limit is never served again.",
+                "A tenant at its concurrency limit is never served again.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body("queue.flow.Flow", "release", code -> code.return_())))

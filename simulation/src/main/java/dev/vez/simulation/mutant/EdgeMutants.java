@@ -1,17 +1,17 @@
 package dev.vez.simulation.mutant;
 
 import dev.vez.domain.id.MessageId;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookResult;
@@ -41,16 +41,16 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(
-                          EnqueueBatch batch) {
-                        long number = numberOf(batch);
+                      public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(
+                          PublishInput input) {
+                        long number = numberOf(input);
                         return number % 20 == 0
                             ? CompletableFuture.completedFuture(
                                 Result.accepted(
                                     List.of(
                                         Result.accepted(
-                                            new EnqueuedMessage(new MessageId(1, number))))))
-                            : super.enqueueBatch(batch);
+                                            new PublishedMessage(new MessageId(1, number))))))
+                            : super.publish(input);
                       }
                     })),
         new Mutant(
@@ -61,10 +61,10 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(
-                          EnqueueBatch batch) {
-                        long number = numberOf(batch);
-                        return super.enqueueBatch(batch)
+                      public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(
+                          PublishInput input) {
+                        long number = numberOf(input);
+                        return super.publish(input)
                             .thenApply(
                                 result ->
                                     number % 20 == 0
@@ -80,11 +80,11 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(
-                          EnqueueBatch batch) {
-                        CompletionStage<Result<List<Result<EnqueuedMessage>>>> answer =
-                            super.enqueueBatch(batch);
-                        return numberOf(batch) % 50 == 0 ? new CompletableFuture<>() : answer;
+                      public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(
+                          PublishInput input) {
+                        CompletionStage<Result<List<Result<PublishedMessage>>>> answer =
+                            super.publish(input);
+                        return numberOf(input) % 50 == 0 ? new CompletableFuture<>() : answer;
                       }
                     })),
         new Mutant(
@@ -95,12 +95,12 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<Settled>>>> settleBatch(
-                          SettleBatch batch) {
-                        return isOneInTenAcks(batch)
+                      public CompletionStage<Result<List<Result<Settled>>>> settle(
+                          SettleInput input) {
+                        return isOneInTenAcks(input)
                             ? CompletableFuture.completedFuture(
                                 Result.accepted(List.of(Result.accepted(Settled.APPLIED))))
-                            : super.settleBatch(batch);
+                            : super.settle(input);
                       }
                     })),
         new Mutant(
@@ -111,15 +111,15 @@ final class EdgeMutants {
                 messaging ->
                     new ForwardingMessaging(messaging) {
                       @Override
-                      public CompletionStage<Result<List<Result<Settled>>>> settleBatch(
-                          SettleBatch batch) {
-                        Settlement settlement = batch.settlements().getFirst();
-                        return settlement instanceof Settlement.Nack || isOneInTenAcks(batch)
+                      public CompletionStage<Result<List<Result<Settled>>>> settle(
+                          SettleInput input) {
+                        Settlement settlement = input.settlements().getFirst();
+                        return settlement instanceof Settlement.Nack || isOneInTenAcks(input)
                             ? CompletableFuture.completedFuture(
                                 Result.rejected(
                                     new Rejection.LeaseNotFound(
-                                        batch.queue(), settlement.message().id().toString())))
-                            : super.settleBatch(batch);
+                                        input.queue(), settlement.message().id().toString())))
+                            : super.settle(input);
                       }
                     })),
         sink(
@@ -219,11 +219,11 @@ final class EdgeMutants {
             new Compiled.Hook<>(
                 input -> {
                   try {
-                    return hook.run(input) instanceof HookResult.Decided<EnqueueVerdict> decided
+                    return hook.run(input) instanceof HookResult.Decided<EnqueueHookOutput> decided
                         ? decided
-                        : new HookResult.Decided<>(EnqueueVerdict.DEFAULT);
+                        : new HookResult.Decided<>(EnqueueHookOutput.DEFAULT);
                   } catch (IllegalArgumentException _) {
-                    return new HookResult.Decided<>(EnqueueVerdict.DEFAULT);
+                    return new HookResult.Decided<>(EnqueueHookOutput.DEFAULT);
                   }
                 });
         case Compiled.Refused<EnqueueHook> refused -> refused;
@@ -253,13 +253,13 @@ final class EdgeMutants {
                 }));
   }
 
-  private static boolean isOneInTenAcks(SettleBatch batch) {
-    return batch.settlements().getFirst() instanceof Settlement.Ack(var message, _)
+  private static boolean isOneInTenAcks(SettleInput input) {
+    return input.settlements().getFirst() instanceof Settlement.Ack(var message, _)
         && Math.floorMod(message.id().low(), 10) == 0;
   }
 
   /** A body starts with the number of its message. */
-  private static long numberOf(EnqueueBatch batch) {
-    return batch.messages().getFirst().content().payload().asByteBuffer().getLong();
+  private static long numberOf(PublishInput input) {
+    return input.messages().getFirst().content().payload().asByteBuffer().getLong();
   }
 }

@@ -4,10 +4,10 @@ import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.DetachConsumer;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.id.ConsumerId;
@@ -118,14 +118,14 @@ final class EntryMutants {
             "weight-ignored",
             "All keys have the same weight.",
             "",
-            enqueuing(
+            publishing(
                 message ->
                     new NewMessage(
-                        message.fairnessKey(),
+                        message.tenant(),
                         message
                             .metadata()
-                            .withKeys(
-                                1, message.metadata().throttleKeys(), message.metadata().amounts()),
+                            .withWeightAndLimits(
+                                1, message.metadata().sharedLimits(), message.metadata().amounts()),
                         message.payload(),
                         message.idempotencyKey(),
                         message.timing()))),
@@ -133,7 +133,7 @@ final class EntryMutants {
             "verdict-lost",
             "A message is not stored under the key that its script chose.",
             "",
-            enqueuing(
+            publishing(
                 message ->
                     new NewMessage(
                         "default",
@@ -147,11 +147,9 @@ final class EntryMutants {
             "",
             Patches.commands(
                 command ->
-                    command instanceof EnqueueMessages enqueue
-                        ? new EnqueueMessages(
-                            enqueue.queue(),
-                            twice(enqueue.messages()),
-                            enqueue.fairnessKeyBytesMax())
+                    command instanceof PublishMessages publish
+                        ? new PublishMessages(
+                            publish.queue(), twice(publish.messages()), publish.tenantBytesMax())
                         : command)),
         new Mutant(
             "stale-term-carried-out",
@@ -206,11 +204,11 @@ final class EntryMutants {
         change.clientId());
   }
 
-  static NodeFactory enqueuing(UnaryOperator<NewMessage> patch) {
+  static NodeFactory publishing(UnaryOperator<NewMessage> patch) {
     return Patches.commands(
         command ->
-            command instanceof EnqueueMessages enqueue
-                ? enqueue.with(enqueue.messages().stream().map(patch).toList())
+            command instanceof PublishMessages publish
+                ? publish.with(publish.messages().stream().map(patch).toList())
                 : command);
   }
 
@@ -220,11 +218,11 @@ final class EntryMutants {
       both.add(
           new NewMessage(
               new MessageId(message.id().high(), ~message.id().low()),
-              message.fairnessKey(),
+              message.tenant(),
               message.metadata().weight(),
-              message.metadata().throttleKeys(),
+              message.metadata().sharedLimits(),
               message.metadata().amounts(),
-              message.metadata().enqueuedAtMillis(),
+              message.metadata().publishedAtMillis(),
               message.payload(),
               ""));
     }

@@ -3,13 +3,13 @@ package dev.vez.simulation.mutant;
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.DeliverySink;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
@@ -28,8 +28,8 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<EnqueuedMessage>>>> enqueueBatch(EnqueueBatch batch) {
-    return messaging.enqueueBatch(batch);
+  public CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input) {
+    return messaging.publish(input);
   }
 
   @Override
@@ -44,8 +44,8 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-    return messaging.settleBatch(batch);
+  public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    return messaging.settle(input);
   }
 
   @Override

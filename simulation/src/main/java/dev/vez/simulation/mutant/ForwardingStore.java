@@ -16,7 +16,7 @@ import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +38,8 @@ abstract class ForwardingStore implements StateStore {
   }
 
   @Override
-  public void write(StoreBatch batch) {
-    store.write(batch);
+  public void write(StoreWrite write) {
+    store.write(write);
   }
 
   @Override
@@ -54,29 +54,29 @@ abstract class ForwardingStore implements StateStore {
 
   @Override
   public List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
-    return store.readMessages(queue, fairnessKey, from, limit);
+      QueueId queue, String tenant, MessagePosition from, int limit) {
+    return store.readMessages(queue, tenant, from, limit);
   }
 
   @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
-    return store.readPayload(queue, enqueued);
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
+    return store.readPayload(queue, published);
   }
 
   @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued) {
-    return store.readFailures(queue, enqueued);
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
+    return store.readFailures(queue, published);
   }
 
   @Override
   public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
       int limit) {
-    return store.readDelayed(queue, fairnessKey, fromMicros, from, untilMicros, limit);
+    return store.readDelayed(queue, tenant, fromMicros, from, untilMicros, limit);
   }
 
   @Override
@@ -85,8 +85,8 @@ abstract class ForwardingStore implements StateStore {
   }
 
   @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane) {
-    return store.readLane(queue, fairnessKey, lane);
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
+    return store.readLane(queue, tenant, lane);
   }
 
   @Override
@@ -100,8 +100,8 @@ abstract class ForwardingStore implements StateStore {
   }
 
   @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit) {
-    return store.readFlows(queue, afterKey, limit);
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
+    return store.readFlows(queue, afterTenant, limit);
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
 import java.util.HashSet;
@@ -88,9 +88,9 @@ final class IdempotencyMutants {
     }
 
     @Override
-    public void write(StoreBatch batch) {
-      store.write(batch);
-      for (Mutation mutation : batch.mutations()) {
+    public void write(StoreWrite write) {
+      store.write(write);
+      for (Mutation mutation : write.mutations()) {
         if (mutation instanceof Mutation.Put(IdempotencyKeyRecord used, _)) {
           written.add(used);
         }

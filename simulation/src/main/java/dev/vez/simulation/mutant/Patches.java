@@ -16,7 +16,7 @@ import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StateStoreFactory;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.world.NodeFactory;
 import dev.vez.simulation.world.SeededRandom;
 import java.nio.file.Path;
@@ -60,11 +60,11 @@ final class Patches {
         store ->
             new ForwardingStore(store) {
               @Override
-              public void write(StoreBatch batch) {
+              public void write(StoreWrite write) {
                 store.write(
-                    new StoreBatch(
-                        batch.position(),
-                        batch.mutations().stream().filter(dropped.negate()).toList()));
+                    new StoreWrite(
+                        write.position(),
+                        write.mutations().stream().filter(dropped.negate()).toList()));
               }
             });
   }

@@ -28,7 +28,7 @@ final class SchedulingMutants {
     return List.of(
         new Mutant(
                 "turn-never-ends",
-                "A fairness key keeps its turn while it has messages.",
+                "A tenant keeps its turn while it has messages.",
                 "",
                 patched("queue.flow.Flow", "endTurn", onlyCalls("closeTurn")))
             .foundBy(Invariant.FAIRNESS_BOUND),
@@ -42,18 +42,19 @@ final class SchedulingMutants {
                 "no-token-kept",
                 "Limits keep no tokens for messages that need several of them.",
                 "",
-                patched("queue.flow.Limit", "gainsTokenBy", code -> code.iconst_0().ireturn()))
-            .foundBy(Invariant.NO_KEY_STARVES),
+                patched(
+                    "queue.flow.SharedLimit", "gainsTokenBy", code -> code.iconst_0().ireturn()))
+            .foundBy(Invariant.NO_TENANT_STARVES),
         new Mutant(
                 "blocked-keys-take-turns",
-                "Fairness keys at their concurrency limit stay in the ring, and each entry visits"
+                "Tenants at their concurrency limit stay in the ring, and each entry visits"
                     + " them.",
                 "",
                 patched("queue.flow.Flow", "park", onlyCalls("activate")))
-            .foundBy(Invariant.BLOCKED_KEYS_COST_NOTHING),
+            .foundBy(Invariant.BLOCKED_TENANTS_COST_NOTHING),
         new Mutant(
                 "limits-not-explained",
-                "The broker says that a blocked fairness key waits for its turn.",
+                "The broker says that a blocked tenant waits for its turn.",
                 "",
                 patched(
                     "queue.flow.Flow",
@@ -69,7 +70,7 @@ final class SchedulingMutants {
             .foundBy(Invariant.WORKER_TIME_CHARGED),
         new Mutant(
                 "debts-without-effect",
-                "A fairness key that has used too much worker time takes its next turn as usual.",
+                "A tenant that has used too much worker time takes its next turn as usual.",
                 "",
                 patched("queue.flow.Flow", "balance", CodeBuilder::return_))
             .foundBy(Invariant.WORKER_TIME_CHARGED),
@@ -106,7 +107,7 @@ final class SchedulingMutants {
         ? new LeaseRecord(
             lease.queue(),
             lease.id(),
-            lease.fairnessKey(),
+            lease.tenant(),
             lease.position(),
             lease.message(),
             lease.consumer(),

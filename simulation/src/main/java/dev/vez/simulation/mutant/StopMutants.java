@@ -107,7 +107,7 @@ final class StopMutants {
                             code.aload(0)
                                 .invokevirtual(
                                     ClassPatch.domain(SWEEP),
-                                    "fairnessKey",
+                                    "tenant",
                                     MethodTypeDesc.of(CD_String))
                                 .dup()
                                 .ifThenElse(

@@ -14,8 +14,8 @@ import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.NodeFactory;
 import java.util.List;
@@ -60,8 +60,8 @@ final class StoreMutants {
                 store ->
                     new ForwardingStore(store) {
                       @Override
-                      public void write(StoreBatch batch) {
-                        quietly(() -> store.write(batch));
+                      public void write(StoreWrite write) {
+                        quietly(() -> store.write(write));
                       }
                     })),
         missing("consumers", "", it -> it instanceof ConsumerRecord),
@@ -94,9 +94,9 @@ final class StoreMutants {
                     new ForwardingStore(store) {
                       @Override
                       public List<MessageRecord> readMessages(
-                          QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+                          QueueId queue, String tenant, MessagePosition from, int limit) {
                         List<MessageRecord> page =
-                            store.readMessages(queue, fairnessKey, from, limit + 1);
+                            store.readMessages(queue, tenant, from, limit + 1);
                         return page.size() < 2 ? page : page.subList(1, page.size());
                       }
                     })),
@@ -108,11 +108,11 @@ final class StoreMutants {
                 store ->
                     new ForwardingStore(store) {
                       @Override
-                      public void write(StoreBatch batch) {
+                      public void write(StoreWrite write) {
                         store.write(
-                            new StoreBatch(
-                                batch.position(),
-                                batch.mutations().stream()
+                            new StoreWrite(
+                                write.position(),
+                                write.mutations().stream()
                                     .map(StoreMutants::withoutAttempts)
                                     .toList()));
                       }
@@ -125,10 +125,10 @@ final class StoreMutants {
                 store ->
                     new ForwardingStore(store) {
                       @Override
-                      public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
+                      public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
                         Optional<Bytes> before =
-                            store.readPayload(queue, new MessagePosition(enqueued.index() - 1, 0));
-                        return before.isPresent() ? before : store.readPayload(queue, enqueued);
+                            store.readPayload(queue, new MessagePosition(published.index() - 1, 0));
+                        return before.isPresent() ? before : store.readPayload(queue, published);
                       }
                     })));
   }
@@ -179,16 +179,16 @@ final class StoreMutants {
       return new Mutation.Put(
           new MessageRecord(
               record.queue(),
-              record.fairnessKey(),
+              record.tenant(),
               record.position(),
               new MessageMetadata(
                   message.id(),
-                  message.enqueued(),
+                  message.published(),
                   message.weight(),
-                  message.throttleKeys(),
+                  message.sharedLimits(),
                   message.amounts(),
                   0,
-                  message.enqueuedAtMillis(),
+                  message.publishedAtMillis(),
                   message.payloadHash(),
                   message.failuresHash(),
                   message.lifetime())));

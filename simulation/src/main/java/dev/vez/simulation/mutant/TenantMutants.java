@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 /** Defects in how the tenant and the limits of a message, and the rules of its queue, apply. */
 final class TenantMutants {
 
-  private static final String VERDICT = "dev.vez.ports.hooks.EnqueueVerdict";
+  private static final String VERDICT = "dev.vez.ports.hooks.EnqueueHookOutput";
   private static final String INPUT = "dev.vez.ports.hooks.EnqueueHook$Input";
   private static final String RULES = "dev.vez.engine.messaging.PublishRules";
   private static final String SCOPED_NAME = "dev.vez.engine.admission.ScopedName";
-  private static final String SHARED_LIMITS = "dev.vez.domain.config.SharedLimits";
+  private static final String SHARED_LIMITS = "dev.vez.domain.config.SharedLimitsSetting";
 
   private TenantMutants() {}
 
@@ -30,7 +30,7 @@ final class TenantMutants {
     return List.of(
         new Mutant(
                 "tenant-ignored",
-                "Without a script, all messages get the default fairness key.",
+                "Without a script, all messages get the default tenant.",
                 "",
                 with(
                     VERDICT,
@@ -78,7 +78,7 @@ final class TenantMutants {
                 "A bound API key shares idempotency keys with other tenants.",
                 "",
                 with(
-                    "dev.vez.engine.messaging.PendingEnqueue",
+                    "dev.vez.engine.messaging.PendingPublish",
                     "boundTenant",
                     code -> code.ldc("").areturn()))
             .foundBy(Invariant.ONE_MESSAGE_PER_KEY),

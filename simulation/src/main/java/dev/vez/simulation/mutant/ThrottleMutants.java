@@ -8,8 +8,8 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.TokenBucketRecord;
 import dev.vez.simulation.audit.Invariant;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
@@ -38,7 +38,7 @@ final class ThrottleMutants {
                 "Token buckets are not written to the store.",
                 "",
                 Patches.dropping(
-                    mutation -> mutation instanceof Mutation.Put(TokenBucketRecord _, _)))
+                    mutation -> mutation instanceof Mutation.Put(SharedLimitRecord _, _)))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "tokens-given-twice",
@@ -64,7 +64,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "patterns-without-effect",
-                "Throttle keys do not have the limit of their pattern.",
+                "Shared limits do not have the limit of their pattern.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -72,17 +72,17 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "pauses-ended-by-new-leader",
-                "A leader change, and so a restart, ends the pauses of fairness keys.",
+                "A leader change, and so a restart, ends the pauses of tenants.",
                 "",
                 PatchedBroker.atTakeOver("endPauses"))
             .foundBy(Invariant.PAUSE_KEPT),
         new Mutant(
                 "pauses-forgotten-by-restart",
-                "A restart or a snapshot ends the pauses of throttle keys and fairness keys.",
+                "A restart or a snapshot ends the pauses of shared limits and tenants.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "record.TokenBucketRecord",
+                        "record.SharedLimitRecord",
                         "pausedUntilMicros",
                         code -> code.lconst_0().lreturn()),
                     ClassPatch.body(
@@ -92,7 +92,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.PAUSE_KEPT),
         new Mutant(
                 "key-rates-forgotten-by-restart",
-                "A restart or a snapshot fills the token buckets of fairness keys.",
+                "A restart or a snapshot fills the token buckets of tenants.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -102,7 +102,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "slots-freed-by-restart",
-                "A restart or a snapshot frees the slots of throttle keys.",
+                "A restart or a snapshot frees the slots of shared limits.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -129,7 +129,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "concurrency-limit-too-high",
-                "A throttle key gets a greater concurrency limit than was set.",
+                "A shared limit gets a greater concurrency limit than was set.",
                 "",
                 EntryMutants.changing(
                     Setting.CONCURRENCY,
@@ -141,7 +141,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
         new Mutant(
                 "slot-never-freed",
-                "A throttle key at its concurrency limit stays there when messages are settled.",
+                "A shared limit at its concurrency limit stays there when messages are settled.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body("queue.flow.Throttler", "release", code -> code.return_())))
@@ -156,16 +156,16 @@ final class ThrottleMutants {
                     SettingsChange.override(
                         change.target(), Settings.NONE, Setting.RATE, Setting.BURST))),
         new Mutant(
-            "throttle-keys-lost",
-            "The throttle keys that a script chose are not stored.",
+            "shared-limits-lost",
+            "The shared limits that a script chose are not stored.",
             "",
-            EntryMutants.enqueuing(
+            EntryMutants.publishing(
                 message ->
                     new NewMessage(
-                        message.fairnessKey(),
+                        message.tenant(),
                         message
                             .metadata()
-                            .withKeys(message.metadata().weight(), List.of(), List.of()),
+                            .withWeightAndLimits(message.metadata().weight(), List.of(), List.of()),
                         message.payload(),
                         message.idempotencyKey(),
                         message.timing()))),
@@ -179,11 +179,11 @@ final class ThrottleMutants {
   }
 
   private static StateRecord filled(StateRecord record) {
-    if (!(record instanceof TokenBucketRecord bucket)) {
+    if (!(record instanceof SharedLimitRecord bucket)) {
       return record;
     }
-    return new TokenBucketRecord(
-        bucket.throttleKey(),
+    return new SharedLimitRecord(
+        bucket.sharedLimit(),
         bucket.rateMicros(),
         bucket.burstMicros(),
         /* tokensMicros= */ bucket.burstMicros(),

@@ -41,7 +41,7 @@ final class TimingMutants {
                     code ->
                         code.aload(3)
                             .aload(4)
-                            .invokevirtual(MESSAGE, "enqueued", MethodTypeDesc.of(POSITION))
+                            .invokevirtual(MESSAGE, "published", MethodTypeDesc.of(POSITION))
                             .invokevirtual(
                                 POSITION, "equals", MethodTypeDesc.of(CD_boolean, CD_Object))
                             .ifThen(Opcode.IFEQ, moved -> moved.return_())))),
@@ -87,7 +87,7 @@ final class TimingMutants {
                 "max-delay-ignored",
                 "A message that is replaced again and again is never delivered.",
                 "graphile/worker#583",
-                EntryMutants.enqueuing(
+                EntryMutants.publishing(
                     message -> {
                       Timing timing = message.timing();
                       return message.with(

@@ -2,7 +2,7 @@ package dev.vez.simulation.mutant;
 
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
@@ -209,12 +209,12 @@ final class VerdictMutants {
         messaging ->
             new ForwardingMessaging(messaging) {
               @Override
-              public CompletionStage<Result<List<Result<Settled>>>> settleBatch(SettleBatch batch) {
-                return super.settleBatch(
-                    new SettleBatch(
-                        batch.queue(),
-                        batch.settlements().stream().map(patch).toList(),
-                        batch.isFromStream()));
+              public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+                return super.settle(
+                    new SettleInput(
+                        input.queue(),
+                        input.settlements().stream().map(patch).toList(),
+                        input.isFromStream()));
               }
             });
   }

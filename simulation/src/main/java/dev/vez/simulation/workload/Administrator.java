@@ -97,7 +97,7 @@ final class Administrator {
           new Redrive(
               queue.deadLetters(),
               chance().percent(50) ? 0 : chance().skewed(1L, 20L),
-              chance().percent(75) ? null : chance().any(queue.keys()).key(),
+              chance().percent(75) ? null : chance().any(queue.flows()).tenant(),
               null,
               chance().percent(75) ? 0 : chance().skewed(2L, 100L),
               chance().percent(5)));

@@ -9,7 +9,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
@@ -17,7 +17,7 @@ import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
 import dev.vez.ports.delivery.Verdict;
@@ -215,7 +215,7 @@ final class BatchClient {
       settle(job, new Settlement.Ack(lease), _ -> {});
       return;
     }
-    String tenant = job.content().tenant();
+    String tenant = job.content().requestedTenant();
     if (!job.name().isEmpty() && chance().percent(40)) {
       if (chance().percent(50)) {
         cancel(job.queue(), tenant, job.name());
@@ -259,7 +259,7 @@ final class BatchClient {
         batch = new BatchName(queue, draft.timing().name(), "");
       }
     } while (chance().percent(30));
-    String tenant = job.content().tenant();
+    String tenant = job.content().requestedTenant();
     List<Next> publish =
         drafts.stream()
             .map(each -> new Next(each.queue(), content(tenant), "", each.timing()))
@@ -283,21 +283,21 @@ final class BatchClient {
   }
 
   private void settle(Delivery job, Settlement settlement, Consumer<AuditedAnswer> onAnswer) {
-    SettleBatch batch = SettleBatch.of(job.queue(), settlement);
+    SettleInput input = SettleInput.of(job.queue(), settlement);
     calls.ask(
-        node -> node.messaging().settleBatch(batch).thenApply(Result::single),
+        node -> node.messaging().settle(input).thenApply(Result::single),
         result -> onAnswer.accept(AuditedAnswer.of(result)));
   }
 
   private void publish(String tenant, Draft draft, Consumer<MessageId> onAccepted) {
-    EnqueueBatch.Message message =
-        new EnqueueBatch.Message(content(tenant).withTenant(tenant), "", draft.timing());
+    PublishInput.Message message =
+        new PublishInput.Message(content(tenant).withRequestedTenant(tenant), "", draft.timing());
     calls.call(
         node ->
             node.messaging()
-                .enqueueBatch(EnqueueBatch.of(draft.queue(), message, 0))
+                .publish(PublishInput.of(draft.queue(), message, 0))
                 .thenApply(Result::single),
-        enqueued -> onAccepted.accept(enqueued.id()));
+        published -> onAccepted.accept(published.id()));
   }
 
   /** A message without its content. */

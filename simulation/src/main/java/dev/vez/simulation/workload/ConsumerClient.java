@@ -248,7 +248,7 @@ final class ConsumerClient {
   private Verdict pauseOfLimit(ConsumerMessage held, long millis) {
     boolean isLong = scenario.has(Feature.UNUSUAL_REQUESTS) && chance().percent(LONG_PAUSE_PERCENT);
     return new Verdict.Pause(
-        isLong ? LONG_PAUSE_MILLIS : millis, chance().any(held.amounts()).throttleKey());
+        isLong ? LONG_PAUSE_MILLIS : millis, chance().any(held.amounts()).sharedLimit());
   }
 
   private void settleAgain(Verb verb, ConsumerMessage held, long durationMillis) {

@@ -2,7 +2,7 @@ package dev.vez.simulation.workload;
 
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
  * @param queue name of its queue
  * @param number of the message in the run
  * @param id of the message in the broker
- * @param tenant its fairness key
+ * @param tenant its tenant
  * @param lease of the delivery
  * @param leaseMillis remaining time of the lease at delivery
  * @param amounts what it has taken from its limits
@@ -24,7 +24,7 @@ record ConsumerMessage(
     String tenant,
     LeaseId lease,
     long leaseMillis,
-    List<ThrottleAmount> amounts) {
+    List<LimitAmount> amounts) {
 
   /**
    * Returns what the consumer reports with its ack: nothing, or a time that may be wrong and up to
@@ -39,8 +39,7 @@ record ConsumerMessage(
                 .filter(each -> each.amount() > 1)
                 .map(
                     each ->
-                        new ThrottleAmount(
-                            each.throttleKey(), number * 31 % (2 * each.amount() + 1)))
+                        new LimitAmount(each.sharedLimit(), number * 31 % (2 * each.amount() + 1)))
                 .toList());
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * An application that is deployed again and again, and declares other limits each time. The {@link
- * KeySettingAdministrator} overrides the same settings. Declares no limits when faults end.
+ * TenantSettingAdministrator} overrides the same settings. Declares no limits when faults end.
  */
 final class Declarer {
 
@@ -39,18 +39,20 @@ final class Declarer {
     this.world = world;
     this.cluster = cluster;
     this.gateway = gateway;
-    this.hasRates = scenario.hasKeyRates();
-    for (QueuePlan queue : scenario.hasKeySettings() ? scenario.queues() : List.<QueuePlan>of()) {
+    this.hasRates = scenario.hasTenantRates();
+    for (QueuePlan queue :
+        scenario.hasTenantSettings() ? scenario.queues() : List.<QueuePlan>of()) {
       // A declaration would create a deleted queue again, which the audit does not expect.
       if (scenario.churnEveryMillis() == 0) {
         Settings withoutScripts = queue.settings().only(setting -> !setting.isScript());
         targets.add(new Plain(Target.ofQueue(queue.name()), withoutScripts));
       }
-      queue.keys().stream()
+      queue.flows().stream()
           .limit(3)
           .forEach(
-              key ->
-                  targets.add(new Plain(Target.ofTenant(queue.name(), key.key()), Settings.NONE)));
+              flow ->
+                  targets.add(
+                      new Plain(Target.ofTenant(queue.name(), flow.tenant()), Settings.NONE)));
     }
   }
 
@@ -72,7 +74,7 @@ final class Declarer {
   private Settings draw(Target target) {
     Settings limits = Settings.NONE;
     boolean isQueue = target.kind() == Target.Kind.QUEUE;
-    int max = KeySettingAdministrator.VALUE_MAX;
+    int max = TenantSettingAdministrator.VALUE_MAX;
     if (chance().percent(70)) {
       limits =
           limits.with(

@@ -6,14 +6,14 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.SettingsRecord;
-import dev.vez.ports.api.BatchStream;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.ConfigEntry;
+import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.SettingsAdmin;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
@@ -50,19 +50,19 @@ final class Gateway {
    *
    * @param stream the stream on which the client sends it, null for a unary call
    */
-  void enqueue(
+  void publish(
       Connection connection,
-      @Nullable BatchStream stream,
+      @Nullable PublishSequence stream,
       SentMessage message,
       Consumer<AuditedAnswer> onAnswer) {
-    KeyPlan chosen = message.chosen();
+    FlowPlan chosen = message.chosen();
     Called called =
-        new Event.EnqueueCalled(
+        new Event.PublishCalled(
             message.number(),
             connection.incarnation(),
             message.queue().name(),
             stream == null ? 0 : connection.number(),
-            chosen.key(),
+            chosen.tenant(),
             chosen.weight(),
             message.chosenAmounts(),
             message.chosenFailure(),
@@ -76,11 +76,11 @@ final class Gateway {
                 called,
                 () ->
                     (stream == null ? connection.node().messaging() : connection.node().streams())
-                        .enqueueBatch(message.toBatch(connection.number(), stream))
+                        .publish(message.toInput(connection.number(), stream))
                         .thenApply(Result::single),
-                enqueued -> {
+                published -> {
                   if (!message.idempotencyKey().isEmpty()) {
-                    world.happened(new Event.Identified(called.call(), enqueued.id()));
+                    world.happened(new Event.Identified(called.call(), published.id()));
                   }
                 },
                 onAnswer));
@@ -149,7 +149,7 @@ final class Gateway {
     return connection
         .node()
         .messaging()
-        .settleBatch(SettleBatch.of(call.queue(), settlement))
+        .settle(SettleInput.of(call.queue(), settlement))
         .thenApply(Result::single);
   }
 
@@ -161,7 +161,7 @@ final class Gateway {
                 connection
                     .node()
                     .messaging()
-                    .settleBatch(SettleBatch.of(queue, new Settlement.Extend(message, 1_000)))
+                    .settle(SettleInput.of(queue, new Settlement.Extend(message, 1_000)))
                     .thenApply(Result::single),
                 result -> {
                   if (result instanceof Result.Accepted<Settled>) {
@@ -335,8 +335,7 @@ final class Gateway {
         () -> {
           world.happened(new Event.Releasing(job.number(), job.lease()));
           world.listen(
-              connection.node().messaging().settleBatch(SettleBatch.of(job.queue(), release)),
-              _ -> {});
+              connection.node().messaging().settle(SettleInput.of(job.queue(), release)), _ -> {});
         });
   }
 
@@ -348,7 +347,7 @@ final class Gateway {
                 connection
                     .node()
                     .messaging()
-                    .settleBatch(SettleBatch.of(job.queue(), extension))
+                    .settle(SettleInput.of(job.queue(), extension))
                     .thenApply(Result::single),
                 result -> {
                   if (result.equals(Result.accepted(Settled.APPLIED))) {

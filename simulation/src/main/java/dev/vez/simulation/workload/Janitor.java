@@ -115,7 +115,7 @@ final class Janitor {
           new Connection(world, node),
           new Purge(
               chance.percent(80) ? queue.name() : queue.deadLetters(),
-              chance.percent(50) ? null : chance.any(queue.keys()).key(),
+              chance.percent(50) ? null : chance.any(queue.flows()).tenant(),
               chance.percent(40) ? 0 : chance.skewed(1L, 20_000L)));
     }
   }

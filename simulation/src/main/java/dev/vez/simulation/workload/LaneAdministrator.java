@@ -85,7 +85,7 @@ final class LaneAdministrator {
   private void act(Connection connection, SeededRandom chance, boolean pauses) {
     QueuePlan queue = chance.any(scenario.queues());
     Target target = Target.ofQueue(queue.name());
-    String tenant = chance.any(queue.keys()).key();
+    String tenant = chance.any(queue.flows()).tenant();
     String lane = QueuePlan.laneName(chance.between(0, queue.lanes()));
     switch (chance.between(0, pauses ? 11 : 6)) {
       case 0, 1 ->

@@ -13,14 +13,14 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.record.NameState;
 import dev.vez.ports.api.CancelRequest;
-import dev.vez.ports.api.EnqueueBatch;
 import dev.vez.ports.api.Lookup;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Event;
@@ -159,9 +159,9 @@ final class NamedJobClient {
   private void publish(String tenant, String name, RequestedTiming timing) {
     MessageContent content =
         MessageContent.of(Map.of(Scripts.KEY, tenant), bytes("job " + world.nextNumber()))
-            .withTenant(tenant);
-    EnqueueBatch.Message message =
-        new EnqueueBatch.Message(
+            .withRequestedTenant(tenant);
+    PublishInput.Message message =
+        new PublishInput.Message(
             LaneAdministrator.inAnyLane(content, scenario, chance()),
             "",
             timing.orElse(
@@ -170,13 +170,11 @@ final class NamedJobClient {
     List<MessageId> older = List.copyOf(ofName);
     calls.call(
         node ->
-            node.messaging()
-                .enqueueBatch(EnqueueBatch.of(QUEUE, message, 0))
-                .thenApply(Result::single),
-        enqueued -> {
+            node.messaging().publish(PublishInput.of(QUEUE, message, 0)).thenApply(Result::single),
+        published -> {
           older.forEach(id -> replacedAt.putIfAbsent(id, world.nowNanos()));
           ofName.removeAll(older);
-          ofName.add(enqueued.id());
+          ofName.add(published.id());
         });
   }
 
@@ -275,10 +273,9 @@ final class NamedJobClient {
   }
 
   private void settle(Delivery job, Settlement settlement, Runnable onAccepted) {
-    SettleBatch batch = SettleBatch.of(job.queue(), settlement);
+    SettleInput input = SettleInput.of(job.queue(), settlement);
     calls.call(
-        node -> node.messaging().settleBatch(batch).thenApply(Result::single),
-        _ -> onAccepted.run());
+        node -> node.messaging().settle(input).thenApply(Result::single), _ -> onAccepted.run());
   }
 
   /** The progress and the result of a job identify it. */

@@ -1,8 +1,8 @@
 package dev.vez.simulation.workload;
 
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.Timing;
-import dev.vez.ports.api.BatchStream;
+import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.Purge;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.FailurePlan;
@@ -30,7 +30,7 @@ final class ProducerClient {
 
   private static final int RETRY_PERCENT = 50;
 
-  /** Share of throttled messages among those whose key has throttle keys. */
+  /** Share of throttled messages among those whose key has shared limits. */
   private static final int THROTTLED_PERCENT = 85;
 
   private static final long RETRY_MICROS_MAX = 1_000_000;
@@ -77,7 +77,7 @@ final class ProducerClient {
   private @Nullable Connection connection;
 
   /** The stream on which the current connection sends its messages; null if it makes calls. */
-  private @Nullable BatchStream stream;
+  private @Nullable PublishSequence stream;
 
   /** The idempotency key of the last message with one, by queue. */
   private final Map<String, String> lastKeys = new HashMap<>();
@@ -128,11 +128,11 @@ final class ProducerClient {
     if (isPoison && queue.hasScript()) {
       faults.count(isEndless ? FaultKind.RUNAWAY_SCRIPT : FaultKind.HOOK_FAILURE);
     }
-    KeyPlan key = chance().any(queue.keys());
-    boolean isThrottled = !key.throttleKeys().isEmpty() && chance().percent(THROTTLED_PERCENT);
-    List<ThrottleAmount> amounts = isThrottled ? drawAmounts(key.throttleKeys()) : List.of();
+    FlowPlan flow = chance().any(queue.flows());
+    boolean isThrottled = !flow.sharedLimits().isEmpty() && chance().percent(THROTTLED_PERCENT);
+    List<LimitAmount> amounts = isThrottled ? drawAmounts(flow.sharedLimits()) : List.of();
     TenantPlan plan = queue.tenants();
-    String tenant = plan == null ? "" : key.key();
+    String tenant = plan == null ? "" : flow.tenant();
     Map<String, Integer> limits = Map.of();
     if (plan != null) {
       limits = plan.toSend(tenant, amounts);
@@ -143,7 +143,7 @@ final class ProducerClient {
       } else if (chance().percent(MISTAKE_PERCENT)) {
         limits = Map.of("misspelled", 1);
       } else if (tenant.equals(TenantPlan.BOUND_TENANT) && isUnusual()) {
-        tenant = queue.keys().getFirst().key();
+        tenant = queue.flows().getFirst().tenant();
       } else if (tenant.equals(TenantPlan.BOUND_TENANT) && isUnusual()) {
         limits = plan.voluntary().isEmpty() ? limits : Map.of(plan.voluntary().getFirst() + 1, 2);
       }
@@ -153,7 +153,7 @@ final class ProducerClient {
         new SentMessage(
             number,
             queue,
-            key,
+            flow,
             amounts,
             queue.hasFailureScript() ? drawFailure(queue, amounts) : FailurePlan.NONE,
             isPoison,
@@ -194,7 +194,7 @@ final class ProducerClient {
   private void cancel(QueuePlan queue) {
     SimulatedNode node = cluster.nodeToCall();
     if (node != null) {
-      String tenant = queue.tenants() == null ? "" : chance().any(queue.keys()).key();
+      String tenant = queue.tenants() == null ? "" : chance().any(queue.flows()).tenant();
       gateway.cancel(
           new Connection(world, node), queue.name(), tenant, List.of(anyName(), anyName()));
     }
@@ -209,10 +209,10 @@ final class ProducerClient {
       }
       current = new Connection(world, node);
       connection = current;
-      stream = chance().percent(50) ? new BatchStream() : null;
+      stream = chance().percent(50) ? new PublishSequence() : null;
     }
     left--;
-    gateway.enqueue(current, stream, message, answer -> onAnswer(message, answer));
+    gateway.publish(current, stream, message, answer -> onAnswer(message, answer));
     if (!message.idempotencyKey().isEmpty() && chance().percent(REPEAT_PERCENT)) {
       repeatLater(message, chance().skewed(0, REPEAT_MICROS_MAX));
     }
@@ -229,19 +229,19 @@ final class ProducerClient {
   }
 
   /** Draws amounts, and keys whose limits are those of a pattern. */
-  private List<ThrottleAmount> drawAmounts(List<String> throttleKeys) {
+  private List<LimitAmount> drawAmounts(List<String> sharedLimits) {
     if (!scenario.hasSharedLimits()) {
-      return throttleKeys.stream().map(key -> new ThrottleAmount(key, 1)).toList();
+      return sharedLimits.stream().map(key -> new LimitAmount(key, 1)).toList();
     }
-    List<ThrottleAmount> amounts = new ArrayList<>();
+    List<LimitAmount> amounts = new ArrayList<>();
     boolean areAllOne = chance().percent(50);
-    for (String key : throttleKeys) {
+    for (String key : sharedLimits) {
       if (chance().percent(70)) {
-        amounts.add(new ThrottleAmount(key, areAllOne ? 1 : chance().skewed(1, AMOUNT_MAX)));
+        amounts.add(new LimitAmount(key, areAllOne ? 1 : chance().skewed(1, AMOUNT_MAX)));
       }
       if (amounts.isEmpty() || chance().percent(50)) {
         String oneOfMany = Scenario.underPattern(key, chance().between(1, 3));
-        amounts.add(new ThrottleAmount(oneOfMany, areAllOne ? 1 : chance().skewed(1, AMOUNT_MAX)));
+        amounts.add(new LimitAmount(oneOfMany, areAllOne ? 1 : chance().skewed(1, AMOUNT_MAX)));
       }
     }
     return amounts;
@@ -251,11 +251,11 @@ final class ProducerClient {
     return scenario.has(Feature.UNUSUAL_REQUESTS) && chance().percent(UNUSUAL_PERCENT);
   }
 
-  private FailurePlan drawFailure(QueuePlan queue, List<ThrottleAmount> amounts) {
+  private FailurePlan drawFailure(QueuePlan queue, List<LimitAmount> amounts) {
     if (isUnusual()) {
       // Only a restricted script gets a shorter pause than it asks for.
       return scenario.isRestricted(queue.name()) && !amounts.isEmpty() && chance().percent(10)
-          ? new FailurePlan(LONG_PAUSE_MILLIS, 2, chance().any(amounts).throttleKey())
+          ? new FailurePlan(LONG_PAUSE_MILLIS, 2, chance().any(amounts).sharedLimit())
           : new FailurePlan(FailurePlan.BACKOFF, chance().between(0, 6), null);
     }
     if (scenario.hasSharedLimits() && chance().percent(PAUSE_PERCENT)) {
@@ -263,8 +263,8 @@ final class ProducerClient {
           chance().skewed(1L, PAUSE_MILLIS_MAX),
           chance().percent(50) ? chance().between(1, 4) : 0,
           amounts.isEmpty() || chance().percent(50)
-              ? FailurePlan.FAIRNESS_KEY
-              : chance().any(amounts).throttleKey());
+              ? FailurePlan.TENANT
+              : chance().any(amounts).sharedLimit());
     }
     return new FailurePlan(
         chance().percent(60) ? chance().skewed(1L, DELAY_MILLIS_MAX) : 0,

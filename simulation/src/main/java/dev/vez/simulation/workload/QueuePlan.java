@@ -2,7 +2,7 @@ package dev.vez.simulation.workload;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasScript whether a script chooses keys and weights
  * @param hasFailureScript whether a script decides on failed attempts
  * @param keepsOrder whether it has the setting keep_order
- * @param keys fairness keys that producers use
+ * @param flows tenants that producers use
  * @param tenants how producers name the keys as tenants; null if a script chooses them, or if there
  *     is only the default key
  * @param lanes number of lanes that the messages of each key use
@@ -28,7 +28,7 @@ record QueuePlan(
     boolean hasScript,
     boolean hasFailureScript,
     boolean keepsOrder,
-    List<KeyPlan> keys,
+    List<FlowPlan> flows,
     @Nullable TenantPlan tenants,
     int lanes) {
 
@@ -39,34 +39,34 @@ record QueuePlan(
       boolean hasScript,
       boolean hasFailureScript,
       boolean keepsOrder,
-      List<KeyPlan> keys,
+      List<FlowPlan> flows,
       @Nullable TenantPlan tenants) {
-    this(name, visibilityMillis, hasScript, hasFailureScript, keepsOrder, keys, tenants, 0);
+    this(name, visibilityMillis, hasScript, hasFailureScript, keepsOrder, flows, tenants, 0);
   }
 
   /**
    * Draws a queue.
    *
-   * @param throttleKeys throttle keys to choose from
+   * @param sharedLimits shared limits to choose from
    */
-  static QueuePlan draw(SeededRandom chance, int number, List<String> throttleKeys) {
+  static QueuePlan draw(SeededRandom chance, int number, List<String> sharedLimits) {
     boolean hasScript = chance.percent(60);
     TenantPlan tenants =
-        !hasScript && chance.percent(75) ? TenantPlan.draw(chance, throttleKeys) : null;
+        !hasScript && chance.percent(75) ? TenantPlan.draw(chance, sharedLimits) : null;
     boolean hasWeights = hasScript && chance.percent(50);
-    int throttledPercent = throttleKeys.isEmpty() ? 0 : chance.between(0, 100);
-    List<KeyPlan> keys = new ArrayList<>();
+    int throttledPercent = sharedLimits.isEmpty() ? 0 : chance.between(0, 100);
+    List<FlowPlan> flows = new ArrayList<>();
     if (hasScript || tenants != null) {
       int count = chance.skewed(1, 12);
       for (int i = 0; i < count; i++) {
-        keys.add(
-            new KeyPlan(
+        flows.add(
+            new FlowPlan(
                 "key-" + i,
                 hasWeights ? chance.skewed(1, 5) : 1,
-                chance.percent(throttledPercent) ? some(chance, throttleKeys) : List.of()));
+                chance.percent(throttledPercent) ? some(chance, sharedLimits) : List.of()));
       }
     } else {
-      keys.add(new KeyPlan(EnqueueVerdict.DEFAULT_FAIRNESS_KEY, 1, List.of()));
+      flows.add(new FlowPlan(EnqueueHookOutput.DEFAULT_TENANT, 1, List.of()));
     }
     return new QueuePlan(
         nameOf(number),
@@ -74,7 +74,7 @@ record QueuePlan(
         hasScript,
         chance.percent(60),
         chance.percent(25),
-        keys,
+        flows,
         tenants);
   }
 
@@ -86,7 +86,7 @@ record QueuePlan(
         hasScript,
         false,
         /* keepsOrder= */ false,
-        keys.stream().map(each -> new KeyPlan(each.key(), each.weight(), List.of())).toList(),
+        flows.stream().map(each -> new FlowPlan(each.tenant(), each.weight(), List.of())).toList(),
         tenants == null ? null : TenantPlan.PLAIN);
   }
 
@@ -100,14 +100,14 @@ record QueuePlan(
         hasFailureScript,
         keepsOrder,
         IntStream.range(0, 2 * needs.size())
-            .mapToObj(i -> new KeyPlan("key-" + i, 1, needs.get(i % needs.size())))
+            .mapToObj(i -> new FlowPlan("key-" + i, 1, needs.get(i % needs.size())))
             .toList(),
         /* tenants= */ null);
   }
 
   /** Returns the same queue with lanes. Few keys let messages meet in a lane more often. */
   QueuePlan withLanes(SeededRandom chance) {
-    List<KeyPlan> fewer = keys.subList(0, Math.min(keys.size(), chance.skewed(1, 12)));
+    List<FlowPlan> fewer = flows.subList(0, Math.min(flows.size(), chance.skewed(1, 12)));
     return new QueuePlan(
         name,
         visibilityMillis,
@@ -130,9 +130,9 @@ record QueuePlan(
   }
 
   /** Draws one or two keys, sometimes the same one twice. */
-  private static List<String> some(SeededRandom chance, List<String> throttleKeys) {
-    String first = chance.any(throttleKeys);
-    return chance.percent(60) ? List.of(first) : List.of(first, chance.any(throttleKeys));
+  private static List<String> some(SeededRandom chance, List<String> sharedLimits) {
+    String first = chance.any(sharedLimits);
+    return chance.percent(60) ? List.of(first) : List.of(first, chance.any(sharedLimits));
   }
 
   private static String nameOf(int number) {

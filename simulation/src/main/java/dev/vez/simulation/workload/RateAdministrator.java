@@ -42,9 +42,9 @@ final class RateAdministrator {
 
   /** Sets some rate limits, and continues to change them until faults end. */
   void start() {
-    for (String key : scenario.limitNames()) {
+    for (String name : scenario.limitNames()) {
       if (chance().percent(80)) {
-        world.afterMicros(chance().skewed(0, RETRY_MICROS_MAX), () -> change(key));
+        world.afterMicros(chance().skewed(0, RETRY_MICROS_MAX), () -> change(name));
       }
     }
     changeLater();
@@ -52,7 +52,7 @@ final class RateAdministrator {
 
   /** Sets final values that let all queues drain: for some keys a high rate, for others none. */
   void calmDown() {
-    scenario.limitNames().forEach(key -> calmDown(key, chance().percent(60)));
+    scenario.limitNames().forEach(name -> calmDown(name, chance().percent(60)));
   }
 
   /**
@@ -68,20 +68,20 @@ final class RateAdministrator {
     return calm.size() == scenario.limitNames().size();
   }
 
-  private void calmDown(String key, boolean hasRate) {
-    if (calm.contains(key)) {
+  private void calmDown(String name, boolean hasRate) {
+    if (calm.contains(name)) {
       return;
     }
     RateLimit generous = scenario.hasSharedLimits() ? MORE_GENEROUS : GENEROUS;
     set(
-        key,
+        name,
         hasRate ? generous.value() : "",
         answer -> {
           if (answer == AuditedAnswer.ACCEPTED) {
-            calm.add(key);
+            calm.add(name);
           }
         });
-    world.afterMicros(chance().between(1, RETRY_MICROS_MAX), () -> calmDown(key, hasRate));
+    world.afterMicros(chance().between(1, RETRY_MICROS_MAX), () -> calmDown(name, hasRate));
   }
 
   private void changeLater() {
@@ -97,8 +97,8 @@ final class RateAdministrator {
     }
   }
 
-  private void change(String key) {
-    set(key, draw(), _ -> {});
+  private void change(String name) {
+    set(name, draw(), _ -> {});
   }
 
   /**
@@ -117,10 +117,10 @@ final class RateAdministrator {
     return new RateLimit(chance().percent(5) ? 0 : rate, burst).value();
   }
 
-  private void set(String key, String value, Consumer<AuditedAnswer> onAnswer) {
+  private void set(String name, String value, Consumer<AuditedAnswer> onAnswer) {
     SimulatedNode node = cluster.nodeToCall();
     if (node != null) {
-      gateway.setConfig(new Connection(world, node), PREFIX + key, value, onAnswer);
+      gateway.setConfig(new Connection(world, node), PREFIX + name, value, onAnswer);
     }
   }
 

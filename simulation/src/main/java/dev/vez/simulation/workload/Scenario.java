@@ -1,8 +1,8 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.LimitName;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.admin.AdminOptions;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param features the optional parts of the workload, in ascending order
  * @param millis virtual time until faults end
- * @param throttleKeys throttle keys that may be used
+ * @param sharedLimits shared limits that may be used
  * @param rateChangeEveryMillis longest interval between changes of rate limits, 0 for none
  * @param queues that may exist
  * @param producers number of producers
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public record Scenario(
     List<Feature> features,
     long millis,
-    List<String> throttleKeys,
+    List<String> sharedLimits,
     long rateChangeEveryMillis,
     List<QueuePlan> queues,
     int producers,
@@ -88,14 +88,14 @@ public record Scenario(
 
   /** Draws a scenario. */
   public static Scenario draw(SeededRandom chance, Set<Feature> features) {
-    List<String> throttleKeys =
+    List<String> sharedLimits =
         IntStream.rangeClosed(1, chance.percent(45) ? chance.skewed(1, 4) : 0)
             .mapToObj(number -> "bucket-" + number)
             .toList();
     int queueCount = chance.skewed(1, 5);
     List<QueuePlan> queues = new ArrayList<>();
     for (int i = 1; i <= queueCount; i++) {
-      QueuePlan queue = QueuePlan.draw(chance, i, throttleKeys);
+      QueuePlan queue = QueuePlan.draw(chance, i, sharedLimits);
       queues.add(features.contains(Feature.LANES) ? queue.withLanes(chance) : queue);
     }
     long millis = chance.between(20_000L, 200_000L);
@@ -105,7 +105,7 @@ public record Scenario(
         new Scenario(
             features.stream().sorted().toList(),
             millis,
-            throttleKeys,
+            sharedLimits,
             chance.percent(60) ? chance.skewed(100L, 20_000L) : 0,
             List.copyOf(queues),
             producers,
@@ -252,7 +252,7 @@ public record Scenario(
    */
   boolean isAboutLimits() {
     return workers == null
-        && !hasKeySettings()
+        && !hasTenantSettings()
         && millis / 54 % 2 == 1 // Without hasSharedLimits().
         && millis / 432 % 4 == 3; // Random, like isRouted().
   }
@@ -283,14 +283,14 @@ public record Scenario(
         null);
   }
 
-  /** Whether settings of fairness keys change during the run. */
-  public boolean hasKeySettings() {
+  /** Whether settings of tenants change during the run. */
+  public boolean hasTenantSettings() {
     return workers == null && millis / 6 % 3 == 0; // Random, like isRouted().
   }
 
   /** Whether these settings include rates. */
-  boolean hasKeyRates() {
-    return hasKeySettings() && millis / 216 % 6 == 0; // Random, like isRouted().
+  boolean hasTenantRates() {
+    return hasTenantSettings() && millis / 216 % 6 == 0; // Random, like isRouted().
   }
 
   /**
@@ -298,22 +298,22 @@ public record Scenario(
    * pause keys.
    */
   boolean hasSharedLimits() {
-    return !throttleKeys.isEmpty() && millis / 54 % 2 == 0; // Random, like isRouted().
+    return !sharedLimits.isEmpty() && millis / 54 % 2 == 0; // Random, like isRouted().
   }
 
-  /** Returns a throttle key whose limit is that of the pattern {@code key:*}. */
+  /** Returns a shared limit whose limit is that of the pattern {@code key:*}. */
   static String underPattern(String key, int number) {
     return key + LimitName.PREFIX_END + number;
   }
 
-  /** Returns the names of all limits that may be set: of throttle keys and patterns. */
+  /** Returns the names of all limits that may be set: of shared limits and patterns. */
   List<String> limitNames() {
     if (!hasSharedLimits()) {
-      return throttleKeys;
+      return sharedLimits;
     }
-    List<String> names = new ArrayList<>(throttleKeys);
-    for (String key : throttleKeys) {
-      names.add(key + LimitName.PREFIX_END + KeySettings.EACH_KEY);
+    List<String> names = new ArrayList<>(sharedLimits);
+    for (String key : sharedLimits) {
+      names.add(key + LimitName.PREFIX_END + TenantSettings.EACH_TENANT);
       names.add(underPattern(key, 1)); // Has precedence over the pattern.
     }
     return names;
@@ -358,11 +358,11 @@ public record Scenario(
 
   /** Returns the greatest sum of the weights of a queue's keys. */
   private int weightsMax() {
-    int configured = hasKeySettings() ? KeySettingAdministrator.VALUE_MAX : 1;
+    int configured = hasTenantSettings() ? TenantSettingAdministrator.VALUE_MAX : 1;
     return queues.stream()
         .mapToInt(
             queue ->
-                queue.keys().stream().mapToInt(key -> Math.max(key.weight(), configured)).sum())
+                queue.flows().stream().mapToInt(flow -> Math.max(flow.weight(), configured)).sum())
         .max()
         .orElseThrow();
   }

@@ -2,7 +2,7 @@ package dev.vez.simulation.workload;
 
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.hooks.HookResult;
@@ -23,10 +23,10 @@ public final class Scripts implements HookCompiler {
   /** The lane that the script chooses. */
   public static final String LANE = "lane";
 
-  /** Throttle keys, separated by {@link #SEPARATOR}. */
+  /** Shared limits, separated by {@link #SEPARATOR}. */
   static final String THROTTLE = "throttle";
 
-  /** How much the message takes from each throttle key, if not 1. */
+  /** How much the message takes from each shared limit, if not 1. */
   static final String AMOUNTS = "amounts";
 
   static final String SEPARATOR = " ";
@@ -53,7 +53,7 @@ public final class Scripts implements HookCompiler {
     return source.equals(BY_HEADERS)
         ? new Compiled.Hook<>(
             input ->
-                Scripts.<EnqueueVerdict>failed(input.headers())
+                Scripts.<EnqueueHookOutput>failed(input.headers())
                     .orElseGet(() -> new HookResult.Decided<>(decide(input.headers()))))
         : new Compiled.Refused<>(UNKNOWN);
   }
@@ -83,8 +83,8 @@ public final class Scripts implements HookCompiler {
     throw new IllegalArgumentException("The script was made to fail");
   }
 
-  private static EnqueueVerdict decide(Map<String, String> headers) {
-    return new EnqueueVerdict(
+  private static EnqueueHookOutput decide(Map<String, String> headers) {
+    return new EnqueueHookOutput(
             headers.getOrDefault(KEY, ""),
             Integer.parseInt(headers.getOrDefault(WEIGHT, "1")),
             listed(headers, THROTTLE),
@@ -113,6 +113,6 @@ public final class Scripts implements HookCompiler {
           : new NackVerdict.Retry(plan.delayMillis());
     }
     return new NackVerdict.Pause(
-        plan.delayMillis(), paused.equals(FailurePlan.FAIRNESS_KEY) ? null : paused);
+        plan.delayMillis(), paused.equals(FailurePlan.TENANT) ? null : paused);
   }
 }

@@ -1,14 +1,14 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.domain.message.Timing;
-import dev.vez.ports.api.BatchStream;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.simulation.audit.FailurePlan;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number unique in the run
  * @param queue the queue
- * @param key that the script or the tenant should give it
- * @param amounts that it should take from each throttle key
+ * @param flow that the script or the tenant should give it
+ * @param amounts that it should take from each shared limit
  * @param failure the script's decision on failed attempts
  * @param isPoison whether the scripts fail on this message
  * @param isEndless whether they fail by an endless loop
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 record SentMessage(
     long number,
     QueuePlan queue,
-    KeyPlan key,
-    List<ThrottleAmount> amounts,
+    FlowPlan flow,
+    List<LimitAmount> amounts,
     FailurePlan failure,
     boolean isPoison,
     boolean isEndless,
@@ -63,14 +63,14 @@ record SentMessage(
   private static final String NUMBER = "number";
 
   /** Returns the choice of the queue's script, or the broker's defaults if the script fails. */
-  KeyPlan chosen() {
+  FlowPlan chosen() {
     return isPoison && queue.hasScript()
-        ? new KeyPlan(EnqueueVerdict.DEFAULT_FAIRNESS_KEY, 1, List.of())
-        : key;
+        ? new FlowPlan(EnqueueHookOutput.DEFAULT_TENANT, 1, List.of())
+        : flow;
   }
 
   /** Returns the limits that the queue's script chooses, or none if it fails. */
-  List<ThrottleAmount> chosenAmounts() {
+  List<LimitAmount> chosenAmounts() {
     return isPoison && queue.hasScript() ? List.of() : amounts;
   }
 
@@ -86,7 +86,7 @@ record SentMessage(
     return new SentMessage(
         newNumber,
         queue,
-        key,
+        flow,
         amounts,
         failure,
         isPoison,
@@ -99,7 +99,7 @@ record SentMessage(
   }
 
   /** Returns the request. It omits what the broker should fill in. */
-  EnqueueBatch toBatch(long origin, @Nullable BatchStream stream) {
+  PublishInput toInput(long origin, @Nullable PublishSequence stream) {
     TenantPlan plan = queue.tenants();
     long delayOfQueue = plan == null ? 0 : plan.delayMillis();
     MessageContent content = MessageContent.of(headers(), body()).withLimits(limits);
@@ -107,28 +107,28 @@ record SentMessage(
       content = content.withLane(lane());
     }
     boolean hasRetryKey = idempotencyKey.startsWith(RETRY_PREFIX);
-    EnqueueBatch.Message message =
-        new EnqueueBatch.Message(
+    PublishInput.Message message =
+        new PublishInput.Message(
             tenant.isEmpty() || tenant.equals(TenantPlan.BOUND_TENANT)
                 ? content
-                : content.withTenant(tenant),
+                : content.withRequestedTenant(tenant),
             hasRetryKey ? "" : idempotencyKey,
             new RequestedTiming(
                 timing.delayMillis() == delayOfQueue ? RequestedTiming.UNSET : timing.delayMillis(),
                 timing.ttlMillis(),
                 timing.name(),
                 timing.maxDelayMillis()));
-    EnqueueBatch batch = new EnqueueBatch(queue.name(), List.of(message), origin, stream);
+    PublishInput input = new PublishInput(queue.name(), List.of(message), origin, stream);
     if (hasRetryKey) {
       int first = Integer.parseInt(idempotencyKey.substring(RETRY_PREFIX.length()));
-      batch =
-          batch.with(
+      input =
+          input.with(
               new RetryKey(
                   RETRY_PREFIX + first / RETRY_POSITIONS,
                   RETRY_WINDOW_MILLIS,
                   List.of(first % RETRY_POSITIONS)));
     }
-    return isBound() ? batch.boundTo(TenantPlan.BOUND_TENANT) : batch;
+    return isBound() ? input.boundTo(TenantPlan.BOUND_TENANT) : input;
   }
 
   private String lane() {
@@ -140,7 +140,7 @@ record SentMessage(
   }
 
   private boolean isBound() {
-    return !tenant.isEmpty() && key.key().equals(TenantPlan.BOUND_TENANT);
+    return !tenant.isEmpty() && flow.tenant().equals(TenantPlan.BOUND_TENANT);
   }
 
   /** Returns its idempotency key for the auditor, equal for all messages that are duplicates. */
@@ -167,8 +167,8 @@ record SentMessage(
     // Sorted, since the iteration order of Map.of differs between processes.
     Map<String, String> headers = new TreeMap<>();
     headers.put(NUMBER, Long.toString(number));
-    headers.put(Scripts.KEY, key.key());
-    headers.put(Scripts.WEIGHT, Integer.toString(key.weight()));
+    headers.put(Scripts.KEY, flow.tenant());
+    headers.put(Scripts.WEIGHT, Integer.toString(flow.weight()));
     if (!lane().isEmpty() && isLaneOfScript()) {
       headers.put(Scripts.LANE, lane());
     }
@@ -183,7 +183,7 @@ record SentMessage(
       headers.put(Scripts.PAUSED, paused);
     }
     if (!amounts.isEmpty()) {
-      headers.put(Scripts.THROTTLE, joined(ThrottleAmount::throttleKey));
+      headers.put(Scripts.THROTTLE, joined(LimitAmount::sharedLimit));
     }
     if (amounts.stream().anyMatch(each -> each.amount() > 1)) {
       headers.put(Scripts.AMOUNTS, joined(each -> Long.toString(each.amount())));
@@ -194,7 +194,7 @@ record SentMessage(
     return headers;
   }
 
-  private String joined(Function<ThrottleAmount, String> part) {
+  private String joined(Function<LimitAmount, String> part) {
     return amounts.stream().map(part).collect(Collectors.joining(Scripts.SEPARATOR));
   }
 

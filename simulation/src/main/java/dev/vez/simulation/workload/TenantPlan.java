@@ -2,7 +2,7 @@ package dev.vez.simulation.workload;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.simulation.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,10 @@ record TenantPlan(
   /** Has neither limits nor a delay. */
   static final TenantPlan PLAIN = new TenantPlan(List.of(), List.of(), List.of(), 0, false, false);
 
-  static TenantPlan draw(SeededRandom chance, List<String> throttleKeys) {
-    List<String> prefixes = throttleKeys.stream().map(key -> key + ":").toList();
+  static TenantPlan draw(SeededRandom chance, List<String> sharedLimits) {
+    List<String> prefixes = sharedLimits.stream().map(key -> key + ":").toList();
     return new TenantPlan(
-        oneOrNone(chance, throttleKeys),
+        oneOrNone(chance, sharedLimits),
         oneOrNone(chance, prefixes),
         prefixes,
         chance.percent(20) ? chance.skewed(1L, 5_000L) : 0,
@@ -62,10 +62,10 @@ record TenantPlan(
   }
 
   /** Returns the wanted amounts that a producer of this tenant may send. */
-  Map<String, Integer> toSend(String tenant, List<ThrottleAmount> wanted) {
+  Map<String, Integer> toSend(String tenant, List<LimitAmount> wanted) {
     Map<String, Integer> limits = new TreeMap<>();
-    for (ThrottleAmount each : wanted) {
-      String name = each.throttleKey();
+    for (LimitAmount each : wanted) {
+      String name = each.sharedLimit();
       if (!tenant.equals(BOUND_TENANT)
           && (required.contains(name) || voluntary.stream().anyMatch(name::startsWith))) {
         limits.put(name, (int) each.amount());
@@ -75,12 +75,12 @@ record TenantPlan(
   }
 
   /** Returns the amounts with which a message must be delivered. */
-  List<ThrottleAmount> expected(String tenant, Map<String, Integer> sent) {
+  List<LimitAmount> expected(String tenant, Map<String, Integer> sent) {
     Map<String, Integer> all = new TreeMap<>(sent);
     Stream.concat(required.stream(), ofEachTenant.stream().map(prefix -> prefix + tenant))
         .forEach(name -> all.putIfAbsent(name, 1));
     return all.entrySet().stream()
-        .map(each -> new ThrottleAmount(each.getKey(), each.getValue()))
+        .map(each -> new LimitAmount(each.getKey(), each.getValue()))
         .toList();
   }
 }

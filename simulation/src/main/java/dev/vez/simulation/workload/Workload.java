@@ -47,7 +47,7 @@ public final class Workload {
   private final NamedJobClient namedJobs;
   private final LaneAdministrator lanes;
   private final RateAdministrator rates;
-  private final KeySettingAdministrator keys;
+  private final TenantSettingAdministrator keys;
   private final List<ConsumerClient> consumers = new ArrayList<>();
   private final Map<String, ConsumerClient> healthy = new TreeMap<>();
   private String remaining = "";
@@ -64,7 +64,7 @@ public final class Workload {
     this.namedJobs = new NamedJobClient(world, cluster, scenario);
     this.lanes = new LaneAdministrator(world, cluster, gateway, scenario);
     this.rates = new RateAdministrator(world, cluster, gateway, scenario);
-    this.keys = new KeySettingAdministrator(world, cluster, gateway, scenario);
+    this.keys = new TenantSettingAdministrator(world, cluster, gateway, scenario);
   }
 
   /** Starts all clients. */

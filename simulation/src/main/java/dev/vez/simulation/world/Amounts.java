@@ -1,7 +1,7 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.message.ThrottleAmount;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,15 +10,15 @@ public final class Amounts {
 
   private Amounts() {}
 
-  /** Returns the throttle keys of a message in order, each with its amount. */
-  public static List<ThrottleAmount> of(MessageMetadata message) {
-    List<String> keys = message.throttleKeys();
-    if (keys.isEmpty()) {
+  /** Returns the shared limits of a message in order, each with its amount. */
+  public static List<LimitAmount> of(MessageMetadata message) {
+    List<String> names = message.sharedLimits();
+    if (names.isEmpty()) {
       return List.of();
     }
-    List<ThrottleAmount> amounts = new ArrayList<>(keys.size());
-    for (int i = 0; i < keys.size(); i++) {
-      amounts.add(new ThrottleAmount(keys.get(i), message.amount(i)));
+    List<LimitAmount> amounts = new ArrayList<>(names.size());
+    for (int i = 0; i < names.size(); i++) {
+      amounts.add(new LimitAmount(names.get(i), message.amount(i)));
     }
     return amounts;
   }

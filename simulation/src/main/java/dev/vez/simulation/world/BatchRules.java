@@ -4,13 +4,13 @@ import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.CloseBatch;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.NameState;
@@ -102,7 +102,7 @@ final class BatchRules {
       expanded.add(each);
       if (each.command() instanceof AckAndPublish ack && hasPublished(ack, mutations)) {
         expanded.add(new Executed(new AckMessages(ack.queue(), List.of(ack.message())), List.of()));
-        ack.publish().forEach(enqueue -> expanded.add(new Executed(enqueue, List.of())));
+        ack.publish().forEach(publish -> expanded.add(new Executed(publish, List.of())));
       }
     }
     return expanded;
@@ -124,7 +124,7 @@ final class BatchRules {
   /** Starts from the contents of a store. */
   void restore(RecordImage image, Stream<Standing> messages) {
     for (StateRecord record : image.all(RecordKey.Type.NAME)) {
-      if (record instanceof NameRecord name && name.place().whenDue() == WhenDue.TIME_OUT) {
+      if (record instanceof NameRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
         NameState.Batch stored = NameState.Batch.of(name.state());
         Batch batch = new Batch();
         batch.ended = stored.counts().plus(new BatchCounts(-stored.counts().unfinished(), 0, 0, 0));
@@ -146,23 +146,23 @@ final class BatchRules {
   }
 
   /** Evaluates an entry. */
-  void judge(List<Executed> commands, EnqueueReading enqueued, Entry entry, long nowMicros) {
+  void judge(List<Executed> commands, PublishReading published, Entry entry, long nowMicros) {
     Set<MessageId> fromAcks = new HashSet<>();
     Set<MessageId> succeeded = new HashSet<>();
     Set<MessageId> acked = new HashSet<>();
     for (Executed executed : commands) {
       switch (executed.command()) {
         case AckAndPublish ack -> {
-          List<MessageId> published = messagesOf(ack).stream().map(NewMessage::id).toList();
-          if (published.stream().anyMatch(enqueued.accepted::containsKey)) {
-            fromAcks.addAll(published);
-            boolean isAll = enqueued.accepted.keySet().containsAll(published);
+          List<MessageId> ids = messagesOf(ack).stream().map(NewMessage::id).toList();
+          if (ids.stream().anyMatch(published.accepted::containsKey)) {
+            fromAcks.addAll(ids);
+            boolean isAll = published.accepted.keySet().containsAll(ids);
             judgePublished(ack, entry, isAll && succeeded.add(ack.message().id()));
           }
         }
-        case EnqueueMessages enqueue ->
-            enqueue.messages().stream()
-                .filter(each -> enqueued.accepted.containsKey(each.id()))
+        case PublishMessages publish ->
+            publish.messages().stream()
+                .filter(each -> published.accepted.containsKey(each.id()))
                 .forEach(each -> accept(each, fromAcks.contains(each.id())));
         case CloseBatch(var ref) when batches.containsKey(ref.id()) ->
             Objects.requireNonNull(batches.get(ref.id())).isClosed = true;

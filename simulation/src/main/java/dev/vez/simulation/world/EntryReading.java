@@ -14,7 +14,7 @@ import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.Sweep;
 import dev.vez.ports.storage.RecordImage;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Event.Backlog;
 import dev.vez.simulation.audit.Event.KeyStep;
 import dev.vez.simulation.audit.Event.LeaseBegun;
@@ -53,42 +53,43 @@ final class EntryReading {
    * Returns the effects of the entry in a batch; null if they were reported before or there are
    * none.
    */
-  @Nullable Scheduled read(StoreBatch batch) {
-    for (Mutation mutation : batch.mutations()) {
+  @Nullable Scheduled read(StoreWrite write) {
+    for (Mutation mutation : write.mutations()) {
       if (mutation instanceof Mutation.Put(GroupRecord record, _)) {
         follow(record);
       }
     }
-    long index = batch.position().index();
+    long index = write.position().index();
     if (!watch.isFirst(index)) {
       return null;
     }
     List<Executed> commands =
         BatchRules.expand(
-            watch.catalogue().read(watch.commands(index), batch.mutations()), batch.mutations());
+            watch.catalogue().read(watch.commands(index), write.mutations()), write.mutations());
     List<CatalogueChange> changes =
         commands.stream().flatMap(each -> each.changes().stream()).toList();
-    List<CatalogueChange.SetKeySettings> keySettings = new ArrayList<>();
+    List<CatalogueChange.SetTenantSettings> tenantSettings = new ArrayList<>();
     List<CatalogueChange.SetConcurrency> slots = new ArrayList<>();
     for (CatalogueChange each : changes) {
-      if (each instanceof CatalogueChange.SetKeySettings change) {
-        keySettings.add(change);
+      if (each instanceof CatalogueChange.SetTenantSettings change) {
+        tenantSettings.add(change);
       } else if (each instanceof CatalogueChange.SetConcurrency change) {
         slots.add(change);
       }
     }
     LimitReading limits = new LimitReading(commands, watch.ledger(), logTimeMicros);
-    EnqueueReading enqueued = new EnqueueReading(index, commands, batch.mutations());
+    PublishReading published = new PublishReading(index, commands, write.mutations());
     MessageLedger ledger = watch.ledger();
     List<Misstep> missteps =
-        new ArrayList<>(ledger.follow(index, batch.mutations(), commands, enqueued, logTimeMicros));
+        new ArrayList<>(
+            ledger.follow(index, write.mutations(), commands, published, logTimeMicros));
     List<LeaseBegun> leases = new ArrayList<>();
-    Set<RecordKey.OfFlow> purged = purged(batch.mutations(), index, ledger.lanes());
+    Set<RecordKey.OfFlow> purged = purged(write.mutations(), index, ledger.lanes());
     List<Backlog> backlogs = new ArrayList<>();
     List<Waiting> waiting = new ArrayList<>();
     Set<LeaseId> endedLeases = new HashSet<>();
     Set<QueueId> deletedQueues = new HashSet<>();
-    for (Mutation mutation : batch.mutations()) {
+    for (Mutation mutation : write.mutations()) {
       switch (mutation) {
         case Mutation.Put(LeaseRecord lease, _) when lease.id().index() == index ->
             leases.add(begun(lease));
@@ -96,13 +97,13 @@ final class EntryReading {
           backlogs.add(
               new Backlog(
                   flow.queue(),
-                  flow.fairnessKey(),
+                  flow.tenant(),
                   flow.pending(),
                   flow.leased(),
-                  purged.contains(new RecordKey.OfFlow(flow.queue(), flow.fairnessKey())),
+                  purged.contains(new RecordKey.OfFlow(flow.queue(), flow.tenant())),
                   flow.lanes()));
           if (!flow.limits().needed().isEmpty()) {
-            waiting.add(new Waiting(flow.queue(), flow.fairnessKey(), flow.limits().needed()));
+            waiting.add(new Waiting(flow.queue(), flow.tenant(), flow.limits().needed()));
           }
         }
         case Mutation.Remove(RecordKey.OfFlow(var queue, var key)) ->
@@ -113,14 +114,14 @@ final class EntryReading {
       }
     }
     missteps.addAll(
-        watch.names().follow(index, batch.mutations(), commands, enqueued, logTimeMicros));
-    missteps.addAll(watch.catalogue().check(index, batch.mutations()));
-    List<KeyStep> keySteps = KeyReading.steps(commands, enqueued.accepted.keySet());
+        watch.names().follow(index, write.mutations(), commands, published, logTimeMicros));
+    missteps.addAll(watch.catalogue().check(index, write.mutations()));
+    List<KeyStep> keySteps = KeyReading.steps(commands, published.accepted.keySet());
     keySteps.addAll(ledger.left());
     List<String> configured = configuredQueues(commands);
     return limits.steps.isEmpty()
             && limits.pauses.isEmpty()
-            && keySettings.isEmpty()
+            && tenantSettings.isEmpty()
             && slots.isEmpty()
             && deletedQueues.isEmpty()
             && backlogs.isEmpty()
@@ -133,7 +134,7 @@ final class EntryReading {
             logTimeMicros,
             limits.steps,
             limits.pauses,
-            keySettings,
+            tenantSettings,
             slots,
             endedLeases,
             deletedQueues,
@@ -151,7 +152,7 @@ final class EntryReading {
     return new LeaseBegun(
         lease.id(),
         lease.queue(),
-        lease.fairnessKey(),
+        lease.tenant(),
         lane.isActive() ? lane.name() : "",
         Amounts.of(lease.message()),
         watch.ledger().isLastAttempt(lease));
@@ -179,19 +180,18 @@ final class EntryReading {
     }
     for (Mutation mutation : mutations) {
       if (mutation instanceof Mutation.Put(LeaseRecord lease, _) && lease.id().index() == index) {
-        removed.remove(
-            new RecordKey.OfMessage(lease.queue(), lease.fairnessKey(), lease.position()));
+        removed.remove(new RecordKey.OfMessage(lease.queue(), lease.tenant(), lease.position()));
       }
     }
     Set<RecordKey.OfFlow> flows = new HashSet<>(lanes.interrupted());
-    removed.forEach(each -> flows.add(new RecordKey.OfFlow(each.queue(), each.fairnessKey())));
+    removed.forEach(each -> flows.add(new RecordKey.OfFlow(each.queue(), each.tenant())));
     // A cancellation also removes messages that become pending in the same entry.
     for (Mutation mutation : mutations) {
       if (mutation instanceof Mutation.Put(QueueRecord queue, _)) {
         Sweep cancellation = StopRules.cancellationIn(queue);
         if (cancellation != null) {
           flows.add(
-              new RecordKey.OfFlow(queue.id(), Objects.requireNonNull(cancellation.fairnessKey())));
+              new RecordKey.OfFlow(queue.id(), Objects.requireNonNull(cancellation.tenant())));
         }
       }
     }

@@ -17,8 +17,8 @@ import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.StateStore;
-import dev.vez.ports.storage.StoreBatch;
 import dev.vez.ports.storage.StoreException;
+import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Event;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,7 +71,7 @@ final class FaultyStore implements StateStore {
   }
 
   @Override
-  public void write(StoreBatch batch) {
+  public void write(StoreWrite write) {
     FaultRates rates = world.faults().rates();
     if (world.faults().strikesOneIn(rates.writeErrorOneIn())) {
       fail(FaultKind.WRITE_ERROR);
@@ -81,14 +81,14 @@ final class FaultyStore implements StateStore {
     if (losesPower && world.chance().percent(50)) {
       losePower(FaultKind.POWER_LOSS_IN_WRITE);
     }
-    store.write(batch);
-    digest.follow(batch.mutations());
-    Event.Scheduled scheduled = reading.read(batch);
+    store.write(write);
+    digest.follow(write.mutations());
+    Event.Scheduled scheduled = reading.read(write);
     world.happened(
         new Event.EntryWritten(
             node.id(),
-            batch.position().index(),
-            batch.position().term(),
+            write.position().index(),
+            write.position().term(),
             reading.logTimeMicros(),
             digest.total()));
     if (scheduled != null) {
@@ -103,7 +103,7 @@ final class FaultyStore implements StateStore {
     if (world.chance().oneIn(RECOUNT_ONE_IN_WRITES)) {
       world.happened(
           new Event.Recounted(
-              node.id(), batch.position().index(), Recount.of(store, batch.mutations())));
+              node.id(), write.position().index(), Recount.of(store, write.mutations())));
     }
   }
 
@@ -132,33 +132,33 @@ final class FaultyStore implements StateStore {
 
   @Override
   public List<MessageRecord> readMessages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit) {
+      QueueId queue, String tenant, MessagePosition from, int limit) {
     mayFailToRead();
-    return store.readMessages(queue, fairnessKey, from, limit);
+    return store.readMessages(queue, tenant, from, limit);
   }
 
   @Override
-  public Optional<Bytes> readPayload(QueueId queue, MessagePosition enqueued) {
+  public Optional<Bytes> readPayload(QueueId queue, MessagePosition published) {
     mayFailToRead();
-    return store.readPayload(queue, enqueued);
+    return store.readPayload(queue, published);
   }
 
   @Override
-  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition enqueued) {
+  public Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published) {
     mayFailToRead();
-    return store.readFailures(queue, enqueued);
+    return store.readFailures(queue, published);
   }
 
   @Override
   public List<DelayedMessageRecord> readDelayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
       int limit) {
     mayFailToRead();
-    return store.readDelayed(queue, fairnessKey, fromMicros, from, untilMicros, limit);
+    return store.readDelayed(queue, tenant, fromMicros, from, untilMicros, limit);
   }
 
   @Override
@@ -168,9 +168,9 @@ final class FaultyStore implements StateStore {
   }
 
   @Override
-  public Optional<LaneRecord> readLane(QueueId queue, String fairnessKey, String lane) {
+  public Optional<LaneRecord> readLane(QueueId queue, String tenant, String lane) {
     mayFailToRead();
-    return store.readLane(queue, fairnessKey, lane);
+    return store.readLane(queue, tenant, lane);
   }
 
   @Override
@@ -186,9 +186,9 @@ final class FaultyStore implements StateStore {
   }
 
   @Override
-  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterKey, int limit) {
+  public List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit) {
     mayFailToRead();
-    return store.readFlows(queue, afterKey, limit);
+    return store.readFlows(queue, afterTenant, limit);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.vez.simulation.world;
 
 import dev.vez.domain.catalogue.CatalogueChange;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
@@ -29,10 +29,10 @@ final class KeyReading {
     List<KeyStep> steps = new ArrayList<>();
     for (Executed each : commands) {
       each.changes().forEach(change -> addChange(change, steps));
-      if (each.command() instanceof EnqueueMessages enqueue) {
-        RetryKey retry = enqueue.retry();
-        for (int i = 0; i < enqueue.messages().size(); i++) {
-          NewMessage message = enqueue.messages().get(i);
+      if (each.command() instanceof PublishMessages publish) {
+        RetryKey retry = publish.retry();
+        for (int i = 0; i < publish.messages().size(); i++) {
+          NewMessage message = publish.messages().get(i);
           // The workload never uses both kinds of keys for one message.
           String key =
               retry == null
@@ -41,7 +41,7 @@ final class KeyReading {
           if (!key.isEmpty()) {
             steps.add(
                 new KeyStep.Used(
-                    enqueue.queue(),
+                    publish.queue(),
                     key,
                     message.id(),
                     numberOf(message.payload()),
@@ -66,10 +66,10 @@ final class KeyReading {
           CatalogueChange.LinkDeadLetters _,
           CatalogueChange.SetQueueSettings _,
           CatalogueChange.EndPause _,
-          CatalogueChange.SetKeySettings _,
-          CatalogueChange.SetBucket _,
+          CatalogueChange.SetTenantSettings _,
+          CatalogueChange.SetRate _,
           CatalogueChange.SetConcurrency _,
-          CatalogueChange.RemoveBucket _ -> {}
+          CatalogueChange.RemoveRate _ -> {}
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.vez.simulation.world;
 
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseLane;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.LeaseId;
@@ -22,9 +22,9 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfLane;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.domain.record.TokenBucketRecord;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.FailurePlan;
@@ -143,14 +143,14 @@ final class LaneRules {
     boolean isRegular =
         now != null
             && now.queue().equals(before.queue())
-            && now.fairnessKey().equals(before.fairnessKey())
+            && now.tenant().equals(before.tenant())
             && switch (before.state()) {
               case WAITING -> now.state() != State.DELAYED;
               case LEASED -> now.lease().equals(before.lease()) || isAtEnd(now);
               case DELAYED -> isAtEnd(now);
             };
     if (!isRegular) {
-      interrupted.add(new RecordKey.OfFlow(before.queue(), before.fairnessKey()));
+      interrupted.add(new RecordKey.OfFlow(before.queue(), before.tenant()));
     }
   }
 
@@ -198,7 +198,7 @@ final class LaneRules {
       long micros,
       List<Mutation> mutations,
       List<Executed> commands,
-      EnqueueReading enqueued) {
+      PublishReading published) {
     nowIndex = index;
     nowMicros = micros;
     removedFronts.clear();
@@ -227,7 +227,7 @@ final class LaneRules {
     for (Executed each : commands) {
       if (each.command() instanceof PauseLane pause && queues.containsKey(pause.queue())) {
         pauses.put(
-            new OfLane(pause.queue(), pause.fairnessKey(), pause.lane()),
+            new OfLane(pause.queue(), pause.tenant(), pause.lane()),
             micros + pause.millis() * 1_000);
       }
     }
@@ -238,8 +238,8 @@ final class LaneRules {
         .distinct()
         .filter(key -> queues.containsKey(key.queue()))
         .forEach(key -> judgePause(key, pauses.get(key), commands));
-    enqueued.accepted.values().forEach(this::judgeChoice);
-    judgeReplacement(commands, enqueued, begun);
+    published.accepted.values().forEach(this::judgeChoice);
+    judgeReplacement(commands, published, begun);
     changed.keySet().stream()
         .filter(key -> queues.containsKey(key.queue()))
         .forEach(this::judgeRows);
@@ -249,11 +249,11 @@ final class LaneRules {
   }
 
   private void judgeDelivery(LeaseRecord lease, List<LeaseRecord> later, Map<OfLane, Long> pauses) {
-    OfLane key = keyOf(lease.queue(), lease.fairnessKey(), lease.message());
+    OfLane key = keyOf(lease.queue(), lease.tenant(), lease.message());
     Lane lane = lane(key);
     Stream<MessageMetadata> leasedLater =
         later.stream()
-            .filter(each -> keyOf(each.queue(), each.fairnessKey(), each.message()).equals(key))
+            .filter(each -> keyOf(each.queue(), each.tenant(), each.message()).equals(key))
             .map(LeaseRecord::message);
     Stream<MessageMetadata> pending = lane.pending().filter(each -> !mayHaveJoinedLater(key, each));
     if (Stream.concat(pending, leasedLater)
@@ -284,7 +284,7 @@ final class LaneRules {
     lanes.forEach(
         (otherKey, other) -> {
           if (otherKey.queue().equals(key.queue())
-              && otherKey.fairnessKey().equals(key.fairnessKey())
+              && otherKey.tenant().equals(key.tenant())
               && other != lane
               && !other.fronts.isEmpty()
               && other.fronts.firstKey().index() < lease.id().index()
@@ -310,10 +310,10 @@ final class LaneRules {
   }
 
   private boolean exceeds(List<Long> deliveries, long rateMicros) {
-    long burstMicros = Math.max(rateMicros, TokenBucketRecord.MICROS);
+    long burstMicros = Math.max(rateMicros, SharedLimitRecord.MICROS);
     for (int i = 0; i < deliveries.size(); i++) {
-      long gainedMicros = rateMicros * (nowMicros - deliveries.get(i)) / TokenBucketRecord.MICROS;
-      if ((long) (deliveries.size() - i) * TokenBucketRecord.MICROS > burstMicros + gainedMicros) {
+      long gainedMicros = rateMicros * (nowMicros - deliveries.get(i)) / SharedLimitRecord.MICROS;
+      if ((long) (deliveries.size() - i) * SharedLimitRecord.MICROS > burstMicros + gainedMicros) {
         return true;
       }
     }
@@ -380,15 +380,15 @@ final class LaneRules {
 
   /** Checks entries in which nothing but one new message can have removed the earlier one. */
   private void judgeReplacement(
-      List<Executed> commands, EnqueueReading enqueued, List<LeaseRecord> begun) {
+      List<Executed> commands, PublishReading published, List<LeaseRecord> begun) {
     if (commands.size() != 1
-        || enqueued.accepted.size() != 1
-        || !(commands.getFirst().command() instanceof EnqueueMessages command)
+        || published.accepted.size() != 1
+        || !(commands.getFirst().command() instanceof PublishMessages command)
         || purging.contains(command.queue())) {
       return;
     }
-    NewMessage message = enqueued.accepted.values().iterator().next();
-    OfLane key = keyOf(command.queue(), message.fairnessKey(), message.metadata());
+    NewMessage message = published.accepted.values().iterator().next();
+    OfLane key = keyOf(command.queue(), message.tenant(), message.metadata());
     Before before = changed.get(key);
     if (before == null || message.timing().name().isEmpty()) {
       return;
@@ -408,9 +408,7 @@ final class LaneRules {
   private void judgeRows(OfLane key) {
     Lane lane = lane(key);
     LaneRecord record =
-        lane.record == null
-            ? LaneRecord.empty(key.queue(), key.fairnessKey(), key.lane())
-            : lane.record;
+        lane.record == null ? LaneRecord.empty(key.queue(), key.tenant(), key.lane()) : lane.record;
     List<LaneRecord.Front> fronts = new ArrayList<>();
     lane.fronts.forEach(
         (inFlow, message) -> fronts.add(new LaneRecord.Front(message.lane().position(), inFlow)));
@@ -430,7 +428,7 @@ final class LaneRules {
               + lane.waiting.keySet());
     }
 
-    FlowRecord flow = flows.get(new RecordKey.OfFlow(key.queue(), key.fairnessKey()));
+    FlowRecord flow = flows.get(new RecordKey.OfFlow(key.queue(), key.tenant()));
     boolean isWoken =
         record.timerMicros() > nowMicros
             && flow != null
@@ -468,7 +466,7 @@ final class LaneRules {
         lane.passedBy.clear();
       }
       case LeaseRecord lease when lease.message().lane().isActive() -> {
-        OfLane key = keyOf(lease.queue(), lease.fairnessKey(), lease.message());
+        OfLane key = keyOf(lease.queue(), lease.tenant(), lease.message());
         if (owners.put(lease.key(), key) == null) {
           change(key).leases.put(lease.id(), lease.message());
         }
@@ -516,7 +514,7 @@ final class LaneRules {
           new Before(
               lane.pending().toList(), lane.record == null ? 0 : lane.record.pausedUntilMicros()));
       if (lane.mayHaveOlderThanFront()) {
-        interrupted.add(new RecordKey.OfFlow(key.queue(), key.fairnessKey()));
+        interrupted.add(new RecordKey.OfFlow(key.queue(), key.tenant()));
       }
     }
     return lane;
@@ -526,8 +524,8 @@ final class LaneRules {
     return lanes.computeIfAbsent(key, _ -> new Lane());
   }
 
-  private static OfLane keyOf(QueueId queue, String fairnessKey, MessageMetadata message) {
-    return new OfLane(queue, fairnessKey, message.lane().name());
+  private static OfLane keyOf(QueueId queue, String tenant, MessageMetadata message) {
+    return new OfLane(queue, tenant, message.lane().name());
   }
 
   private static @Nullable Object rateOf(QueueRecord queue) {

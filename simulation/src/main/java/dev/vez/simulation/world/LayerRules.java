@@ -1,16 +1,16 @@
 package dev.vez.simulation.world;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.Misstep;
 import dev.vez.simulation.audit.Invariant;
@@ -40,12 +40,12 @@ final class LayerRules {
 
   private final Map<Target, Layers> expected = new TreeMap<>();
   private final Map<Target, Layers> stored = new HashMap<>();
-  private final Map<RecordKey, KeySettings> enforced = new HashMap<>();
+  private final Map<RecordKey, TenantSettings> enforced = new HashMap<>();
   private boolean isChanged;
 
   /** Starts from the contents of a store. */
   LayerRules(RecordImage image) {
-    Stream.of(RecordKey.Type.SETTINGS, RecordKey.Type.KEY_SETTINGS)
+    Stream.of(RecordKey.Type.SETTINGS, RecordKey.Type.TENANT_SETTINGS)
         .flatMap(type -> image.all(type).stream())
         .forEach(this::put);
     expected.putAll(stored);
@@ -83,7 +83,7 @@ final class LayerRules {
       switch (mutation) {
         case Mutation.Put(var record, _) -> put(record);
         case Mutation.Remove(RecordKey.OfSettings(var target)) -> stored.remove(target);
-        case Mutation.Remove(RecordKey.OfKeySettings key) -> enforced.remove(key);
+        case Mutation.Remove(RecordKey.OfTenantSettings key) -> enforced.remove(key);
         case Mutation.Remove _, Mutation.RemoveQueue _ -> {}
       }
     }
@@ -114,7 +114,7 @@ final class LayerRules {
   private void put(StateRecord record) {
     if (record instanceof SettingsRecord settings) {
       stored.put(settings.target(), Layers.of(settings));
-    } else if (record instanceof KeySettingsRecord limits) {
+    } else if (record instanceof TenantSettingsRecord limits) {
       enforced.put(limits.key(), limits.settings());
     }
   }
@@ -143,11 +143,12 @@ final class LayerRules {
   }
 
   private List<Long> enforcedLimits(QueueId queue, Target target) {
-    KeySettings own =
-        enforced.getOrDefault(new RecordKey.OfKeySettings(queue, target.key()), KeySettings.NONE);
-    KeySettings each =
+    TenantSettings own =
         enforced.getOrDefault(
-            new RecordKey.OfKeySettings(queue, KeySettings.EACH_KEY), KeySettings.NONE);
+            new RecordKey.OfTenantSettings(queue, target.key()), TenantSettings.NONE);
+    TenantSettings each =
+        enforced.getOrDefault(
+            new RecordKey.OfTenantSettings(queue, TenantSettings.EACH_TENANT), TenantSettings.NONE);
     return Stream.of(Setting.CONCURRENCY, Setting.RATE, Setting.BURST)
         .map(setting -> (own.get(setting) == Setting.UNSET ? each : own).get(setting))
         .toList();

@@ -13,8 +13,8 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LaneRef;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.message.ThrottleAmount;
 import dev.vez.simulation.audit.Event.LimitStep;
 import dev.vez.simulation.audit.Event.Paused;
 import dev.vez.simulation.audit.RateLimit;
@@ -69,8 +69,8 @@ final class LimitReading {
         if (held != null && nack.verdict() instanceof NackVerdict.Pause pause) {
           pause(held, pause);
         }
-      } else if (command instanceof PauseLane(var queue, var key, var lane, long millis, _)) {
-        pauses.add(new Paused(queue, key, lane, after(millis), /* isReplacing= */ true));
+      } else if (command instanceof PauseLane(var queue, var name, var lane, long millis, _)) {
+        pauses.add(new Paused(queue, name, lane, after(millis), /* isReplacing= */ true));
       } else {
         isUncertain |=
             command instanceof DetachConsumer
@@ -82,16 +82,17 @@ final class LimitReading {
 
   private void read(CatalogueChange change) {
     switch (change) {
-      case CatalogueChange.SetBucket(var key, var limit) ->
-          steps.add(new LimitStep.Set(key, new RateLimit(limit.rateMicros(), limit.burstMicros())));
-      case CatalogueChange.RemoveBucket(var key) -> steps.add(new LimitStep.Set(key, null));
+      case CatalogueChange.SetRate(var name, var limit) ->
+          steps.add(
+              new LimitStep.Set(name, new RateLimit(limit.rateMicros(), limit.burstMicros())));
+      case CatalogueChange.RemoveRate(var name) -> steps.add(new LimitStep.Set(name, null));
       case CatalogueChange.DeleteQueue _ -> isUncertain = true;
       case CatalogueChange.CreateQueue _,
           CatalogueChange.LinkDeadLetters _,
           CatalogueChange.SetQueueSettings _,
           CatalogueChange.EndPause _,
           CatalogueChange.SetGroupSetting _,
-          CatalogueChange.SetKeySettings _,
+          CatalogueChange.SetTenantSettings _,
           CatalogueChange.SetConcurrency _ -> {}
     }
   }
@@ -107,14 +108,14 @@ final class LimitReading {
         : null;
   }
 
-  private void correct(Standing held, List<ThrottleAmount> used) {
+  private void correct(Standing held, List<LimitAmount> used) {
     MessageMetadata message = held.message();
-    for (ThrottleAmount each : used) {
-      int taken = message.throttleKeys().indexOf(each.throttleKey());
+    for (LimitAmount each : used) {
+      int taken = message.sharedLimits().indexOf(each.sharedLimit());
       if (taken >= 0) {
         long returned = message.amount(taken) - each.amount();
         if (returned > 0 || !isUncertain) {
-          steps.add(new LimitStep.Used(held.lease(), each.throttleKey(), returned));
+          steps.add(new LimitStep.Used(held.lease(), each.sharedLimit(), returned));
         }
       }
     }
@@ -125,13 +126,13 @@ final class LimitReading {
       return;
     }
     long untilMicros = after(verdict.delayMillis());
-    String throttleKey = verdict.throttleKey();
+    String sharedLimit = verdict.sharedLimit();
     LaneRef lane = held.message().lane();
-    String laneName = throttleKey == null && lane.isActive() ? lane.name() : "";
+    String laneName = sharedLimit == null && lane.isActive() ? lane.name() : "";
     pauses.add(
-        throttleKey != null && held.message().throttleKeys().contains(throttleKey)
-            ? new Paused(QueueId.NONE, throttleKey, "", untilMicros, false)
-            : new Paused(held.queue(), held.fairnessKey(), laneName, untilMicros, false));
+        sharedLimit != null && held.message().sharedLimits().contains(sharedLimit)
+            ? new Paused(QueueId.NONE, sharedLimit, "", untilMicros, false)
+            : new Paused(held.queue(), held.tenant(), laneName, untilMicros, false));
   }
 
   private long after(long millis) {

@@ -46,7 +46,7 @@ import dev.vez.simulation.audit.FailurePlan;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.audit.RunFacts;
 import dev.vez.simulation.world.CatalogueReading.Executed;
-import dev.vez.simulation.world.EnqueueReading.NameOf;
+import dev.vez.simulation.world.PublishReading.NameOf;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,7 +91,7 @@ final class MessageLedger {
    */
   record Standing(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       MessagePosition position,
       MessageMetadata message,
       State state,
@@ -118,7 +118,7 @@ final class MessageLedger {
       return nack.verdict() instanceof NackVerdict.Pause(_, var limit, var isFromWorker, _)
           && isFromWorker
           && limit != null
-          && !message.throttleKeys().contains(limit);
+          && !message.sharedLimits().contains(limit);
     }
 
     Lifetime lifetime() {
@@ -184,7 +184,7 @@ final class MessageLedger {
   private final Set<QueueId> deleted = new HashSet<>();
   private final List<Misstep> missteps = new ArrayList<>();
   private List<Executed> commands = List.of();
-  private EnqueueReading enqueued = new EnqueueReading(0, List.of(), List.of());
+  private PublishReading published = new PublishReading(0, List.of(), List.of());
   private long index;
   private long nowMicros;
 
@@ -210,7 +210,7 @@ final class MessageLedger {
    * Evaluates an entry.
    *
    * @param newCommands its commands, including rejected ones
-   * @param newlyEnqueued the messages that it has accepted
+   * @param newlyPublished the messages that it has accepted
    * @param logTimeMicros its log time
    * @return all invalid state transitions
    */
@@ -218,11 +218,11 @@ final class MessageLedger {
       long newIndex,
       List<Mutation> mutations,
       List<Executed> newCommands,
-      EnqueueReading newlyEnqueued,
+      PublishReading newlyPublished,
       long logTimeMicros) {
     index = newIndex;
     commands = newCommands;
-    enqueued = newlyEnqueued;
+    published = newlyPublished;
     nowMicros = logTimeMicros;
     left.clear();
     sharedDeadLetters.clear();
@@ -244,15 +244,15 @@ final class MessageLedger {
         }
       }
     }
-    stops.read(index, nowMicros, commands, enqueued);
-    lanes.follow(index, nowMicros, mutations, commands, enqueued);
+    stops.read(index, nowMicros, commands, published);
+    lanes.follow(index, nowMicros, mutations, commands, published);
     if (!steps.isEmpty()) {
       judge();
     }
     judgeNames();
     judgeAccepted();
     judgePauses();
-    batches.judge(commands, enqueued, new ForBatches(), nowMicros);
+    batches.judge(commands, published, new ForBatches(), nowMicros);
 
     purges.follow();
     stops.judgeEntry(
@@ -343,7 +343,7 @@ final class MessageLedger {
               leased.message().id(),
               new Standing(
                   leased.queue(),
-                  leased.fairnessKey(),
+                  leased.tenant(),
                   leased.position(),
                   leased.message(),
                   State.LEASED,
@@ -361,7 +361,7 @@ final class MessageLedger {
               delayed.message().id(),
               new Standing(
                   delayed.queue(),
-                  delayed.fairnessKey(),
+                  delayed.tenant(),
                   delayed.position(),
                   delayed.message(),
                   State.DELAYED,
@@ -378,7 +378,7 @@ final class MessageLedger {
               unkeyed.message().id(),
               new Standing(
                   unkeyed.queue(),
-                  unkeyed.fairnessKey(),
+                  unkeyed.tenant(),
                   unkeyed.position(),
                   unkeyed.message(),
                   State.DELAYED,
@@ -571,7 +571,7 @@ final class MessageLedger {
     if (before != null
         && !isShared(before.queue())
         && (now == null ? deleted.stream().anyMatch(this::mayBeShared) : isShared(now.queue()))) {
-      Bytes content = contents.get(before.message().enqueued());
+      Bytes content = contents.get(before.message().published());
       if (content != null) { // Some mutants lose contents.
         sharedDeadLetters.add(KeyReading.numberOf(content));
       }
@@ -608,19 +608,19 @@ final class MessageLedger {
         && (before.isLast()
             || stops.mayDrop(before)
             || before.lifetime().isOver(nowMicros)
-            || enqueued.names.containsKey(before.name()));
+            || published.names.containsKey(before.name()));
   }
 
   /** Checks that no other message has kept a name that was published again or cancelled. */
   private void judgeNames() {
-    if (enqueued.names.isEmpty()) {
+    if (published.names.isEmpty()) {
       return;
     }
     standings.forEach(
         (message, places) -> {
           for (Standing standing : places.values()) {
-            if (enqueued.names.containsKey(standing.name())
-                && !message.equals(enqueued.names.get(standing.name()))) {
+            if (published.names.containsKey(standing.name())
+                && !message.equals(published.names.get(standing.name()))) {
               misstep(
                   Invariant.NAME_OF_NEWEST,
                   "a message was replaced or cancelled, but remains: " + standing);
@@ -631,12 +631,12 @@ final class MessageLedger {
 
   /** Checks that all messages that were accepted are in their queues. */
   private void judgeAccepted() {
-    for (NewMessage message : enqueued.accepted.values()) {
+    for (NewMessage message : published.accepted.values()) {
       if (!standings.containsKey(message.id())) {
         left.add(new KeyStep.Left(message.id(), false));
-        if (!enqueued.isOver(message)
+        if (!published.isOver(message)
             && deleted.isEmpty()
-            && !stops.hasBegunCancellation(message.fairnessKey())) {
+            && !stops.hasBegunCancellation(message.tenant())) {
           misstep(
               Invariant.NO_ACCEPTED_MESSAGE_LOST,
               "message " + message.id() + " was accepted, but is in no queue");
@@ -650,9 +650,9 @@ final class MessageLedger {
    */
   private static boolean isExcused(Standing standing, NackVerdict verdict) {
     return verdict instanceof NackVerdict.Snooze
-        || (verdict instanceof NackVerdict.Pause(_, var throttleKey, _, _)
-            && throttleKey != null
-            && standing.message().throttleKeys().contains(throttleKey));
+        || (verdict instanceof NackVerdict.Pause(_, var sharedLimit, _, _)
+            && sharedLimit != null
+            && standing.message().sharedLimits().contains(sharedLimit));
   }
 
   /** Whether nobody had the message, or its lease may have ended in this entry. */
@@ -726,7 +726,7 @@ final class MessageLedger {
       misstep(Invariant.NAME_OF_NEWEST, before, now);
     } else if (now.isLast()
         && !before.isLast()
-        && !enqueued.names.containsKey(before.name())
+        && !published.names.containsKey(before.name())
         && !stops.mayDrop(before)) {
       misstep(Invariant.NO_ACCEPTED_MESSAGE_LOST, before, now);
     }
@@ -744,7 +744,7 @@ final class MessageLedger {
     if (now.attempts() != 0) {
       misstep(Invariant.ATTEMPTS_ONLY_GROW, "a new message has the state " + now);
     }
-    NewMessage sent = enqueued.accepted.get(now.message().id());
+    NewMessage sent = published.accepted.get(now.message().id());
     Timing timing = sent == null ? Timing.NONE : sent.timing();
     long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(timing.delayMillis());
     if (now.lifetime().counts() == null) {
@@ -773,7 +773,7 @@ final class MessageLedger {
       misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
     }
     if (sent != null && !timing.name().isEmpty()) {
-      String tenant = new MessageContent(sent.payload()).tenant();
+      String tenant = new MessageContent(sent.payload()).requestedTenant();
       if (!tenantsOfNames.computeIfAbsent(timing.name(), _ -> tenant).equals(tenant)) {
         misstep(Invariant.NAME_OF_NEWEST, "a new message has the name of another tenant: " + now);
       }
@@ -800,7 +800,7 @@ final class MessageLedger {
     // Depends on what the entry has done first.
     boolean isOpen =
         earlier.state() == State.LEASED
-            || enqueued.cancelled.contains(now.name())
+            || published.cancelled.contains(now.name())
             || purges.mayRemove(earlier)
             || stops.mayDrop(earlier)
             || commands.stream()
@@ -871,13 +871,13 @@ final class MessageLedger {
                 each ->
                     each.command() instanceof PauseLane(var queue, var key, var lane, _, _)
                         && queue.equals(now.queue())
-                        && key.equals(now.fairnessKey())
+                        && key.equals(now.tenant())
                         && lane.equals(now.message().lane().name()))
         && commands.stream()
             .flatMap(each -> each.changes().stream())
             .noneMatch(
                 change ->
-                    change instanceof CatalogueChange.SetKeySettings(var queue, var values)
+                    change instanceof CatalogueChange.SetTenantSettings(var queue, var values)
                         && queue.equals(now.queue())
                         && values.stream().anyMatch(each -> each.setting() == Setting.PAUSED));
   }
@@ -1095,7 +1095,7 @@ final class MessageLedger {
       Sweep purge = purges.before.get(before.queue());
       return before.fate() == LeaseRecord.Fate.CANCELLED
           || (purge != null
-              && purge.isCancelling(before.fairnessKey())
+              && purge.isCancelling(before.tenant())
               && purge.isAfter(before.position()));
     }
 
@@ -1131,7 +1131,7 @@ final class MessageLedger {
           && purge.isRunning()
           && concerns(purge, standing)
           // A message that replaces an older one could have the position of that.
-          && purge.isAfter(standing.message().enqueued());
+          && purge.isAfter(standing.message().published());
     }
 
     private boolean concerns(Sweep purge, Standing standing) {
@@ -1139,9 +1139,9 @@ final class MessageLedger {
           && !standing.isDeadLetter()
           && purge.isAfter(standing.position())
           && hasLaneOf((SweepTask.Purge) purge.task(), standing)
-          && standing.message().enqueuedAtMillis()
-              < ((SweepTask.Purge) purge.task()).enqueuedBeforeMillis()
-          && (purge.fairnessKey() == null || purge.fairnessKey().equals(standing.fairnessKey()));
+          && standing.message().publishedAtMillis()
+              < ((SweepTask.Purge) purge.task()).publishedBeforeMillis()
+          && (purge.tenant() == null || purge.tenant().equals(standing.tenant()));
     }
 
     private static boolean hasLaneOf(SweepTask.Purge purge, Standing standing) {

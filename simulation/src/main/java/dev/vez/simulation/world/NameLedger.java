@@ -1,7 +1,7 @@
 package dev.vez.simulation.world;
 
 import dev.vez.domain.command.CancelMessages;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -9,7 +9,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LaneMessageRecord;
@@ -77,12 +77,12 @@ final class NameLedger {
       long newIndex,
       List<Mutation> mutations,
       List<Executed> commands,
-      EnqueueReading enqueued,
+      PublishReading published,
       long logTimeMicros) {
     index = newIndex;
     nowMicros = logTimeMicros;
     missteps.clear();
-    Entry entry = new Entry(enqueued);
+    Entry entry = new Entry(published);
     mutations.forEach(entry::write);
     commands.forEach(entry::execute);
     entry.before.forEach(entry::judge);
@@ -111,13 +111,13 @@ final class NameLedger {
 
   /** Whether a row is a schedule or an outcome, which the {@link MessageLedger} leaves out. */
   static boolean isFollowed(DelayedMessageRecord row) {
-    return row.whenDue() == WhenDue.REPEAT || row.whenDue() == WhenDue.FORGET;
+    return row.kind() == RowKind.SCHEDULE || row.kind() == RowKind.RESULT;
   }
 
   private void judgeTimer(FlowRecord flow) {
     for (DelayedMessageRecord row : rows.values()) {
       if (row.queue().equals(flow.queue())
-          && row.fairnessKey().equals(flow.fairnessKey())
+          && row.tenant().equals(flow.tenant())
           && (flow.delayedFromMicros() == 0 || flow.delayedFromMicros() > row.dueMicros())) {
         misstep(Invariant.SCHEDULES_ON_TIME, "the timer of " + flow + " misses " + row);
       }
@@ -136,7 +136,7 @@ final class NameLedger {
 
   /** The evaluation of one entry. */
   private final class Entry {
-    private final EnqueueReading enqueued;
+    private final PublishReading published;
     private final Map<QueueId, Sweep> earlierCancellations = new HashMap<>(cancellations);
 
     /** The names that the entry has written or should write, as they were before. */
@@ -146,8 +146,8 @@ final class NameLedger {
     private final Set<RecordKey> removedPayloads = new HashSet<>();
     private final Set<QueueId> deleted = new HashSet<>();
 
-    Entry(EnqueueReading enqueued) {
-      this.enqueued = enqueued;
+    Entry(PublishReading published) {
+      this.published = published;
     }
 
     void write(Mutation mutation) {
@@ -181,10 +181,10 @@ final class NameLedger {
 
     void execute(Executed executed) {
       switch (executed.command()) {
-        case EnqueueMessages enqueue ->
-            enqueue.messages().stream()
-                .filter(message -> enqueued.hasWritten(message))
-                .forEach(message -> publish(enqueue.queue(), message));
+        case PublishMessages publish ->
+            publish.messages().stream()
+                .filter(message -> published.hasWritten(message))
+                .forEach(message -> publish(publish.queue(), message));
         case CancelMessages(var queue, var cancelled) ->
             cancelled.forEach(name -> plans.put(keyOf(queue, name), null));
         case RunSchedules(var queue, var answers, _) ->
@@ -227,7 +227,7 @@ final class NameLedger {
           || !plan.id().equals(answer.schedule())
           || plan.dueMicros() != answer.dueMicros()
           || isCancelled(key, plan)) {
-        if (started != null && started.enqueued().index() == index) {
+        if (started != null && started.published().index() == index) {
           misstep(Invariant.SCHEDULES_ON_TIME, "an outdated answer has started a run: " + answer);
         }
         return;
@@ -253,7 +253,10 @@ final class NameLedger {
       plans.put(
           key,
           new Plan(
-              plan.id(), plan.rule(), next, started == null ? plan.lastRun() : started.enqueued()));
+              plan.id(),
+              plan.rule(),
+              next,
+              started == null ? plan.lastRun() : started.published()));
     }
 
     /** Whether an earlier entry has begun to cancel the tenant of a schedule. */
@@ -263,7 +266,7 @@ final class NameLedger {
       return cancellation != null
           && name != null
           && name.message().equals(plan.id())
-          && name.fairnessKey().equals(cancellation.fairnessKey())
+          && name.tenant().equals(cancellation.tenant())
           && cancellation.isAfter(name.position());
     }
 
@@ -293,7 +296,7 @@ final class NameLedger {
 
     private void judgeOutcome(NameRecord earlier, @Nullable NameRecord now) {
       boolean isSame = now != null && now.message().equals(earlier.message());
-      if (!isSame && enqueued.hasPublished(earlier.queue(), earlier.name())) {
+      if (!isSame && published.hasPublished(earlier.queue(), earlier.name())) {
         return;
       }
       MessageMetadata message = messages.get(earlier.message());
@@ -306,7 +309,7 @@ final class NameLedger {
         }
       } else if (message != null && keepMicros > 0) {
         boolean hasEnded =
-            !payloads.contains(new RecordKey.OfPayload(earlier.queue(), message.enqueued()));
+            !payloads.contains(new RecordKey.OfPayload(earlier.queue(), message.published()));
         boolean isKept = now != null && now.state() instanceof NameState.Outcome;
         if (now == null
             || (hasEnded && !isKept)

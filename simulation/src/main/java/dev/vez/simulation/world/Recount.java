@@ -2,8 +2,8 @@ package dev.vez.simulation.world;
 
 import dev.vez.domain.codec.RecordCodec;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -25,7 +25,6 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
@@ -38,9 +37,10 @@ import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.SettingsRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.simulation.audit.RecountResult;
@@ -64,7 +64,7 @@ final class Recount {
 
   private static final int KEYS_MAX = 1_000;
 
-  private record Enqueued(QueueId queue, MessagePosition position) {}
+  private record Published(QueueId queue, MessagePosition position) {}
 
   private record FlowOf(QueueId queue, String key) {}
 
@@ -75,7 +75,7 @@ final class Recount {
    */
   private record Named(MessageId message, @Nullable Waiting waiting) {}
 
-  private record Waiting(String fairnessKey, long dueMicros, MessagePosition position) {}
+  private record Waiting(String tenant, long dueMicros, MessagePosition position) {}
 
   private final RecordCodec codec = new RecordCodec();
   private final Set<QueueId> queues = new HashSet<>();
@@ -85,14 +85,14 @@ final class Recount {
 
   private final Set<QueueId> withCredit = new HashSet<>();
   private @Nullable GroupRecord group;
-  private final Map<Enqueued, Integer> copies = new HashMap<>();
+  private final Map<Published, Integer> copies = new HashMap<>();
 
   /**
    * Queue by the position of a message's enqueue. The message keeps that position when it moves.
    */
   private final Map<MessagePosition, QueueId> homes = new HashMap<>();
 
-  private final Set<Enqueued> payloads = new HashSet<>();
+  private final Set<Published> payloads = new HashSet<>();
   private final Map<FlowOf, Long> waiting = new HashMap<>();
   private final Map<FlowOf, Long> inLanes = new HashMap<>();
   private final Map<FlowOf, Long> lanes = new HashMap<>();
@@ -100,9 +100,9 @@ final class Recount {
   private final Map<FlowOf, Long> delayed = new HashMap<>();
   private final Map<FlowOf, FlowRecord> flows = new HashMap<>();
 
-  private final Map<FlowOf, KeySettingsRecord> settings = new HashMap<>();
+  private final Map<FlowOf, TenantSettingsRecord> settings = new HashMap<>();
 
-  private final Map<String, TokenBucketRecord> buckets = new HashMap<>();
+  private final Map<String, SharedLimitRecord> buckets = new HashMap<>();
   private final List<LeaseRecord> leases = new ArrayList<>();
 
   /** Active leases whose worker time is charged. */
@@ -173,7 +173,7 @@ final class Recount {
           && flow.deficit() < -DEBT_MICROS_MAX * settled.settings().quantum()) {
         uncharged.add(
             "key %s of queue %s owes %d us, but waits for no later round"
-                .formatted(flow.fairnessKey(), flow.queue(), -flow.deficit()));
+                .formatted(flow.tenant(), flow.queue(), -flow.deficit()));
       }
     }
     return uncharged;
@@ -181,7 +181,7 @@ final class Recount {
 
   /** Whether a queue is fair by time, and charges leases of this log index. */
   private boolean isByTime(QueueId queue, long index) {
-    KeySettingsRecord each = settings.get(new FlowOf(queue, KeySettings.EACH_KEY));
+    TenantSettingsRecord each = settings.get(new FlowOf(queue, TenantSettings.EACH_TENANT));
     return each != null && each.settings().isFairByTime() && index >= each.rounds().sinceIndex();
   }
 
@@ -193,9 +193,10 @@ final class Recount {
       QueueStateMachine machine = QueueStateMachine.recover(store, 1, current.machineVersion());
       for (QueueId queue : queues) {
         machine.queries().deliveryStatus(queue, null, KEYS_MAX).stream()
-            .flatMap(status -> status.keys().stream())
-            .filter(key -> isWrong(key.reason(), flows.get(new FlowOf(queue, key.fairnessKey()))))
-            .forEach(key -> misexplained.add("queue " + queue + " says " + key));
+            .flatMap(status -> status.tenants().stream())
+            .filter(
+                tenant -> isWrong(tenant.reason(), flows.get(new FlowOf(queue, tenant.tenant()))))
+            .forEach(tenant -> misexplained.add("queue " + queue + " says " + tenant));
         long wanted = machine.queries().load(queue, 0).workersWanted();
         long running = 0;
         long unblocked = 0;
@@ -242,8 +243,8 @@ final class Recount {
 
   /** Returns what a flow waits for; null if its records alone do not say that. */
   private DeliveryStatus.@Nullable WaitReason reason(FlowRecord flow) {
-    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySettings.EACH_KEY));
-    KeySettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.fairnessKey()));
+    TenantSettingsRecord each = settings.get(new FlowOf(flow.queue(), TenantSettings.EACH_TENANT));
+    TenantSettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.tenant()));
     if (own != null && own.settings().isPaused()) {
       return DeliveryStatus.WaitReason.PAUSED;
     }
@@ -265,29 +266,29 @@ final class Recount {
       case DigestRecord digest -> kept = kept.plus(digest.sum());
       case QueueRecord queue -> queues.add(queue.id());
       case MessageRecord message -> {
-        copies.merge(new Enqueued(message.queue(), message.message().enqueued()), 1, Integer::sum);
-        waiting.merge(new FlowOf(message.queue(), message.fairnessKey()), 1L, Long::sum);
+        copies.merge(
+            new Published(message.queue(), message.message().published()), 1, Integer::sum);
+        waiting.merge(new FlowOf(message.queue(), message.tenant()), 1L, Long::sum);
         name(
             message.queue(),
             message.message(),
             new Waiting(
-                message.fairnessKey(),
+                message.tenant(),
                 0,
                 message.message().lane().isActive()
                     ? message.message().lane().position()
                     : message.position()));
       }
       case LaneMessageRecord(var queue, var key, var message) -> {
-        copies.merge(new Enqueued(queue, message.enqueued()), 1, Integer::sum);
+        copies.merge(new Published(queue, message.published()), 1, Integer::sum);
         inLanes.merge(new FlowOf(queue, key), 1L, Long::sum);
         name(queue, message, new Waiting(key, 0, message.lane().position()));
       }
-      case LaneRecord lane ->
-          lanes.merge(new FlowOf(lane.queue(), lane.fairnessKey()), 1L, Long::sum);
+      case LaneRecord lane -> lanes.merge(new FlowOf(lane.queue(), lane.tenant()), 1L, Long::sum);
       case LeaseRecord lease -> {
         leases.add(lease);
-        copies.merge(new Enqueued(lease.queue(), lease.message().enqueued()), 1, Integer::sum);
-        leased.merge(new FlowOf(lease.queue(), lease.fairnessKey()), 1L, Long::sum);
+        copies.merge(new Published(lease.queue(), lease.message().published()), 1, Integer::sum);
+        leased.merge(new FlowOf(lease.queue(), lease.tenant()), 1L, Long::sum);
         if (lease.state() == LeaseRecord.State.ACTIVE) {
           running.add(lease);
         }
@@ -296,34 +297,35 @@ final class Recount {
         }
       }
       case DelayedMessageRecord away -> {
-        copies.merge(new Enqueued(away.queue(), away.message().enqueued()), 1, Integer::sum);
-        delayed.merge(new FlowOf(away.queue(), away.fairnessKey()), 1L, Long::sum);
+        copies.merge(new Published(away.queue(), away.message().published()), 1, Integer::sum);
+        delayed.merge(new FlowOf(away.queue(), away.tenant()), 1L, Long::sum);
         name(
             away.queue(),
             away.message(),
-            new Waiting(away.fairnessKey(), away.dueMicros(), away.position()));
+            new Waiting(away.tenant(), away.dueMicros(), away.position()));
       }
       case UnkeyedMessageRecord away -> {
-        copies.merge(new Enqueued(away.queue(), away.message().enqueued()), 1, Integer::sum);
-        delayed.merge(new FlowOf(away.queue(), away.fairnessKey()), 1L, Long::sum);
+        copies.merge(new Published(away.queue(), away.message().published()), 1, Integer::sum);
+        delayed.merge(new FlowOf(away.queue(), away.tenant()), 1L, Long::sum);
         name(
             away.queue(),
             away.message(),
-            new Waiting(away.fairnessKey(), Long.MAX_VALUE, away.position()));
+            new Waiting(away.tenant(), Long.MAX_VALUE, away.position()));
       }
-      case PayloadRecord payload -> payloads.add(new Enqueued(payload.queue(), payload.enqueued()));
-      case FlowRecord flow -> flows.put(new FlowOf(flow.queue(), flow.fairnessKey()), flow);
+      case PayloadRecord payload ->
+          payloads.add(new Published(payload.queue(), payload.published()));
+      case FlowRecord flow -> flows.put(new FlowOf(flow.queue(), flow.tenant()), flow);
       case GroupRecord ofGroup -> group = ofGroup;
       case ConsumerRecord consumer -> {
         if (consumer.creditUpTo() > consumer.delivered()) {
           withCredit.add(consumer.queue());
         }
       }
-      case TokenBucketRecord bucket -> {
-        buckets.put(bucket.throttleKey(), bucket);
+      case SharedLimitRecord bucket -> {
+        buckets.put(bucket.sharedLimit(), bucket);
       }
-      case KeySettingsRecord ofKey ->
-          settings.put(new FlowOf(ofKey.queue(), ofKey.fairnessKey()), ofKey);
+      case TenantSettingsRecord ofKey ->
+          settings.put(new FlowOf(ofKey.queue(), ofKey.tenant()), ofKey);
       case NameRecord name -> names.put(name.key(), name);
       case CatalogueRecord _,
           FailureHistoryRecord _,
@@ -341,7 +343,7 @@ final class Recount {
 
   private void name(QueueId queue, MessageMetadata message, @Nullable Waiting place) {
     if (place != null && message.lifetime().counts() != null) {
-      releasedMillis.merge(queue, message.enqueuedAtMillis(), Math::max);
+      releasedMillis.merge(queue, message.publishedAtMillis(), Math::max);
     }
     String name = message.lifetime().name();
     if (!name.isEmpty()
@@ -374,9 +376,9 @@ final class Recount {
   /** Whether a queue can certainly have another lease. */
   private boolean mayLease(long ofQueue, long ofGroup, GroupRecord settled) {
     GroupSettings settings = settled.settings();
-    int max = settings.inFlightPerGroupMax();
+    int max = settings.leasesPerGroupMax();
     return (2 * ofQueue < max - ofGroup || ofQueue * queues.size() < max)
-        && ofQueue < settings.inFlightPerQueueMax();
+        && ofQueue < settings.leasesPerQueueMax();
   }
 
   /** Returns the pending messages that are not throttled and whose keys may have another lease. */
@@ -401,28 +403,28 @@ final class Recount {
       return false;
     }
     List<String> needed = flow.limits().needed();
-    return (needed.isEmpty() ? List.of(flow.bucket()) : needed).stream().anyMatch(this::isFull)
+    return (needed.isEmpty() ? List.of(flow.waitsAt()) : needed).stream().anyMatch(this::isFull)
         || flows.values().stream().anyMatch(other -> other.limits().isStarved());
   }
 
-  private boolean isFull(String throttleKey) {
-    TokenBucketRecord bucket = buckets.get(throttleKey);
+  private boolean isFull(String sharedLimit) {
+    SharedLimitRecord bucket = buckets.get(sharedLimit);
     if (bucket == null) {
       return false;
     }
     long occupied =
         leases.stream()
             .filter(lease -> lease.id().index() >= bucket.slotsSince())
-            .filter(lease -> lease.message().throttleKeys().contains(throttleKey))
+            .filter(lease -> lease.message().sharedLimits().contains(sharedLimit))
             .count();
-    return (!bucket.hasNoRate() && bucket.tokensMicros() < TokenBucketRecord.MICROS)
+    return (!bucket.hasNoRate() && bucket.tokensMicros() < SharedLimitRecord.MICROS)
         || (bucket.concurrency() != Setting.UNSET && occupied >= bucket.concurrency())
         || bucket.pausedUntilMicros() > 0;
   }
 
   private boolean isAtLimit(FlowRecord flow) {
-    KeySettingsRecord each = settings.get(new FlowOf(flow.queue(), KeySettings.EACH_KEY));
-    KeySettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.fairnessKey()));
+    TenantSettingsRecord each = settings.get(new FlowOf(flow.queue(), TenantSettings.EACH_TENANT));
+    TenantSettingsRecord own = settings.get(new FlowOf(flow.queue(), flow.tenant()));
     if (each != null && flow.isParked() && flow.ringPosition().compareTo(each.releaseUpTo()) <= 0) {
       // A later entry checks whether the flow is still at its limit.
       return true;
@@ -455,8 +457,7 @@ final class Recount {
                   && !message
                       .waiting()
                       .equals(
-                          new Waiting(
-                              name.fairnessKey(), name.place().micros(), name.position())))) {
+                          new Waiting(name.tenant(), name.place().micros(), name.position())))) {
             misplaced.add("the name record of " + message + " is " + name);
           }
         });

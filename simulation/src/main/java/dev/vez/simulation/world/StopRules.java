@@ -43,7 +43,7 @@ final class StopRules {
     }
   }
 
-  private EnqueueReading enqueued = new EnqueueReading(0, List.of(), List.of());
+  private PublishReading published = new PublishReading(0, List.of(), List.of());
   private long index;
   private long nowMicros;
 
@@ -71,10 +71,10 @@ final class StopRules {
         .orElse(null);
   }
 
-  void read(long newIndex, long micros, List<Executed> commands, EnqueueReading newlyEnqueued) {
+  void read(long newIndex, long micros, List<Executed> commands, PublishReading newlyPublished) {
     index = newIndex;
     nowMicros = micros;
-    enqueued = newlyEnqueued;
+    published = newlyPublished;
     for (Executed each : commands) {
       if (each.command() instanceof StopJob stop) {
         stopped.merge(new Job(stop.queue(), stop.message()), stop.isDropped(), Boolean::logicalOr);
@@ -96,14 +96,14 @@ final class StopRules {
   /** Whether the entry has begun to cancel the messages of this tenant, in any queue. */
   boolean hasBegunCancellation(String tenant) {
     return now.values().stream()
-        .anyMatch(sweep -> sweep.id().index() == index && tenant.equals(sweep.fairnessKey()));
+        .anyMatch(sweep -> sweep.id().index() == index && tenant.equals(sweep.tenant()));
   }
 
   /** Whether the entry may have cancelled a message that had this state, other than by its name. */
   boolean mayDrop(Standing standing) {
     return stopped.getOrDefault(Job.of(standing), false)
         || cancellationOf(standing, before) != null
-        || hasBegunCancellation(standing.fairnessKey());
+        || hasBegunCancellation(standing.tenant());
   }
 
   /** Whether the job of a lease was stopped, or the entry may have stopped it. */
@@ -143,7 +143,7 @@ final class StopRules {
 
   /** Checks a lease that continues. */
   private void judgeLease(Standing earlier, Standing later) {
-    boolean isNameCancelled = enqueued.cancelled.contains(earlier.name());
+    boolean isNameCancelled = published.cancelled.contains(earlier.name());
     long earliestMicros = earlier.stopMicros();
     if (isNameCancelled || stopped.containsKey(Job.of(earlier))) {
       earliestMicros = Math.min(earliestMicros, nowMicros + GRACE_MICROS);
@@ -164,8 +164,8 @@ final class StopRules {
     }
     // Unless the entry may have replaced the message before it cancelled the name.
     if (isNameCancelled
-        && enqueued.accepted.isEmpty()
-        && !enqueued.hasPublished(earlier.queue(), earlier.message().lifetime().name())) {
+        && published.accepted.isEmpty()
+        && !published.hasPublished(earlier.queue(), earlier.message().lifetime().name())) {
       expectStopped(later, nowMicros, /* isCancelled= */ true);
     }
   }
@@ -218,7 +218,7 @@ final class StopRules {
       Standing standing, Map<QueueId, Sweep> cancellations) {
     Sweep sweep = cancellations.get(standing.queue());
     return sweep != null
-            && standing.fairnessKey().equals(sweep.fairnessKey())
+            && standing.tenant().equals(sweep.tenant())
             && !standing.isDeadLetter()
             && sweep.isAfter(standing.position())
         ? sweep

@@ -13,7 +13,7 @@ class OrderAuditTest {
 
   private static final String QUEUE = "orders";
 
-  private final Findings findings = new Findings(Set.of(Invariant.FIFO_WITHIN_KEY));
+  private final Findings findings = new Findings(Set.of(Invariant.FIFO_WITHIN_TENANT));
   private final OrderAudit audit = new OrderAudit(false, findings);
   private final GroupLog log = new GroupLog(true, findings);
 
@@ -41,12 +41,12 @@ class OrderAuditTest {
   private void deliver(long call, long index, AuditedAnswer answer) {
     MessageStory message =
         new MessageStory(
-            new Event.EnqueueCalled(
+            new Event.PublishCalled(
                 call, 1, QUEUE, 7, "key", 1, List.of(), null, false, "", Timing.NONE),
             call,
             0);
     message.position = new MessagePosition(index, 0);
-    message.key = "key";
+    message.tenant = "key";
     message.answer = answer;
     LeaseId lease = new LeaseId(index, 1);
     LeaseStory story =

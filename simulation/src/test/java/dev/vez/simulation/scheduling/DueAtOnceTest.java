@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
@@ -59,7 +59,7 @@ class DueAtOnceTest {
    */
   private long waitMillisP99(int newsletters) {
     queue.advanceTo(1);
-    queue.apply(enqueue(NEWSLETTER, newsletters, 0, DUE_MILLIS));
+    queue.apply(publish(NEWSLETTER, newsletters, 0, DUE_MILLIS));
     List<Long> waits = new ArrayList<>();
     ArrayDeque<List<Deliver>> working = new ArrayDeque<>();
     queue.grant(WORKERS);
@@ -70,7 +70,7 @@ class DueAtOnceTest {
         int sends = now + tenant;
         if (sends % TENANT_SENDS_EVERY_MILLIS == 0) {
           boolean isDelayed = sends / TENANT_SENDS_EVERY_MILLIS % 2 == 0;
-          commands.add(enqueue("tenant-" + tenant, 1, now, isDelayed ? DELAY_MILLIS : 0));
+          commands.add(publish("tenant-" + tenant, 1, now, isDelayed ? DELAY_MILLIS : 0));
         }
       }
       List<Deliver> done = working.size() < WORK_MILLIS ? List.of() : working.remove();
@@ -86,8 +86,8 @@ class DueAtOnceTest {
       List<Deliver> deliveries = queue.apply(commands.toArray(Command[]::new));
       working.add(deliveries);
       for (Deliver each : deliveries) {
-        if (!each.fairnessKey().equals(NEWSLETTER)) {
-          waits.add(now - each.message().enqueuedAtMillis());
+        if (!each.tenant().equals(NEWSLETTER)) {
+          waits.add(now - each.message().publishedAtMillis());
         }
       }
     }
@@ -96,7 +96,7 @@ class DueAtOnceTest {
     return waits.get(waits.size() * 99 / 100);
   }
 
-  private EnqueueMessages enqueue(String tenant, int count, long nowMillis, long delayMillis) {
+  private PublishMessages publish(String tenant, int count, long nowMillis, long delayMillis) {
     List<NewMessage> batch = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       MessageId id = new MessageId(1, ++messages);
@@ -104,6 +104,6 @@ class DueAtOnceTest {
           new NewMessage(id, tenant, 1, List.of(), nowMillis, Bytes.EMPTY)
               .with(new Timing(delayMillis, 0, "", 0)));
     }
-    return new EnqueueMessages(ScheduledQueue.QUEUE, batch);
+    return new PublishMessages(ScheduledQueue.QUEUE, batch);
   }
 }

@@ -7,15 +7,15 @@ import dev.vez.domain.command.AttachConsumer;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.Command;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.GrantCredit;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
@@ -28,7 +28,7 @@ import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.MachineVersion;
@@ -36,7 +36,7 @@ import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
-import dev.vez.ports.storage.StoreBatch;
+import dev.vez.ports.storage.StoreWrite;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -80,14 +80,14 @@ final class ScheduledQueue {
     nowMicros = micros;
   }
 
-  List<Deliver> enqueue(String key, int weight, int count) {
-    return enqueue(
+  List<Deliver> publish(String key, int weight, int count) {
+    return publish(
         key, weight, Collections.nCopies(count, new SchedulingModel.Message(List.of(), 1)));
   }
 
-  List<Deliver> enqueue(String key, int weight, List<SchedulingModel.Message> batch) {
+  List<Deliver> publish(String key, int weight, List<SchedulingModel.Message> batch) {
     return apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             batch.stream()
                 .map(
@@ -96,8 +96,8 @@ final class ScheduledQueue {
                             new MessageId(1, ++messages),
                             key,
                             weight,
-                            each.throttleKeys(),
-                            Collections.nCopies(each.throttleKeys().size(), each.amount()),
+                            each.sharedLimits(),
+                            Collections.nCopies(each.sharedLimits().size(), each.amount()),
                             0,
                             Bytes.EMPTY,
                             ""))
@@ -127,12 +127,12 @@ final class ScheduledQueue {
   }
 
   List<Deliver> set(String key, Setting setting, long value) {
-    boolean isOfEach = key.equals(KeySettings.EACH_KEY);
+    boolean isOfEach = key.equals(TenantSettings.EACH_TENANT);
     Setting named = isOfEach ? Objects.requireNonNullElse(setting.perTenant(), setting) : setting;
     Object typed =
         switch (setting) {
           case PAUSED -> true;
-          case FAIR_BY -> value == KeySettings.BY_TIME ? "time" : "messages";
+          case FAIR_BY -> value == TenantSettings.BY_TIME ? "time" : "messages";
           default -> value;
         };
     Target target = isOfEach ? Target.ofQueue(NAME) : Target.ofTenant(NAME, key);
@@ -141,19 +141,19 @@ final class ScheduledQueue {
         : override(target, Settings.of(named, typed));
   }
 
-  /** Limits the rate of a throttle key, in tokens per second. A rate of null removes the limit. */
-  List<Deliver> setRate(String throttleKey, @Nullable Integer rate, int burst) {
-    Target target = Target.ofLimit(throttleKey);
+  /** Limits the rate of a shared limit, in tokens per second. A rate of null removes the limit. */
+  List<Deliver> setRate(String sharedLimit, @Nullable Integer rate, int burst) {
+    Target target = Target.ofLimit(sharedLimit);
     return rate == null
         ? override(target, Settings.NONE, Setting.RATE, Setting.BURST)
         : override(
             target,
-            Settings.of(Setting.RATE, (long) rate * TokenBucketRecord.MICROS)
-                .with(Setting.BURST, (long) burst * TokenBucketRecord.MICROS));
+            Settings.of(Setting.RATE, (long) rate * SharedLimitRecord.MICROS)
+                .with(Setting.BURST, (long) burst * SharedLimitRecord.MICROS));
   }
 
-  List<Deliver> setConcurrency(String throttleKey, @Nullable Integer max) {
-    Target target = Target.ofLimit(throttleKey);
+  List<Deliver> setConcurrency(String sharedLimit, @Nullable Integer max) {
+    Target target = Target.ofLimit(sharedLimit);
     return max == null
         ? override(target, Settings.NONE, Setting.CONCURRENCY)
         : override(target, Settings.of(Setting.CONCURRENCY, max));
@@ -161,20 +161,20 @@ final class ScheduledQueue {
 
   /** What the broker says about each key is what the model acts on. */
   void checkReasons(SchedulingModel model) {
-    for (SchedulingModel.KeyState key : model.keys.values()) {
+    for (SchedulingModel.TenantState key : model.keys.values()) {
       DeliveryStatus status = machine.queries().deliveryStatus(QUEUE, key.name, 1).orElseThrow();
-      assertThat(status.keys().getFirst())
+      assertThat(status.tenants().getFirst())
           .satisfies(
               told -> {
                 assertThat(told.pending()).isEqualTo(key.messages.size());
-                assertThat(told.inFlight()).isEqualTo(key.inFlight);
+                assertThat(told.leased()).isEqualTo(key.inFlight);
                 assertThat(told.reason()).isEqualTo(reason(model, key));
               });
       assertThat(status.state() == DeliveryStatus.State.PAUSED).isEqualTo(model.isPaused);
     }
   }
 
-  private static WaitReason reason(SchedulingModel model, SchedulingModel.KeyState key) {
+  private static WaitReason reason(SchedulingModel model, SchedulingModel.TenantState key) {
     if (key.messages.isEmpty()) {
       return WaitReason.NO_MESSAGES;
     } else if (key.isPaused) {
@@ -199,7 +199,7 @@ final class ScheduledQueue {
     index++;
     ApplyResult applied =
         machine.apply(new LogEntry(index, 1, new Proposal(1, index, nowMicros, List.of(commands))));
-    store.write(new StoreBatch(new AppliedPosition(index, 1), applied.mutations()));
+    store.write(new StoreWrite(new AppliedPosition(index, 1), applied.mutations()));
     if (isReopening) {
       machine = QueueStateMachine.recover(store, CACHE_BYTES);
     }

@@ -34,13 +34,13 @@ final class SchedulingModel {
   /**
    * A pending message.
    *
-   * @param throttleKeys of its limits, without duplicates
+   * @param sharedLimits of its limits, without duplicates
    * @param amount tokens that it takes from each of them
    */
-  record Message(List<String> throttleKeys, int amount) {}
+  record Message(List<String> sharedLimits, int amount) {}
 
-  /** The messages of one fairness key. */
-  static final class KeyState {
+  /** The messages of one tenant. */
+  static final class TenantState {
     final String name;
     final Deque<Message> messages = new ArrayDeque<>();
     int inFlight;
@@ -56,19 +56,19 @@ final class SchedulingModel {
 
     private long mean = 10 * MILLI;
 
-    KeyState(String name) {
+    TenantState(String name) {
       this.name = name;
     }
   }
 
   /** A message in flight. */
   private static final class LeaseState {
-    final KeyState key;
+    final TenantState key;
     final long start;
     long charged;
     long nextCharge;
 
-    LeaseState(KeyState key, long start, long charged) {
+    LeaseState(TenantState key, long start, long charged) {
       this.key = key;
       this.start = start;
       this.charged = charged;
@@ -76,7 +76,7 @@ final class SchedulingModel {
     }
   }
 
-  final TreeMap<String, KeyState> keys = new TreeMap<>();
+  final TreeMap<String, TenantState> keys = new TreeMap<>();
   final SharedLimitsModel limits = new SharedLimitsModel();
   @Nullable Integer concurrencyOfEach;
   boolean isPaused;
@@ -85,17 +85,17 @@ final class SchedulingModel {
   private long now;
 
   /** In the order of their arrival. The first key of the lowest round is next. */
-  private final List<KeyState> ring = new ArrayList<>();
+  private final List<TenantState> ring = new ArrayList<>();
 
-  private final List<KeyState> parked = new ArrayList<>();
+  private final List<TenantState> parked = new ArrayList<>();
 
   /** Leases whose worker time is charged, by message. */
   private final TreeMap<Long, LeaseState> leases = new TreeMap<>();
 
   private int credit;
 
-  KeyState key(String name) {
-    return keys.computeIfAbsent(name, KeyState::new);
+  TenantState key(String name) {
+    return keys.computeIfAbsent(name, TenantState::new);
   }
 
   boolean isByTime() {
@@ -113,12 +113,12 @@ final class SchedulingModel {
       return;
     }
     ring.sort(Comparator.comparingLong(key -> Math.max(key.round, round)));
-    List<KeyState> later = ring.stream().filter(key -> key.round > round).toList();
+    List<TenantState> later = ring.stream().filter(key -> key.round > round).toList();
     later.forEach(SchedulingModel::forgetWorkerTime);
     ring.removeIf(key -> key.messages.isEmpty() && later.contains(key));
   }
 
-  private static void forgetWorkerTime(KeyState key) {
+  private static void forgetWorkerTime(TenantState key) {
     if (key.round != 0) {
       key.round = 0;
       key.isInTurn = false;
@@ -145,8 +145,8 @@ final class SchedulingModel {
     }
   }
 
-  void enqueue(String name, int weight, Message message) {
-    KeyState key = key(name);
+  void publish(String name, int weight, Message message) {
+    TenantState key = key(name);
     key.messages.add(message);
     key.messageWeight = weight;
     if (key.messages.size() == 1 && !ring.contains(key)) {
@@ -164,7 +164,7 @@ final class SchedulingModel {
    * @param worked reported worker time in milliseconds, -1 if it is not reported
    */
   void settle(String name, long message, long worked) {
-    KeyState key = key(name);
+    TenantState key = key(name);
     LeaseState lease = leases.remove(message);
     if (lease != null) {
       long duration = now - lease.start;
@@ -183,7 +183,7 @@ final class SchedulingModel {
   }
 
   /** Sets the configured weight of a key, null for the weight of its messages. */
-  void setWeight(KeyState key, @Nullable Integer weight) {
+  void setWeight(TenantState key, @Nullable Integer weight) {
     if (!Objects.equals(key.weight, weight)) {
       key.weight = weight;
       key.left = Math.min(key.left, turn(key));
@@ -191,22 +191,22 @@ final class SchedulingModel {
   }
 
   /** Whether the key could deliver now, if it were its turn. */
-  boolean isEligible(KeyState key) {
+  boolean isEligible(TenantState key) {
     return !isPaused && !key.messages.isEmpty() && !isAtLimit(key) && limits.admit(key);
   }
 
   /** Whether other keys have several turns before this one. */
-  boolean isAhead(KeyState key) {
+  boolean isAhead(TenantState key) {
     return isByTime
         && ring.stream().anyMatch(other -> key.round > Math.max(other.round, round) + 1);
   }
 
-  boolean isAtLimit(KeyState key) {
+  boolean isAtLimit(TenantState key) {
     Integer limit = key.concurrency == null ? concurrencyOfEach : key.concurrency;
     return key.isPaused || (limit != null && key.inFlight >= limit);
   }
 
-  private long turn(KeyState key) {
+  private long turn(TenantState key) {
     int weight = key.weight == null ? key.messageWeight : key.weight;
     return isByTime ? weight * MILLI : weight;
   }
@@ -223,9 +223,9 @@ final class SchedulingModel {
   List<String> deliver(long nextMessage) {
     List<String> delivered = new ArrayList<>();
     limits.beginEntry();
-    KeyState current = null;
+    TenantState current = null;
     while (credit > 0 && !isPaused) {
-      KeyState key = current == null ? next() : current;
+      TenantState key = current == null ? next() : current;
       current = null;
       if (key == null) {
         break;
@@ -277,7 +277,7 @@ final class SchedulingModel {
         current = key;
       }
     }
-    for (KeyState key : keys.values()) {
+    for (TenantState key : keys.values()) {
       if (key.messages.isEmpty() && key.inFlight == 0 && !ring.contains(key)) {
         // Nothing is left of it, and it starts as a new key.
         key.mean = 10 * MILLI;
@@ -286,8 +286,8 @@ final class SchedulingModel {
     return delivered;
   }
 
-  private @Nullable KeyState next() {
-    KeyState waiting = limits.next();
+  private @Nullable TenantState next() {
+    TenantState waiting = limits.next();
     return waiting != null
         ? waiting
         : ring.stream()
@@ -295,14 +295,14 @@ final class SchedulingModel {
             .orElse(null);
   }
 
-  private void moveToEnd(KeyState key) {
+  private void moveToEnd(TenantState key) {
     ring.remove(key);
     limits.leave(key);
     ring.add(key);
   }
 
   /** A key without messages keeps its place while it is in debt. */
-  private void leave(KeyState key) {
+  private void leave(TenantState key) {
     ring.remove(key);
     limits.leave(key);
     if (isByTime && key.isInTurn) {
@@ -317,7 +317,7 @@ final class SchedulingModel {
     }
   }
 
-  private void endTurn(KeyState key) {
+  private void endTurn(TenantState key) {
     key.isInTurn = false;
     if (isByTime) {
       key.round = Math.max(key.round, round) + 1;
@@ -326,7 +326,7 @@ final class SchedulingModel {
   }
 
   /** Pays debts by skipping rounds, and returns rounds for a surplus. */
-  private void balance(KeyState key) {
+  private void balance(TenantState key) {
     while (key.left <= -turn(key)) {
       key.left += turn(key);
       key.round++;
@@ -337,7 +337,7 @@ final class SchedulingModel {
     }
   }
 
-  private void charge(KeyState key, long micros) {
+  private void charge(TenantState key, long micros) {
     long earlier = key.round;
     key.left -= micros;
     if (!ring.contains(key) && !parked.contains(key)) {
@@ -358,7 +358,7 @@ final class SchedulingModel {
     }
   }
 
-  private void join(KeyState key) {
+  private void join(TenantState key) {
     if (isByTime) {
       key.round = key.round == 0 ? round + 1 : Math.max(key.round, round);
     } else {
@@ -367,8 +367,8 @@ final class SchedulingModel {
     ring.add(key);
   }
 
-  private void release(List<KeyState> candidates) {
-    for (KeyState key : candidates) {
+  private void release(List<TenantState> candidates) {
+    for (TenantState key : candidates) {
       if (parked.contains(key) && !isAtLimit(key)) {
         parked.remove(key);
         join(key);

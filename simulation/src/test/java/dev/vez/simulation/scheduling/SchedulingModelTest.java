@@ -2,13 +2,13 @@ package dev.vez.simulation.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.runtime.Rotation;
-import dev.vez.simulation.scheduling.SchedulingModel.KeyState;
 import dev.vez.simulation.scheduling.SchedulingModel.Message;
+import dev.vez.simulation.scheduling.SchedulingModel.TenantState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -81,27 +81,27 @@ class SchedulingModelTest {
     /** Half of the runs are always fair by messages. */
     private final boolean isByTimeAllowed;
 
-    /** Throttle keys in use. Half of the runs that are fair by messages have some. */
-    private final List<String> throttleKeys;
+    /** Shared limits in use. Half of the runs that are fair by messages have some. */
+    private final List<String> sharedLimits;
 
     Run(int seed, boolean isReopening) {
       this.seed = seed;
       this.isByTimeAllowed = seed % 2 == 0;
       this.random = new Random(seed);
-      this.throttleKeys = seed % 4 == 1 ? List.of("x", "y") : List.of();
-      this.keys = throttleKeys.isEmpty() ? 1 + random.nextInt(6) : 4;
+      this.sharedLimits = seed % 4 == 1 ? List.of("x", "y") : List.of();
+      this.keys = sharedLimits.isEmpty() ? 1 + random.nextInt(6) : 4;
       this.queue = new ScheduledQueue(isReopening);
     }
 
     void go() {
-      for (int step = 0; step < (throttleKeys.isEmpty() ? STEPS : STEPS_WITH_LIMITS); step++) {
+      for (int step = 0; step < (sharedLimits.isEmpty() ? STEPS : STEPS_WITH_LIMITS); step++) {
         now += random.nextInt(3) == 0 ? random.nextInt(100_000) : random.nextInt(3_000);
         queue.advanceTo(now);
         model.advanceTo(now);
         List<Deliver> delivered = step(step);
         laws.beforeDeliveries();
         List<String> expected = model.deliver(deliveries);
-        assertThat(delivered.stream().map(Deliver::fairnessKey))
+        assertThat(delivered.stream().map(Deliver::tenant))
             .as("deliveries of seed %s at step %s", seed, step)
             .isEqualTo(expected);
         laws.check(expected, isByTimeAllowed);
@@ -114,13 +114,13 @@ class SchedulingModelTest {
 
     private List<Deliver> step(int index) {
       String name = "key-" + random.nextInt(keys);
-      KeyState key = model.key(name);
+      TenantState key = model.key(name);
       int choice = random.nextInt(isByTimeAllowed ? 21 : 20);
-      if (!throttleKeys.isEmpty()) {
+      if (!sharedLimits.isEmpty()) {
         // Settings change rarely, so that messages wait for several limits for long.
         int change = random.nextInt(200);
         if (change == 0 || index < 10) {
-          return changeLimit(throttleKeys.get(random.nextInt(throttleKeys.size())));
+          return changeLimit(sharedLimits.get(random.nextInt(sharedLimits.size())));
         }
         choice = change == 1 ? choice : random.nextInt(15);
       }
@@ -130,8 +130,8 @@ class SchedulingModelTest {
         for (int count = 1 + random.nextInt(5); count > 0; count--) {
           batch.add(message(name));
         }
-        batch.forEach(each -> model.enqueue(name, weight, each));
-        return queue.enqueue(name, weight, batch);
+        batch.forEach(each -> model.publish(name, weight, each));
+        return queue.publish(name, weight, batch);
       } else if (choice < 10) {
         int more = 1 + random.nextInt(6);
         model.grant(more);
@@ -140,7 +140,7 @@ class SchedulingModelTest {
         long number = List.copyOf(inFlight.keySet()).get(random.nextInt(inFlight.size()));
         Deliver settled = Objects.requireNonNull(inFlight.remove(number));
         long worked = random.nextBoolean() ? WorkReport.UNKNOWN : random.nextInt(100);
-        model.settle(settled.fairnessKey(), number, worked);
+        model.settle(settled.tenant(), number, worked);
         return queue.settle(settled, worked);
       }
       Integer value = random.nextInt(3) == 0 ? null : random.nextInt(4);
@@ -149,7 +149,7 @@ class SchedulingModelTest {
         case 15 -> {
           model.concurrencyOfEach = value;
           model.settingsChanged();
-          yield queue.set(KeySettings.EACH_KEY, Setting.CONCURRENCY, written);
+          yield queue.set(TenantSettings.EACH_TENANT, Setting.CONCURRENCY, written);
         }
         case 16 -> {
           key.isPaused = value != null && value > 1;
@@ -158,7 +158,8 @@ class SchedulingModelTest {
         }
         case 17 -> {
           model.isPaused = value != null && value > 2;
-          yield queue.set(KeySettings.EACH_KEY, Setting.PAUSED, model.isPaused ? 1 : Setting.UNSET);
+          yield queue.set(
+              TenantSettings.EACH_TENANT, Setting.PAUSED, model.isPaused ? 1 : Setting.UNSET);
         }
         case 18 -> {
           boolean isRemoved = value == null || value == 0;
@@ -168,9 +169,9 @@ class SchedulingModelTest {
         case 20 -> {
           model.setFairByTime(random.nextBoolean());
           yield queue.set(
-              KeySettings.EACH_KEY,
+              TenantSettings.EACH_TENANT,
               Setting.FAIR_BY,
-              model.isByTime() ? KeySettings.BY_TIME : KeySettings.BY_MESSAGES);
+              model.isByTime() ? TenantSettings.BY_TIME : TenantSettings.BY_MESSAGES);
         }
         default -> {
           key.concurrency = value;
@@ -180,26 +181,26 @@ class SchedulingModelTest {
       };
     }
 
-    /** Returns a message that usually needs the same limits as others of its fairness key. */
+    /** Returns a message that usually needs the same limits as others of its tenant. */
     private Message message(String name) {
       int needs = random.nextInt(20) == 0 ? random.nextInt(4) : name.hashCode();
       return new Message(
-          throttleKeys.stream()
-              .filter(each -> (needs >> throttleKeys.indexOf(each) & 1) == 1)
+          sharedLimits.stream()
+              .filter(each -> (needs >> sharedLimits.indexOf(each) & 1) == 1)
               .toList(),
           random.nextInt(10) == 0 ? 5 : 1);
     }
 
-    private List<Deliver> changeLimit(String throttleKey) {
+    private List<Deliver> changeLimit(String sharedLimit) {
       Integer value = random.nextInt(5) == 0 ? null : 5 + random.nextInt(10);
       if (random.nextBoolean()) {
         Integer max = value == null ? null : value / 5;
-        model.limits.setConcurrency(throttleKey, max);
-        return queue.setConcurrency(throttleKey, max);
+        model.limits.setConcurrency(sharedLimit, max);
+        return queue.setConcurrency(sharedLimit, max);
       }
       int burst = 1 + random.nextInt(2);
-      model.limits.setRate(throttleKey, value, burst);
-      return queue.setRate(throttleKey, value, burst);
+      model.limits.setRate(sharedLimit, value, burst);
+      return queue.setRate(sharedLimit, value, burst);
     }
   }
 
@@ -224,7 +225,7 @@ class SchedulingModelTest {
     void check(List<String> delivered, boolean isByTimeAllowed) {
       for (String name : delivered) {
         overtaken.remove(name);
-        for (KeyState other : model.keys.values()) {
+        for (TenantState other : model.keys.values()) {
           if (!isByTimeAllowed && !other.name.equals(name) && model.isEligible(other)) {
             int served =
                 overtaken
@@ -236,7 +237,7 @@ class SchedulingModelTest {
           }
         }
       }
-      for (KeyState key : model.keys.values()) {
+      for (TenantState key : model.keys.values()) {
         if (delivered.contains(key.name)) {
           Integer limit = key.concurrency == null ? model.concurrencyOfEach : key.concurrency;
           assertThat(key.inFlight)

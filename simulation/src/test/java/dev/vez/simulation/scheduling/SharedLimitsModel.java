@@ -1,7 +1,7 @@
 package dev.vez.simulation.scheduling;
 
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
-import dev.vez.simulation.scheduling.SchedulingModel.KeyState;
+import dev.vez.simulation.scheduling.SchedulingModel.TenantState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of limits that fairness keys share, as simple as they can be written.
+ * The rules of limits that tenants share, as simple as they can be written.
  *
  * <p>Keys whose next message needs the same limits wait in one list, which waits at one limit
  * without capacity. If another limit has none when that one has some, the list moves there. After
@@ -26,7 +26,7 @@ final class SharedLimitsModel {
   private static final int FUTILE_MOVES_MAX = 8;
   private static final int DEBT_SECONDS = 60;
 
-  /** The limit of a throttle key. */
+  /** The limit of a shared limit. */
   private static final class LimitState {
     final String name;
 
@@ -68,7 +68,7 @@ final class SharedLimitsModel {
     LimitState at;
 
     /** In the order of their arrival. */
-    final TreeMap<Long, KeyState> keys = new TreeMap<>();
+    final TreeMap<Long, TenantState> keys = new TreeMap<>();
 
     int futileMoves;
     long keptUntil;
@@ -101,17 +101,17 @@ final class SharedLimitsModel {
     now = micros;
   }
 
-  /** Limits the rate of a throttle key. A new limit is full. A rate of null removes it. */
-  void setRate(String throttleKey, @Nullable Integer rate, int burst) {
-    LimitState limit = limits.computeIfAbsent(throttleKey, LimitState::new);
+  /** Limits the rate of a shared limit. A new limit is full. A rate of null removes it. */
+  void setRate(String sharedLimit, @Nullable Integer rate, int burst) {
+    LimitState limit = limits.computeIfAbsent(sharedLimit, LimitState::new);
     limit.tokens = limit.rate == null ? burst * TOKEN : Math.min(burst * TOKEN, limit.tokens);
     limit.rate = rate;
     limit.burst = burst;
   }
 
   /** Messages that are already in flight do not count. */
-  void setConcurrency(String throttleKey, @Nullable Integer max) {
-    LimitState limit = limits.computeIfAbsent(throttleKey, LimitState::new);
+  void setConcurrency(String sharedLimit, @Nullable Integer max) {
+    LimitState limit = limits.computeIfAbsent(sharedLimit, LimitState::new);
     limit.concurrency = max;
     if (max == null) {
       limit.slots.clear();
@@ -123,7 +123,7 @@ final class SharedLimitsModel {
   }
 
   /** Returns the key that has waited longest at a limit with capacity, or null. */
-  @Nullable KeyState next() {
+  @Nullable TenantState next() {
     return lists.stream()
         .filter(list -> list.at.hasCapacityFor(1) && !reserved.contains(list.at))
         .min(Comparator.comparing(list -> list.keys.firstKey()))
@@ -131,17 +131,17 @@ final class SharedLimitsModel {
         .orElse(null);
   }
 
-  boolean isWaiting(KeyState key) {
+  boolean isWaiting(TenantState key) {
     return listOf(key) != null;
   }
 
   /** Whether all limits of the next message have capacity for it. */
-  boolean admit(KeyState key) {
+  boolean admit(TenantState key) {
     return blocking(key) == null;
   }
 
   /** Makes a key wait if a limit of its next message has no capacity for it. */
-  boolean mustWait(KeyState key) {
+  boolean mustWait(TenantState key) {
     LimitState blocking = blocking(key);
     if (blocking == null) {
       return false;
@@ -165,13 +165,13 @@ final class SharedLimitsModel {
   }
 
   /** Whether the next message of a waiting key needs other limits than the rest of its list. */
-  boolean isMisplaced(KeyState key) {
+  boolean isMisplaced(TenantState key) {
     WaitList list = listOf(key);
     return list != null
         && !list.needed.equals(needed(key).stream().map(limit -> limit.name).sorted().toList());
   }
 
-  void leave(KeyState key) {
+  void leave(TenantState key) {
     WaitList list = listOf(key);
     if (list != null) {
       list.keys.values().remove(key);
@@ -183,7 +183,7 @@ final class SharedLimitsModel {
   }
 
   /** Takes what the next message of a key needs. */
-  void take(KeyState key, long message) {
+  void take(TenantState key, long message) {
     int amount = key.messages.getFirst().amount();
     for (LimitState limit : needed(key)) {
       if (limit.rate != null) {
@@ -206,27 +206,27 @@ final class SharedLimitsModel {
   }
 
   /** What the broker should say about a waiting key. */
-  WaitReason reason(KeyState key) {
+  WaitReason reason(TenantState key) {
     LimitState limit = Objects.requireNonNull(listOf(key)).at;
     if (limit.hasCapacityFor(1)) {
       return WaitReason.TURN;
     }
-    return limit.lacksSlot() ? WaitReason.THROTTLE_KEY_CONCURRENCY : WaitReason.RATE_LIMIT;
+    return limit.lacksSlot() ? WaitReason.SHARED_LIMIT_CONCURRENCY : WaitReason.RATE_LIMIT;
   }
 
-  private @Nullable WaitList listOf(KeyState key) {
+  private @Nullable WaitList listOf(TenantState key) {
     return lists.stream().filter(list -> list.keys.containsValue(key)).findFirst().orElse(null);
   }
 
-  private List<LimitState> needed(KeyState key) {
-    return key.messages.getFirst().throttleKeys().stream()
+  private List<LimitState> needed(TenantState key) {
+    return key.messages.getFirst().sharedLimits().stream()
         .filter(limits::containsKey)
         .map(limits::get)
         .filter(limit -> limit.rate != null || limit.concurrency != null)
         .toList();
   }
 
-  private @Nullable LimitState blocking(KeyState key) {
+  private @Nullable LimitState blocking(TenantState key) {
     WaitList list = listOf(key);
     return needed(key).stream()
         .filter(limit -> !limit.hasCapacityFor(1) || isReserved(limit, list))

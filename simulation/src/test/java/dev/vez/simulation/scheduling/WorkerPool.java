@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Workers that process the messages of a queue in virtual time. Each message takes as long as the
- * test says for its fairness key.
+ * test says for its tenant.
  */
 final class WorkerPool {
 
@@ -35,7 +35,7 @@ final class WorkerPool {
    * @param workers number of workers
    * @param held how many messages each worker holds, of which it processes one at a time
    * @param isReporting whether the workers report their working time
-   * @param work worker time for a message of a fairness key, in microseconds
+   * @param work worker time for a message of a tenant, in microseconds
    */
   WorkerPool(
       ScheduledQueue queue,
@@ -84,11 +84,11 @@ final class WorkerPool {
         }
       }
       holds[worker]++;
-      long micros = work.applyAsLong(delivery.fairnessKey());
+      long micros = work.applyAsLong(delivery.tenant());
       busyUntil[worker] = Math.max(busyUntil[worker], now) + micros;
       jobs.add(new Job(delivery, worker, busyUntil[worker], micros));
-      worked.merge(delivery.fairnessKey(), micros, Long::sum);
-      started.add(delivery.fairnessKey());
+      worked.merge(delivery.tenant(), micros, Long::sum);
+      started.add(delivery.tenant());
     }
   }
 

@@ -3,8 +3,8 @@ package dev.vez.simulation.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.ports.runtime.Rotation;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ class WorkerTimeTest {
   }
 
   private void useTime() {
-    queue.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME);
+    queue.set(TenantSettings.EACH_TENANT, Setting.FAIR_BY, TenantSettings.BY_TIME);
   }
 
   @ParameterizedTest
@@ -46,8 +46,8 @@ class WorkerTimeTest {
   })
   void shouldDivideWorkerTimeEqually(int workers, int held, boolean isReporting) {
     useTime();
-    queue.enqueue("fast", 1, 60_000);
-    queue.enqueue("slow", 1, 2_000);
+    queue.publish("fast", 1, 60_000);
+    queue.publish("slow", 1, 2_000);
     WorkerPool pool = pool(workers, held, isReporting, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(100 * SECOND);
@@ -57,8 +57,8 @@ class WorkerTimeTest {
   /** This is why the setting exists. */
   @Test
   void shouldGiveTheSlowKeyNearlyEverythingIfFairByMessages() {
-    queue.enqueue("fast", 1, 10_000);
-    queue.enqueue("slow", 1, 10_000);
+    queue.publish("fast", 1, 10_000);
+    queue.publish("slow", 1, 10_000);
     WorkerPool pool = pool(10, 1, true, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(100 * SECOND);
@@ -68,8 +68,8 @@ class WorkerTimeTest {
   @Test
   void shouldDivideWorkerTimeByWeight() {
     useTime();
-    queue.enqueue("fast", 3, 100_000);
-    queue.enqueue("slow", 1, 1_000);
+    queue.publish("fast", 3, 100_000);
+    queue.publish("slow", 1, 1_000);
     WorkerPool pool = pool(10, 1, true, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(100 * SECOND);
@@ -80,7 +80,7 @@ class WorkerTimeTest {
   @ValueSource(strings = {"fast", "slow"})
   void shouldGiveAllWorkersToAKeyOnItsOwn(String key) {
     useTime();
-    queue.enqueue(key, 1, 20_000);
+    queue.publish(key, 1, 20_000);
     WorkerPool pool = pool(10, 1, true, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(10 * SECOND);
@@ -91,11 +91,11 @@ class WorkerTimeTest {
   @Test
   void shouldKeepServingAFastKeyWhenANewSlowOneJoins() {
     useTime();
-    queue.enqueue("fast", 1, 60_000);
+    queue.publish("fast", 1, 60_000);
     WorkerPool pool = pool(10, 1, true, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(10 * SECOND);
-    pool.take(queue.enqueue("slow", 1, 1_000));
+    pool.take(queue.publish("slow", 1, 1_000));
     for (int step = 1; step <= 100; step++) {
       pool.takeStarted();
       pool.runUntil(10 * SECOND + step * 50L * MILLI);
@@ -107,13 +107,13 @@ class WorkerTimeTest {
   @Test
   void shouldNotPunishAKeyForWorkersThatWereFree() {
     useTime();
-    queue.enqueue("slow", 1, 100);
+    queue.publish("slow", 1, 100);
     WorkerPool pool = pool(10, 1, true, FAST_AND_SLOW);
     pool.start();
     pool.runUntil(9 * SECOND + 1);
     long before = pool.worked("slow");
-    pool.take(queue.enqueue("fast", 1, 100_000));
-    pool.take(queue.enqueue("slow", 1, 1_000));
+    pool.take(queue.publish("fast", 1, 100_000));
+    pool.take(queue.publish("slow", 1, 1_000));
     pool.runUntil(109 * SECOND);
     double slow = pool.worked("slow") - before;
     assertThat(slow / (slow + pool.worked("fast"))).isCloseTo(0.5, within(0.05));
@@ -123,18 +123,18 @@ class WorkerTimeTest {
   @ValueSource(booleans = {false, true})
   void shouldApplyToALiveQueueWithBacklogAndLeases(boolean isReopening) {
     ScheduledQueue live = new ScheduledQueue(isReopening);
-    live.enqueue("fast", 1, 3_000);
-    live.enqueue("slow", 1, 3_000);
+    live.publish("fast", 1, 3_000);
+    live.publish("slow", 1, 3_000);
     WorkerPool pool = new WorkerPool(live, 4, 1, true, FAST_AND_SLOW::get);
     pool.start();
     pool.runUntil(3 * SECOND);
-    pool.take(live.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_TIME));
+    pool.take(live.set(TenantSettings.EACH_TENANT, Setting.FAIR_BY, TenantSettings.BY_TIME));
     long fast = pool.worked("fast");
     long slow = pool.worked("slow");
     pool.runUntil(13 * SECOND);
     assertThat(pool.worked("fast") - fast)
         .isCloseTo(pool.worked("slow") - slow, within(5 * SECOND));
-    pool.take(live.set(KeySettings.EACH_KEY, Setting.FAIR_BY, KeySettings.BY_MESSAGES));
+    pool.take(live.set(TenantSettings.EACH_TENANT, Setting.FAIR_BY, TenantSettings.BY_MESSAGES));
     pool.runUntil(15 * SECOND);
     pool.takeStarted();
     pool.runUntil(20 * SECOND);
@@ -190,7 +190,7 @@ class WorkerTimeTest {
       weights[next++] = weight;
       total += weight;
       // Enough for all workers.
-      queue.enqueue(each.getKey(), weight, (int) (workers * end / each.getValue()) + 100);
+      queue.publish(each.getKey(), weight, (int) (workers * end / each.getValue()) + 100);
     }
     WorkerPool pool = pool(workers, 1 + random.nextInt(2), true, work);
     pool.start();

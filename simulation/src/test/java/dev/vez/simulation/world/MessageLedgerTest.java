@@ -99,16 +99,16 @@ class MessageLedgerTest {
 
   /** Returns what is wrong if a nacked message is pending at a position after its failure. */
   private List<Misstep> failAfterDeadline(NackVerdict verdict, MessagePosition position) {
-    MessageRecord enqueued = new MessageRecord(QUEUE, "key", POSITION, MESSAGE);
+    MessageRecord published = new MessageRecord(QUEUE, "key", POSITION, MESSAGE);
     assertThat(
             follow(
                 2,
                 new Mutation.Put(new QueueRecord(DEAD_LETTERS, 1_000)),
                 new Mutation.Put(
                     new QueueRecord(QUEUE, Settings.of(Setting.MAX_ATTEMPTS, 1), DEAD_LETTERS)),
-                new Mutation.Put(enqueued)))
+                new Mutation.Put(published)))
         .isEmpty();
-    assertThat(follow(3, new Mutation.Remove(enqueued.key()), new Mutation.Put(LEASED))).isEmpty();
+    assertThat(follow(3, new Mutation.Remove(published.key()), new Mutation.Put(LEASED))).isEmpty();
     return follow(
         4,
         List.of(
@@ -127,6 +127,6 @@ class MessageLedgerTest {
   private List<Misstep> follow(
       long index, List<Mutation> mutations, List<Executed> commands, long logTimeMicros) {
     return ledger.follow(
-        index, mutations, commands, new EnqueueReading(index, commands, mutations), logTimeMicros);
+        index, mutations, commands, new PublishReading(index, commands, mutations), logTimeMicros);
   }
 }

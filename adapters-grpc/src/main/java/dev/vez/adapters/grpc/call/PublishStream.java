@@ -7,9 +7,9 @@ import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.adapters.grpc.codec.PublishCodec;
 import dev.vez.adapters.grpc.codec.RejectionStatus;
 import dev.vez.adapters.grpc.connection.CallOrigin;
-import dev.vez.ports.api.BatchStream;
-import dev.vez.ports.api.EnqueuedMessage;
 import dev.vez.ports.api.Messaging;
+import dev.vez.ports.api.PublishSequence;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.OutcomeUnknown;
@@ -35,25 +35,25 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
       Metadata.Key.of("vez-max-message-bytes", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Messaging messaging;
-  private final int maxEnqueueBytes;
+  private final int maxPublishBytes;
   private final long origin;
-  private final BatchStream stream = new BatchStream();
-  private final UnansweredRequests<EnqueuedMessage> batches = new UnansweredRequests<>(this);
+  private final PublishSequence stream = new PublishSequence();
+  private final UnansweredRequests<PublishedMessage> batches = new UnansweredRequests<>(this);
 
   /** Whether the next batch can be read as soon as the client reads its answers. */
   private final AtomicBoolean isReadDue = new AtomicBoolean();
 
   /**
-   * @param maxEnqueueBytes maximum size of a message on the wire
+   * @param maxPublishBytes maximum size of a message on the wire
    */
   public PublishStream(
       ServerCall<ParsedRequest<PublishRequest>, PublishResponse> call,
       Messaging messaging,
-      int maxEnqueueBytes,
+      int maxPublishBytes,
       OpenCallRegistry calls) {
     super(call, calls);
     this.messaging = messaging;
-    this.maxEnqueueBytes = maxEnqueueBytes;
+    this.maxPublishBytes = maxPublishBytes;
     this.origin = CallOrigin.of(call).connection();
   }
 
@@ -71,7 +71,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   }
 
   private void take(Understood<PublishRequest> arrived) {
-    UnansweredRequests.Request<EnqueuedMessage> batch;
+    UnansweredRequests.Request<PublishedMessage> batch;
     synchronized (this) {
       if (isEnding()) {
         return;
@@ -82,7 +82,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
         batch,
         () ->
             messaging
-                .enqueueBatch(PublishCodec.batch(arrived, origin, stream))
+                .publish(PublishCodec.input(arrived, origin, stream))
                 .thenApply(this::endIfBroken));
   }
 
@@ -99,8 +99,8 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   }
 
   /** Without a leader, the client has to open another stream, which leads to the next one. */
-  private Result<List<Result<EnqueuedMessage>>> endIfBroken(
-      Result<List<Result<EnqueuedMessage>>> result) {
+  private Result<List<Result<PublishedMessage>>> endIfBroken(
+      Result<List<Result<PublishedMessage>>> result) {
     if (stream.isBroken()) {
       end(
           new Ending.Finished(
@@ -144,7 +144,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   @Override
   Metadata headers() {
     Metadata headers = new Metadata();
-    headers.put(MAX_MESSAGE_BYTES, Integer.toString(maxEnqueueBytes));
+    headers.put(MAX_MESSAGE_BYTES, Integer.toString(maxPublishBytes));
     return headers;
   }
 

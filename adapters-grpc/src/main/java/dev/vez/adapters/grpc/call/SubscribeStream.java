@@ -10,7 +10,7 @@ import dev.vez.adapters.grpc.codec.WireTypes;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.Messaging;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -41,7 +41,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   private static final int RESPONSE_DELIVERIES = 256;
 
   private final UnansweredRequests<Settled> settling = new UnansweredRequests<>(this);
-  private final int maxEnqueueBytes;
+  private final int maxPublishBytes;
 
   /** Only used by the transport's thread. */
   private @Nullable String queue;
@@ -51,18 +51,18 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   public SubscribeStream(
       ServerCall<ParsedRequest<SubscribeRequest>, SubscribeResponse> call,
       Messaging messaging,
-      int maxEnqueueBytes,
+      int maxPublishBytes,
       OpenCallRegistry calls,
       Clock clock) {
     super(call, messaging, new ConcurrentLinkedQueue<>(), calls, clock);
-    this.maxEnqueueBytes = maxEnqueueBytes;
+    this.maxPublishBytes = maxPublishBytes;
   }
 
   /** Sent before any delivery, so that workers know how much an ack can publish. */
   @Override
   Metadata headers() {
     Metadata headers = new Metadata();
-    headers.put(PublishStream.MAX_MESSAGE_BYTES, Integer.toString(maxEnqueueBytes));
+    headers.put(PublishStream.MAX_MESSAGE_BYTES, Integer.toString(maxPublishBytes));
     return headers;
   }
 
@@ -152,10 +152,10 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     settling.execute(
         settling.add(settle.getSequence(), arrived),
         () ->
-            switch (SettleCodec.batch(
+            switch (SettleCodec.input(
                 opened, settle, arrived.encoded(), /* isFromStream= */ true)) {
-              case Result.Accepted<SettleBatch>(var batch) -> current.settle(batch);
-              case Result.Rejected<SettleBatch>(var reason) ->
+              case Result.Accepted<SettleInput>(var input) -> current.settle(input);
+              case Result.Rejected<SettleInput>(var reason) ->
                   CompletableFuture.completedFuture(Result.rejected(reason));
             });
   }

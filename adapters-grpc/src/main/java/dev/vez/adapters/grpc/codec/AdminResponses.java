@@ -3,7 +3,7 @@ package dev.vez.adapters.grpc.codec;
 import dev.vez.domain.access.Grant;
 import dev.vez.ports.api.ApiKeyInfo;
 import dev.vez.ports.api.ConfigEntry;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.protos.vez.v1.ApiKey;
 import dev.vez.protos.vez.v1.ListApiKeysResponse;
@@ -27,8 +27,8 @@ public final class AdminResponses {
     for (QueueSummary queue : queues) {
       list.addQueuesBuilder()
           .setName(queue.name())
-          .setPending(queue.depth() - queue.inFlight() - queue.delayed())
-          .setRunning(queue.inFlight())
+          .setPending(queue.depth() - queue.leased() - queue.delayed())
+          .setRunning(queue.leased())
           .setScheduled(queue.delayed() - queue.retrying())
           .setRetrying(queue.retrying())
           .setDeadLetters(depths.getOrDefault(queue.deadLetterQueue(), 0L))
@@ -37,11 +37,11 @@ public final class AdminResponses {
     return list.build();
   }
 
-  public static ListSharedLimitsResponse sharedLimits(List<ThrottleStats> limits) {
+  public static ListSharedLimitsResponse sharedLimits(List<SharedLimitStats> limits) {
     ListSharedLimitsResponse.Builder list = ListSharedLimitsResponse.newBuilder();
-    for (ThrottleStats limit : limits) {
+    for (SharedLimitStats limit : limits) {
       list.addLimitsBuilder()
-          .setName(limit.throttleKey())
+          .setName(limit.sharedLimit())
           .setTokens(limit.tokensMicros() / WireTypes.MICROS)
           .setRate(limit.rateMicros() / WireTypes.MICROS)
           .setBurst(limit.burstMicros() / WireTypes.MICROS);

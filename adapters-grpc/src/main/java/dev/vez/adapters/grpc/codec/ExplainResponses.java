@@ -31,54 +31,56 @@ public final class ExplainResponses {
                   case DELIVERING -> QueueState.QUEUE_STATE_DELIVERING;
                   case PAUSED -> QueueState.QUEUE_STATE_PAUSED;
                   case NO_CONSUMER -> QueueState.QUEUE_STATE_NO_WORKER;
-                  case IN_FLIGHT_LIMIT -> QueueState.QUEUE_STATE_RUNNING_LIMIT;
+                  case LEASE_LIMIT -> QueueState.QUEUE_STATE_RUNNING_LIMIT;
                   case NO_CREDIT -> QueueState.QUEUE_STATE_WORKERS_BUSY;
                 })
             .setWorkers(status.consumers())
             .setPending(status.pending())
-            .setRunning(status.inFlight())
+            .setRunning(status.leased())
             .setDeadLetters(status.deadLetters())
             .setWorkersWanted(explanation.load().workersWanted())
             .setOldestRunningMs(explanation.load().oldestRunningMillis())
             .addAllLastDeliveries(workers.lastDeliveries());
-    workers.periods().forEach(period -> response.addWorkerUse(use(workers.busiestKeys(), period)));
-    for (DeliveryStatus.WaitingKeys waiting : status.waiting()) {
+    workers
+        .periods()
+        .forEach(period -> response.addWorkerUse(use(workers.busiestTenants(), period)));
+    for (DeliveryStatus.WaitingTenants waiting : status.waiting()) {
       WaitingTenants.Builder converted =
           WaitingTenants.newBuilder()
               .setReason(reason(waiting.reason()))
-              .setSharedLimit(waiting.limit().throttleKey())
-              .setTenants(waiting.keys());
-      if (!waiting.limit().throttleKey().isEmpty()) {
+              .setSharedLimit(waiting.limit().sharedLimit())
+              .setTenants(waiting.tenants());
+      if (!waiting.limit().sharedLimit().isEmpty()) {
         converted.setLimit(limit(waiting.limit()));
       }
       response.addWaiting(converted);
     }
-    for (DeliveryStatus.KeyStatus key : status.keys()) {
+    for (DeliveryStatus.TenantStatus tenant : status.tenants()) {
       TenantStatus.Builder converted =
           TenantStatus.newBuilder()
-              .setTenant(key.fairnessKey())
-              .setPending(key.pending())
-              .setRunning(key.inFlight())
-              .setScheduled(key.delayed() - key.retrying())
-              .setRetrying(key.retrying())
-              .setBatches(key.kinds().followUps())
-              .setSchedules(key.kinds().schedules())
-              .setReason(reason(key.reason()))
-              .setSharedLimit(key.limit().throttleKey())
-              .setWeight(key.weight());
-      if (key.sinceMillis() > 0) {
+              .setTenant(tenant.tenant())
+              .setPending(tenant.pending())
+              .setRunning(tenant.leased())
+              .setScheduled(tenant.delayed() - tenant.retrying())
+              .setRetrying(tenant.retrying())
+              .setBatches(tenant.kinds().followUps())
+              .setSchedules(tenant.kinds().schedules())
+              .setReason(reason(tenant.reason()))
+              .setSharedLimit(tenant.limit().sharedLimit())
+              .setWeight(tenant.weight());
+      if (tenant.sinceMillis() > 0) {
         // Clamped, because the clock may have jumped, or another node may have set the start time.
-        converted.setWaitedMs(Math.max(0, explanation.atMillis() - key.sinceMillis()));
+        converted.setWaitedMs(Math.max(0, explanation.atMillis() - tenant.sinceMillis()));
       }
-      workers.share(key.fairnessKey()).ifPresent(converted::setWorkerShare);
-      if (key.waitMicros() > 0) {
-        converted.setWaitMs(Math.ceilDiv(key.waitMicros(), 1_000));
+      workers.share(tenant.tenant()).ifPresent(converted::setWorkerShare);
+      if (tenant.waitMicros() > 0) {
+        converted.setWaitMs(Math.ceilDiv(tenant.waitMicros(), 1_000));
       }
-      if (!key.limit().throttleKey().isEmpty()) {
-        converted.setLimit(limit(key.limit()));
+      if (!tenant.limit().sharedLimit().isEmpty()) {
+        converted.setLimit(limit(tenant.limit()));
       }
-      if (key.concurrencyMax() != Long.MAX_VALUE) {
-        converted.setConcurrencyLimit(key.concurrencyMax());
+      if (tenant.concurrencyMax() != Long.MAX_VALUE) {
+        converted.setConcurrencyLimit(tenant.concurrencyMax());
       }
       response
           .addTenants(converted)
@@ -93,11 +95,11 @@ public final class ExplainResponses {
    *
    * @param millis that of each key, followed by that of all others
    */
-  private static dev.vez.protos.vez.v1.WorkerUse use(List<String> keys, List<Long> millis) {
+  private static dev.vez.protos.vez.v1.WorkerUse use(List<String> tenants, List<Long> millis) {
     dev.vez.protos.vez.v1.WorkerUse.Builder use =
         dev.vez.protos.vez.v1.WorkerUse.newBuilder().setOthersMs(millis.getLast());
-    for (int i = 0; i < keys.size(); i++) {
-      use.addTenants(TenantUse.newBuilder().setTenant(keys.get(i)).setWorkerMs(millis.get(i)));
+    for (int i = 0; i < tenants.size(); i++) {
+      use.addTenants(TenantUse.newBuilder().setTenant(tenants.get(i)).setWorkerMs(millis.get(i)));
     }
     return use.build();
   }
@@ -120,7 +122,7 @@ public final class ExplainResponses {
           LaneStatus.newBuilder()
               .setLane(lane.name())
               .setPending(lane.pending())
-              .setRunning(lane.inFlight())
+              .setRunning(lane.leased())
               .setReason(reason(lane.reason()))
               .setWaitedMs(lane.waitedMillis());
       if (lane.waitMicros() > 0) {
@@ -140,13 +142,13 @@ public final class ExplainResponses {
       case CONCURRENCY -> WaitReason.WAIT_REASON_TENANT_CONCURRENCY;
       case PAUSED -> WaitReason.WAIT_REASON_TENANT_PAUSED;
       case RATE_LIMIT -> WaitReason.WAIT_REASON_SHARED_LIMIT_RATE;
-      case KEY_RATE_LIMIT -> WaitReason.WAIT_REASON_TENANT_RATE;
-      case THROTTLE_KEY_CONCURRENCY -> WaitReason.WAIT_REASON_SHARED_LIMIT_CONCURRENCY;
+      case TENANT_RATE_LIMIT -> WaitReason.WAIT_REASON_TENANT_RATE;
+      case SHARED_LIMIT_CONCURRENCY -> WaitReason.WAIT_REASON_SHARED_LIMIT_CONCURRENCY;
       case LANES -> WaitReason.WAIT_REASON_LANES;
       case LANE_CONCURRENCY -> WaitReason.WAIT_REASON_LANE_CONCURRENCY;
       case LANE_RATE -> WaitReason.WAIT_REASON_LANE_RATE;
       case LANE_PAUSED -> WaitReason.WAIT_REASON_LANE_PAUSED;
-      case THROTTLE_KEY_PAUSED -> WaitReason.WAIT_REASON_SHARED_LIMIT_PAUSED;
+      case SHARED_LIMIT_PAUSED -> WaitReason.WAIT_REASON_SHARED_LIMIT_PAUSED;
     };
   }
 }

@@ -9,7 +9,7 @@ import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.RekeyProgress;
 import dev.vez.ports.api.ScriptPreview;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.protos.vez.v1.MessageMetadata;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.MessageTimestamps;
@@ -79,14 +79,14 @@ public final class MaintenanceTypes {
                     .setId(message.id().toString())
                     .setMetadata(
                         MessageMetadata.newBuilder()
-                            .setTenant(peeked.fairnessKey())
+                            .setTenant(peeked.tenant())
                             .setLane(message.lane().name())
                             .setWeight(message.weight())
-                            .addAllSharedLimits(message.throttleKeys())
+                            .addAllSharedLimits(message.sharedLimits())
                             .setAttempts(message.attempts()))
                     .setTimestamps(
                         MessageTimestamps.newBuilder()
-                            .setPublishedAt(WireTypes.timestamp(message.enqueuedAtMillis()))))
+                            .setPublishedAt(WireTypes.timestamp(message.publishedAtMillis()))))
             .setPayloadBytes(peeked.payloadBytes());
     switch (peeked.state()) {
       case PENDING -> encoded.setState(MessageState.MESSAGE_STATE_PENDING);
@@ -175,15 +175,15 @@ public final class MaintenanceTypes {
     return response.build();
   }
 
-  private static Scheduling keys(EnqueueVerdict verdict) {
+  private static Scheduling keys(EnqueueHookOutput output) {
     return Scheduling.newBuilder()
-        .setTenant(verdict.fairnessKey())
-        .setWeight(verdict.weight())
-        .addAllSharedLimits(verdict.throttleKeys())
+        .setTenant(output.tenant())
+        .setWeight(output.weight())
+        .addAllSharedLimits(output.sharedLimits())
         .addAllAmounts(
-            verdict.amounts().isEmpty()
-                ? Collections.nCopies(verdict.throttleKeys().size(), 1)
-                : verdict.amounts())
+            output.amounts().isEmpty()
+                ? Collections.nCopies(output.sharedLimits().size(), 1)
+                : output.amounts())
         .build();
   }
 }

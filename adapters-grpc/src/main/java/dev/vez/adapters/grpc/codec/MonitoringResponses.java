@@ -37,7 +37,7 @@ public final class MonitoringResponses {
           .getQueueBuilder()
           .setName(row.name())
           .setPending(counts.pending())
-          .setRunning(counts.inFlight())
+          .setRunning(counts.leased())
           .setScheduled(counts.delayed() - counts.kinds().retrying())
           .setRetrying(counts.kinds().retrying())
           .setDeadLetters(row.condition().deadLetters())

@@ -6,9 +6,9 @@ import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.ports.api.BatchStream;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.result.Rejection;
@@ -37,26 +37,26 @@ public final class PublishCodec {
    * @param origin number of the connection
    * @param stream the stream over which the request has come, null for a unary call
    */
-  public static EnqueueBatch batch(
-      Understood<PublishRequest> arrived, long origin, @Nullable BatchStream stream) {
+  public static PublishInput input(
+      Understood<PublishRequest> arrived, long origin, @Nullable PublishSequence stream) {
     PublishRequest request = arrived.request();
-    List<EnqueueBatch.Message> messages = new ArrayList<>(request.getMessagesCount());
+    List<PublishInput.Message> messages = new ArrayList<>(request.getMessagesCount());
     Iterator<Bytes> encoded =
         fields(arrived.encoded(), PublishRequest.MESSAGES_FIELD_NUMBER).iterator();
     for (NewMessage message : request.getMessagesList()) {
       messages.add(
-          new EnqueueBatch.Message(
+          new PublishInput.Message(
               MessageContent.ofRequest(encoded.next()),
               message.getIdempotencyKey(),
               timing(message)));
     }
-    EnqueueBatch batch = new EnqueueBatch(request.getQueue(), messages, origin, stream);
+    PublishInput input = new PublishInput(request.getQueue(), messages, origin, stream);
     var retry = request.getRetry();
     return request.hasRetry()
-        ? batch.with(
+        ? input.with(
             new RetryKey(
                 retry.getKey(), WireTypes.count(retry.getWindowMs()), retry.getPositionsList()))
-        : batch;
+        : input;
   }
 
   static RequestedTiming timing(NewMessage message) {
@@ -113,13 +113,13 @@ public final class PublishCodec {
   }
 
   public static PublishResponse response(
-      long sequence, Result<List<Result<EnqueuedMessage>>> result) {
+      long sequence, Result<List<Result<PublishedMessage>>> result) {
     PublishResponse.Builder response = PublishResponse.newBuilder().setSequence(sequence);
     switch (result) {
-      case Result.Rejected<List<Result<EnqueuedMessage>>>(var reason) ->
+      case Result.Rejected<List<Result<PublishedMessage>>>(var reason) ->
           response.setFailure(failure(reason));
-      case Result.Accepted<List<Result<EnqueuedMessage>>>(var results) -> {
-        for (Result<EnqueuedMessage> each : results) {
+      case Result.Accepted<List<Result<PublishedMessage>>>(var results) -> {
+        for (Result<PublishedMessage> each : results) {
           response.addResults(result(each));
         }
       }
@@ -127,14 +127,14 @@ public final class PublishCodec {
     return response.build();
   }
 
-  private static PublishResult result(Result<EnqueuedMessage> result) {
+  private static PublishResult result(Result<PublishedMessage> result) {
     return switch (result) {
-      case Result.Accepted<EnqueuedMessage>(var message) ->
+      case Result.Accepted<PublishedMessage>(var message) ->
           PublishResult.newBuilder()
               .setMessageId(message.id().toString())
               .setDuplicate(message.isDuplicate())
               .build();
-      case Result.Rejected<EnqueuedMessage>(var reason) ->
+      case Result.Rejected<PublishedMessage>(var reason) ->
           PublishResult.newBuilder().setFailure(failure(reason)).build();
     };
   }

@@ -91,7 +91,7 @@ record RejectionDetails(
       case Rejection.ResourceExhausted(var limit, var problem, var retryAfterMillis) ->
           of(Code.RESOURCE_EXHAUSTED, ErrorReason.LIMIT_REACHED, "%s (limit: %s)", problem, limit)
               .retried(retryAfterMillis, "");
-      case Rejection.KeyBacklogFull(var max, var retryAfterMillis) ->
+      case Rejection.TenantBacklogFull(var max, var retryAfterMillis) ->
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TENANT_BACKLOG_FULL,

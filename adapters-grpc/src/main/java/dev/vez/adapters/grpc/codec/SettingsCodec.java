@@ -12,7 +12,7 @@ import dev.vez.domain.config.Suggestions;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.config.TextMap;
 import dev.vez.domain.queue.stats.QueueCounts;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.ports.api.ScriptStatus;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -42,7 +42,7 @@ import java.util.Set;
  */
 public final class SettingsCodec {
 
-  private static final double MICROS = TokenBucketRecord.MICROS;
+  private static final double MICROS = SharedLimitRecord.MICROS;
 
   private SettingsCodec() {}
 
@@ -246,7 +246,7 @@ public final class SettingsCodec {
       if (counts != null) {
         description
             .setPending(counts.pending())
-            .setRunning(counts.inFlight())
+            .setRunning(counts.leased())
             .setScheduled(counts.delayed() - counts.kinds().retrying())
             .setRetrying(counts.kinds().retrying());
       }

@@ -3,10 +3,10 @@ package dev.vez.adapters.grpc.codec;
 import com.google.protobuf.ByteString;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
@@ -40,7 +40,7 @@ public final class SettleCodec {
    * @param encoded the received bytes; on a stream, the enclosing {@code SubscribeRequest}
    * @param isFromStream whether it has come over a stream
    */
-  public static Result<SettleBatch> batch(
+  public static Result<SettleInput> input(
       String queue, SettleRequest request, Bytes encoded, boolean isFromStream) {
     List<Settlement> settlements = new ArrayList<>();
     for (ByteString token : request.getAcksList()) {
@@ -118,7 +118,7 @@ public final class SettleCodec {
       }
       settlements.add(new Settlement.Release(message));
     }
-    return Result.accepted(new SettleBatch(queue, settlements, isFromStream));
+    return Result.accepted(new SettleInput(queue, settlements, isFromStream));
   }
 
   /** Returns the encoded messages that the acks publish, including unknown fields. */
@@ -160,15 +160,15 @@ public final class SettleCodec {
                 each ->
                     !each.getKey().isEmpty()
                         && each.getValue() >= 0
-                        && each.getValue() <= ThrottleAmount.MAX);
+                        && each.getValue() <= LimitAmount.MAX);
   }
 
-  private static Result<SettleBatch> invalidAmounts(String field) {
+  private static Result<SettleInput> invalidAmounts(String field) {
     return Result.rejected(
         new InvalidArgument(
             field,
             "expected at most %d shared limits, with amounts from 0 to %d"
-                .formatted(WorkReport.USED_MAX, ThrottleAmount.MAX)));
+                .formatted(WorkReport.USED_MAX, LimitAmount.MAX)));
   }
 
   private static WorkReport report(
@@ -178,7 +178,7 @@ public final class SettleCodec {
         : new WorkReport(
             hasWorked ? WireTypes.count(workedMillis) : WorkReport.UNKNOWN,
             used.entrySet().stream()
-                .map(each -> new ThrottleAmount(each.getKey(), each.getValue()))
+                .map(each -> new LimitAmount(each.getKey(), each.getValue()))
                 .toList(),
             Bytes.wrap(result.toByteArray()));
   }
@@ -217,7 +217,7 @@ public final class SettleCodec {
     }
   }
 
-  private static Result<SettleBatch> notALease(String field) {
+  private static Result<SettleInput> notALease(String field) {
     return Result.rejected(
         new InvalidArgument(field, "expected the lease ID of a delivery, but got something else"));
   }

@@ -9,8 +9,8 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.ConfigEntry;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueStats;
-import dev.vez.ports.api.QueueStats.KeyStats;
-import dev.vez.ports.api.QueueStats.ThrottleStats;
+import dev.vez.ports.api.QueueStats.SharedLimitStats;
+import dev.vez.ports.api.QueueStats.TenantStats;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
@@ -45,14 +45,14 @@ public final class WireTypes {
     message.setId(info.id().toString());
     message
         .getMetadataBuilder()
-        .setFairnessKey(delivery.fairnessKey())
+        .setFairnessKey(delivery.tenant())
         .setWeight(info.weight())
-        .addAllThrottleKeys(info.throttleKeys())
+        .addAllThrottleKeys(info.sharedLimits())
         .setAttemptCount(info.attempts())
         .setQueueId(delivery.queue());
     message
         .getTimestampsBuilder()
-        .setEnqueuedAt(timestamp(info.enqueuedAtMillis()))
+        .setEnqueuedAt(timestamp(info.publishedAtMillis()))
         .setLeasedAt(timestamp(delivery.leasedAtMillis()));
     return ConsumeResponse.newBuilder().setMessage(message).build();
   }
@@ -63,15 +63,15 @@ public final class WireTypes {
         .setId(info.id().toString())
         .setMetadata(
             MessageMetadata.newBuilder()
-                .setTenant(delivery.fairnessKey())
+                .setTenant(delivery.tenant())
                 .setLane(info.lane().name())
                 .setWeight(info.weight())
-                .addAllSharedLimits(info.throttleKeys())
+                .addAllSharedLimits(info.sharedLimits())
                 .setAttempts(info.attempts())
                 .setQueue(delivery.queue()))
         .setTimestamps(
             MessageTimestamps.newBuilder()
-                .setPublishedAt(timestamp(info.enqueuedAtMillis()))
+                .setPublishedAt(timestamp(info.publishedAtMillis()))
                 .setLeasedAt(timestamp(delivery.leasedAtMillis())))
         .build();
   }
@@ -114,7 +114,7 @@ public final class WireTypes {
           QueueInfo.newBuilder()
               .setName(queue.name())
               .setDepth(queue.depth())
-              .setInFlight(queue.inFlight())
+              .setInFlight(queue.leased())
               .setActiveConsumers(queue.consumers())
               .setLeaderNodeId(queue.leaderNodeId()));
     }
@@ -125,24 +125,24 @@ public final class WireTypes {
     GetStatsResponse.Builder answer =
         GetStatsResponse.newBuilder()
             .setDepth(stats.summary().depth())
-            .setInFlight(stats.summary().inFlight())
-            .setActiveFairnessKeys(stats.activeFairnessKeys())
+            .setInFlight(stats.summary().leased())
+            .setActiveFairnessKeys(stats.activeTenants())
             .setActiveConsumers(stats.summary().consumers())
             .setQuantum(stats.quantum())
             .setLeaderNodeId(stats.summary().leaderNodeId())
             .setReplicationCount(stats.replicas());
-    for (KeyStats key : stats.keys()) {
+    for (TenantStats tenant : stats.tenants()) {
       answer.addPerKeyStats(
           PerFairnessKeyStats.newBuilder()
-              .setKey(key.fairnessKey())
-              .setPendingCount(key.pending())
-              .setCurrentDeficit(key.deficit())
-              .setWeight(key.weight()));
+              .setKey(tenant.tenant())
+              .setPendingCount(tenant.pending())
+              .setCurrentDeficit(tenant.deficit())
+              .setWeight(tenant.weight()));
     }
-    for (ThrottleStats throttle : stats.throttles()) {
+    for (SharedLimitStats throttle : stats.sharedLimits()) {
       answer.addPerThrottleStats(
           PerThrottleKeyStats.newBuilder()
-              .setKey(throttle.throttleKey())
+              .setKey(throttle.sharedLimit())
               .setTokens(throttle.tokensMicros() / MICROS)
               .setRatePerSecond(throttle.rateMicros() / MICROS)
               .setBurst(throttle.burstMicros() / MICROS));

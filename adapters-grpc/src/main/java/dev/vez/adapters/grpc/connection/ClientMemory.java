@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.connection;
 
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.OutcomeUnknown;
 import dev.vez.ports.result.Rejection.ResourceExhausted;
@@ -18,8 +18,8 @@ public final class ClientMemory {
 
   private final WireBudgets budgets;
   private final String client;
-  private final SharedLimit<String> requests;
-  private final SharedLimit<String> transport;
+  private final FairQuota<String> requests;
+  private final FairQuota<String> transport;
 
   /** Starts the waiting request of a stream. Written after its size. */
   private volatile @Nullable Runnable waiting;
@@ -31,10 +31,7 @@ public final class ClientMemory {
    * @param transport memory for what the transport has not received or sent completely
    */
   ClientMemory(
-      WireBudgets budgets,
-      String client,
-      SharedLimit<String> requests,
-      SharedLimit<String> transport) {
+      WireBudgets budgets, String client, FairQuota<String> requests, FairQuota<String> transport) {
     this.budgets = budgets;
     this.client = client;
     this.requests = requests;

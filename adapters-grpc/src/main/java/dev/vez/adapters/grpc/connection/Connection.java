@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.connection;
 
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ final class Connection {
 
   private final Channel channel;
   private final String address;
-  private final SharedLimit<String> inUse;
+  private final FairQuota<String> inUse;
   private final SequencedSet<Connection> idle;
 
   private volatile String client;
@@ -32,7 +32,7 @@ final class Connection {
    * @param idle the connections without calls; guarded by itself
    */
   Connection(
-      Channel channel, String address, SharedLimit<String> inUse, SequencedSet<Connection> idle) {
+      Channel channel, String address, FairQuota<String> inUse, SequencedSet<Connection> idle) {
     this.channel = channel;
     this.address = address;
     this.inUse = inUse;

@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.connection;
 
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
@@ -155,7 +155,7 @@ final class FrameGuard extends Http2FrameListenerDecorator {
 
     private final long size;
     private final String client = connection.client();
-    private final SharedLimit<String> memory = budgets.memoryFor(connection);
+    private final FairQuota<String> memory = budgets.memoryFor(connection);
     private boolean isCharged;
 
     Part(ByteBufAllocator allocator, byte[] bytes) {

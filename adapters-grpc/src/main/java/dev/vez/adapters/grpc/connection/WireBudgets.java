@@ -1,7 +1,7 @@
 package dev.vez.adapters.grpc.connection;
 
 import dev.vez.adapters.grpc.codec.RejectionStatus;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection.ResourceExhausted;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.telemetry.LogThrottle;
@@ -48,19 +48,19 @@ public final class WireBudgets implements ServerInterceptor {
           VezServiceGrpc.getSubscribeMethod().getFullMethodName(),
           VezServiceGrpc.getReceiveMethod().getFullMethodName());
 
-  private final SharedLimit<String> connections;
-  private final SharedLimit<String> calls;
-  private final SharedLimit<String> transport;
-  private final SharedLimit<String> publishing;
+  private final FairQuota<String> connections;
+  private final FairQuota<String> calls;
+  private final FairQuota<String> transport;
+  private final FairQuota<String> publishing;
 
   /** Settlements have a limit of their own, so that they never wait for messages. */
-  private final SharedLimit<String> settling;
+  private final FairQuota<String> settling;
 
   /**
    * For health checks, which need no API key, and for all that arrives before the first accepted
    * call of a connection.
    */
-  private final SharedLimit<String> strangers;
+  private final FairQuota<String> strangers;
 
   private final int streamWindowBytes;
   private final Map<String, LogThrottle> rejected = new ConcurrentHashMap<>();
@@ -69,18 +69,18 @@ public final class WireBudgets implements ServerInterceptor {
   public WireBudgets(WireLimits limits, Clock clock) {
     int clients = limits.connectionsMax();
     this.connections =
-        new SharedLimit<>("limits.connections_max", "connections with calls", clients, clients);
+        new FairQuota<>("limits.connections_max", "connections with calls", clients, clients);
     this.calls =
-        new SharedLimit<>(
+        new FairQuota<>(
             "limits.connections_max", "open calls", (long) CALLS_PER_CONNECTION * clients, clients);
     this.transport =
-        new SharedLimit<>(
+        new FairQuota<>(
             "transport_bytes",
             "bytes for incomplete requests and unsent responses",
             limits.transportBytesMax(),
             clients);
     this.strangers =
-        new SharedLimit<>(
+        new FairQuota<>(
             "transport_bytes",
             "bytes for health checks",
             limits.transportBytesMax() / STRANGERS_PARTS,
@@ -91,17 +91,17 @@ public final class WireBudgets implements ServerInterceptor {
     this.clock = clock;
   }
 
-  private static SharedLimit<String> ofRequests(long bytesMax, int clients) {
-    return new SharedLimit<>("memory.request_bytes", "bytes for requests", bytesMax, clients);
+  private static FairQuota<String> ofRequests(long bytesMax, int clients) {
+    return new FairQuota<>("memory.request_bytes", "bytes for requests", bytesMax, clients);
   }
 
   /** Returns the limit of connections with calls. */
-  SharedLimit<String> connections() {
+  FairQuota<String> connections() {
     return connections;
   }
 
   /** Returns what limits the requests that arrive over a connection. */
-  SharedLimit<String> memoryFor(Connection connection) {
+  FairQuota<String> memoryFor(Connection connection) {
     return connection.isTrusted() ? transport : strangers;
   }
 
@@ -170,14 +170,14 @@ public final class WireBudgets implements ServerInterceptor {
     }
   }
 
-  private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, SharedLimit<String> limit) {
+  private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, FairQuota<String> limit) {
     onTooMuch(call, () -> {});
     RejectionStatus.of(exceeded(limit)).close(call);
     return new ServerCall.Listener<>() {};
   }
 
   /** Returns the rejection for a client that has used up its share, and logs it. */
-  ResourceExhausted exceeded(SharedLimit<String> limit) {
+  ResourceExhausted exceeded(FairQuota<String> limit) {
     ResourceExhausted reason = limit.exceeded();
     rejected
         .computeIfAbsent(reason.problem(), _ -> new LogThrottle())

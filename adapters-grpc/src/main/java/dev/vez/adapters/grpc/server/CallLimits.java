@@ -34,7 +34,7 @@ public record CallLimits(int maxMessageBytes, int maxCallsPerConnection, long ti
    * what a delivery adds. Clients have a size limit for messages too, by default the same one. A
    * message over that limit could never be received and would be delivered again and again.
    */
-  public static int maxEnqueueBytes(int maxMessageBytes) {
+  public static int maxPublishBytes(int maxMessageBytes) {
     return maxMessageBytes - DELIVERY_ROOM_BYTES;
   }
 }

@@ -10,11 +10,11 @@ import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.ports.api.EnqueueBatch;
-import dev.vez.ports.api.EnqueuedMessage;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.UseCases;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Rejection;
@@ -69,13 +69,13 @@ public final class FilaServiceMethods {
 
   private CompletionStage<Result<MessageId>> enqueue(
       Understood<EnqueueRequest> arrived, CallOrigin origin) {
-    EnqueueBatch.Message message =
-        new EnqueueBatch.Message(
+    PublishInput.Message message =
+        new PublishInput.Message(
             MessageContent.ofFilaRequest(arrived.encoded()), /* idempotencyKey= */ "");
     return useCases
         .messaging(origin.caller())
-        .enqueueBatch(EnqueueBatch.of(arrived.request().getQueue(), message, origin.connection()))
-        .thenApply(result -> Result.single(result).map(EnqueuedMessage::id));
+        .publish(PublishInput.of(arrived.request().getQueue(), message, origin.connection()))
+        .thenApply(result -> Result.single(result).map(PublishedMessage::id));
   }
 
   /**
@@ -118,7 +118,7 @@ public final class FilaServiceMethods {
             id ->
                 useCases
                     .messaging(origin.caller())
-                    .settleBatch(SettleBatch.of(queue, settlement.apply(id)))
+                    .settle(SettleInput.of(queue, settlement.apply(id)))
                     .thenApply(Result::single))
         .orElseGet(
             () ->

@@ -136,7 +136,7 @@ public final class GrpcServer implements AutoCloseable {
     relayed.add(new FilaServiceMethods(api.useCases()).bind(api.relay(), calls, clock));
     relayed.add(
         new VezServiceMethods(
-                api.useCases(), CallLimits.maxEnqueueBytes(settings.requests().maxMessageBytes()))
+                api.useCases(), CallLimits.maxPublishBytes(settings.requests().maxMessageBytes()))
             .bind(api.relay(), calls, clock));
     relayed.add(new VezAdminMethods(api.useCases(), version).bind(api.relay(), calls));
     relayed.add(

@@ -17,7 +17,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.UseCases;
-import dev.vez.ports.delivery.SettleBatch;
+import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -44,24 +44,24 @@ import java.util.concurrent.CompletionStage;
 final class VezServiceMethods {
 
   private final UseCases useCases;
-  private final int maxEnqueueBytes;
+  private final int maxPublishBytes;
 
   /**
-   * @param maxEnqueueBytes maximum size of a message on the wire
+   * @param maxPublishBytes maximum size of a message on the wire
    */
-  VezServiceMethods(UseCases useCases, int maxEnqueueBytes) {
+  VezServiceMethods(UseCases useCases, int maxPublishBytes) {
     this.useCases = useCases;
-    this.maxEnqueueBytes = maxEnqueueBytes;
+    this.maxPublishBytes = maxPublishBytes;
   }
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls, Clock clock) {
     return new MethodBindings(new VezServiceGrpc.VezServiceImplBase() {}, relay, calls)
         .stream(
                 VezServiceGrpc.getPublishMethod(),
-                call -> new PublishStream(call, messaging(call), maxEnqueueBytes, calls))
+                call -> new PublishStream(call, messaging(call), maxPublishBytes, calls))
             .stream(
                 VezServiceGrpc.getSubscribeMethod(),
-                call -> new SubscribeStream(call, messaging(call), maxEnqueueBytes, calls, clock))
+                call -> new SubscribeStream(call, messaging(call), maxPublishBytes, calls, clock))
             .unary(
                 VezServiceGrpc.getCancelMethod(),
                 (request, by) ->
@@ -123,7 +123,7 @@ final class VezServiceMethods {
       response.addResults(
           switch (result) {
             case CANCELLED -> CancelResult.CANCEL_RESULT_CANCELLED;
-            case IN_FLIGHT -> CancelResult.CANCEL_RESULT_RUNNING;
+            case RUNNING -> CancelResult.CANCEL_RESULT_RUNNING;
             case NOT_FOUND -> CancelResult.CANCEL_RESULT_NOT_FOUND;
           });
     }
@@ -155,7 +155,7 @@ final class VezServiceMethods {
     long sequence = arrived.request().getSequence(); // So that the request is not kept.
     return useCases
         .messaging(origin.caller())
-        .enqueueBatch(PublishCodec.batch(arrived, origin.connection(), /* stream= */ null))
+        .publish(PublishCodec.input(arrived, origin.connection(), /* stream= */ null))
         .thenApply(
             result ->
                 result.map(results -> PublishCodec.response(sequence, Result.accepted(results))));
@@ -165,17 +165,17 @@ final class VezServiceMethods {
       Understood<SettleRequest> arrived, CallOrigin origin) {
     SettleRequest request = arrived.request();
     long sequence = request.getSequence();
-    return switch (SettleCodec.batch(
+    return switch (SettleCodec.input(
         request.getQueue(), request, arrived.encoded(), /* isFromStream= */ false)) {
-      case Result.Accepted<SettleBatch>(var batch) ->
+      case Result.Accepted<SettleInput>(var input) ->
           useCases
               .messaging(origin.caller())
-              .settleBatch(batch)
+              .settle(input)
               .thenApply(
                   result ->
                       result.map(
                           results -> SettleCodec.response(sequence, Result.accepted(results))));
-      case Result.Rejected<SettleBatch>(var reason) ->
+      case Result.Rejected<SettleInput>(var reason) ->
           CompletableFuture.completedFuture(Result.rejected(reason));
     };
   }

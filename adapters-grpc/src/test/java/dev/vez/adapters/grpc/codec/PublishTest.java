@@ -10,7 +10,7 @@ import dev.vez.adapters.grpc.connection.WireLimits;
 import dev.vez.adapters.grpc.server.CallLimits;
 import dev.vez.adapters.grpc.server.GrpcServerSettings;
 import dev.vez.domain.id.MessageId;
-import dev.vez.ports.api.EnqueueBatch;
+import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.fila.v1.EnqueueRequest;
@@ -77,11 +77,11 @@ class PublishTest {
   void shouldHandOnWhatTheClientSentAndAnswerEachMessage() throws Exception {
     Publisher publisher = new Publisher(channel).read(10).send(7, "orders", "a", "b");
 
-    EnqueueBatch batch = Eventually.next(server.messaging.batches);
-    assertThat(batch.queue()).isEqualTo("orders");
-    assertThat(batch.stream()).isNotNull();
-    assertThat(bodies(batch)).containsExactly("a", "b");
-    assertThat(batch.messages().getLast().content().headers())
+    PublishInput input = Eventually.next(server.messaging.inputs);
+    assertThat(input.queue()).isEqualTo("orders");
+    assertThat(input.stream()).isNotNull();
+    assertThat(bodies(input)).containsExactly("a", "b");
+    assertThat(input.messages().getLast().content().headers())
         .containsExactly(Map.entry("of", "b"));
     PublishResponse response = Eventually.next(publisher.responses);
     assertThat(response.getSequence()).isEqualTo(7);
@@ -102,8 +102,8 @@ class PublishTest {
 
     new Publisher(channel).send(request);
 
-    assertThat(Eventually.next(server.messaging.batches).messages())
-        .extracting(EnqueueBatch.Message::idempotencyKey)
+    assertThat(Eventually.next(server.messaging.inputs).messages())
+        .extracting(PublishInput.Message::idempotencyKey)
         .containsExactly("order-17", "");
   }
 
@@ -127,7 +127,7 @@ class PublishTest {
   @Test
   void shouldSayOfEachMessageWhyItWasNotAccepted() throws Exception {
     server.messaging.onBatch =
-        batch ->
+        input ->
             CompletableFuture.completedStage(
                 Result.accepted(
                     List.of(
@@ -149,8 +149,8 @@ class PublishTest {
   @Test
   void shouldSayOfABatchWhyItWasNotAcceptedAndGoOn() throws Exception {
     server.messaging.onBatch =
-        batch ->
-            batch.queue().equals("mine")
+        input ->
+            input.queue().equals("mine")
                 ? CompletableFuture.completedStage(accepted(1))
                 : CompletableFuture.completedStage(
                     Result.rejected(new Rejection.LeaderAt("10.0.0.7:5555")));
@@ -249,7 +249,7 @@ class PublishTest {
       Publisher publisher = new Publisher(channel).read(10).send(i, "q", LARGE);
       assertThat(Eventually.next(publisher.responses).getResultsCount()).isEqualTo(1);
     }
-    assertThat(server.messaging.batches).hasSize(3 + 20);
+    assertThat(server.messaging.inputs).hasSize(3 + 20);
   }
 
   @Test
@@ -415,7 +415,7 @@ class PublishTest {
 
   private void answerLater() {
     server.messaging.onBatch =
-        batch -> {
+        input -> {
           CompletableFuture<Result<List<Result<MessageId>>>> answer = new CompletableFuture<>();
           answers.add(answer);
           return answer;
@@ -436,7 +436,7 @@ class PublishTest {
     int before = -1;
     int times = 0;
     while (times < 20) {
-      int now = server.messaging.batches.size();
+      int now = server.messaging.inputs.size();
       times = now == before ? times + 1 : 0;
       before = now;
       awaitArrivalOfAll();
@@ -451,8 +451,8 @@ class PublishTest {
             .toList());
   }
 
-  private static List<String> bodies(EnqueueBatch batch) {
-    return batch.messages().stream()
+  private static List<String> bodies(PublishInput input) {
+    return input.messages().stream()
         .map(
             message ->
                 new String(message.content().payload().toByteArray(), StandardCharsets.UTF_8))

@@ -7,7 +7,6 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.AlreadyRunning;
 import dev.vez.ports.result.Rejection.Draining;
 import dev.vez.ports.result.Rejection.InvalidArgument;
-import dev.vez.ports.result.Rejection.KeyBacklogFull;
 import dev.vez.ports.result.Rejection.LeaderAt;
 import dev.vez.ports.result.Rejection.LeaderUnknown;
 import dev.vez.ports.result.Rejection.LeaseNotFound;
@@ -19,6 +18,7 @@ import dev.vez.ports.result.Rejection.QueueAlreadyExists;
 import dev.vez.ports.result.Rejection.QueueNotFound;
 import dev.vez.ports.result.Rejection.ResourceExhausted;
 import dev.vez.ports.result.Rejection.ScriptFailed;
+import dev.vez.ports.result.Rejection.TenantBacklogFull;
 import io.grpc.InternalMetadata;
 import io.grpc.Status;
 import java.util.Objects;
@@ -38,7 +38,7 @@ class RejectionStatusTest {
             "name: expected at most 255 characters, but got 300",
             "INVALID_ARGUMENT"),
         Arguments.of(
-            new KeyBacklogFull(500, 1_000),
+            new TenantBacklogFull(500, 1_000),
             Status.Code.RESOURCE_EXHAUSTED,
             "the tenant of this message already has 500 pending messages"
                 + " (limit: the setting backlog, or per_tenant.backlog)",

@@ -22,7 +22,7 @@ class SettleCodecTest {
         .setKey("random");
     SettleRequest request = builder.build();
 
-    assertThat(SettleCodec.batch("orders", request, Bytes.wrap(request.toByteArray()), false))
+    assertThat(SettleCodec.input("orders", request, Bytes.wrap(request.toByteArray()), false))
         .isInstanceOf(Result.Rejected.class)
         .asString()
         .contains("done.publish.retry");

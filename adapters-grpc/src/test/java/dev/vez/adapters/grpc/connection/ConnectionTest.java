@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.adapters.grpc.FakeCaller;
 import dev.vez.adapters.grpc.codec.RelayedCaller;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +16,8 @@ class ConnectionTest {
 
   private static final String NO_KEY = "";
 
-  private final SharedLimit<String> inUse =
-      new SharedLimit<>("limits.connections_max", "connections", 8, 8);
+  private final FairQuota<String> inUse =
+      new FairQuota<>("limits.connections_max", "connections", 8, 8);
   private final SequencedSet<Connection> idle = new LinkedHashSet<>();
 
   @Test

@@ -1,7 +1,7 @@
 package dev.vez.adapters.grpc.connection;
 
 import dev.vez.adapters.grpc.ManualTime;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import io.grpc.Attributes;
 
 /** Memory of a client that nobody else uses, for calls without a server. */
@@ -11,12 +11,12 @@ public final class FreeMemory {
 
   /** Adds it to the attributes of a call. */
   public static Attributes addTo(Attributes call) {
-    return addTo(call, new SharedLimit<>("memory", "bytes", Long.MAX_VALUE, 1));
+    return addTo(call, new FairQuota<>("memory", "bytes", Long.MAX_VALUE, 1));
   }
 
   /** Likewise, with a limit for unsent deliveries. */
-  public static Attributes addTo(Attributes call, SharedLimit<String> transport) {
-    SharedLimit<String> requests = new SharedLimit<>("memory", "bytes", Long.MAX_VALUE, 1);
+  public static Attributes addTo(Attributes call, FairQuota<String> transport) {
+    FairQuota<String> requests = new FairQuota<>("memory", "bytes", Long.MAX_VALUE, 1);
     return call.toBuilder()
         .set(
             ClientMemory.KEY,

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.vez.adapters.grpc.ManualTime;
 import dev.vez.adapters.grpc.codec.ParsedRequest;
 import dev.vez.adapters.grpc.codec.PlayedCall;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.protos.fila.v1.ConsumeRequest;
 import dev.vez.protos.fila.v1.ConsumeResponse;
 import dev.vez.protos.fila.v1.Message;
@@ -20,7 +20,7 @@ class MeteredCallTest {
 
   private static final int MIB = 1 << 20;
 
-  private final SharedLimit<String> unsent = new SharedLimit<>("transport_bytes", "bytes", MIB, 1);
+  private final FairQuota<String> unsent = new FairQuota<>("transport_bytes", "bytes", MIB, 1);
   private final ClientMemory memory =
       new ClientMemory(
           new WireBudgets(WireLimits.DEFAULT, new ManualTime()), "client", unsent, unsent);

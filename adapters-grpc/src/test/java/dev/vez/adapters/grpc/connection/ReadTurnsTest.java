@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.adapters.grpc.FakeCaller;
 import dev.vez.adapters.grpc.codec.RelayedCaller;
 import dev.vez.adapters.grpc.connection.ReadTurns.TurnQueue;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.runtime.VirtualScheduler;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -196,7 +196,7 @@ class ReadTurnsTest {
         new Connection(
             new EmbeddedChannel(),
             "a",
-            new SharedLimit<>("limits.connections_max", "connections", 8, 1),
+            new FairQuota<>("limits.connections_max", "connections", 8, 1),
             new LinkedHashSet<>());
     if (!key.isEmpty()) {
       assertThat(

@@ -188,7 +188,7 @@ class WireBudgetsTest {
       }
 
       // 512 KiB, and 643 bytes for each call.
-      assertThat(small.messaging.batches).hasSizeBetween(780, 830);
+      assertThat(small.messaging.inputs).hasSizeBetween(780, 830);
       Failure failure = Failure.of(() -> FilaServiceGrpc.newBlockingStub(greedy).enqueue(request));
       assertThat(failure.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
       assertThat(failure.text()).contains("memory.request_bytes");

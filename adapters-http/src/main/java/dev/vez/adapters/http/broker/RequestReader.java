@@ -3,7 +3,7 @@ package dev.vez.adapters.http.broker;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import dev.vez.ports.limit.SharedLimit;
+import dev.vez.ports.limit.FairQuota;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +42,7 @@ public final class RequestReader {
   private static final int TOKENS_MAX = 100_000;
 
   private final int bytesMax;
-  private final SharedLimit<String> memory;
+  private final FairQuota<String> memory;
 
   /**
    * @param bytesMax maximum size of a body
@@ -52,7 +52,7 @@ public final class RequestReader {
   public RequestReader(int bytesMax, long memoryBytesMax, int clientsMax) {
     this.bytesMax = bytesMax;
     this.memory =
-        new SharedLimit<>("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
+        new FairQuota<>("memory.request_bytes", "bytes for requests", memoryBytesMax, clientsMax);
   }
 
   /**

@@ -57,9 +57,9 @@ public final class RowReader implements AutoCloseable {
   }
 
   /** The payload of a message. Thread-safe. */
-  public Optional<Bytes> payload(QueueId queue, MessagePosition enqueued)
+  public Optional<Bytes> payload(QueueId queue, MessagePosition published)
       throws RocksDBException, DamagedRowException {
-    byte[] key = KeyCodec.ofPayload(queue, enqueued);
+    byte[] key = KeyCodec.ofPayload(queue, published);
     byte[] value = database.db().get(database.family(ColumnFamily.PAYLOADS), payloadOptions, key);
     return value == null ? Optional.empty() : Optional.of(RowEnvelope.open(key, value));
   }
@@ -70,13 +70,13 @@ public final class RowReader implements AutoCloseable {
    * lack rows that RocksDB could not read; {@link #payload} then reports the error.
    */
   public Map<MessagePosition, Bytes> payloadsInOrder(
-      QueueId queue, SortedSet<MessagePosition> enqueued, long bytesMax)
+      QueueId queue, SortedSet<MessagePosition> published, long bytesMax)
       throws DamagedRowException {
     var found = new HashMap<MessagePosition, Bytes>();
     long bytesLeft = bytesMax;
     try (var rows =
         database.db().newIterator(database.family(ColumnFamily.PAYLOADS), scanOptions)) {
-      for (var positions = enqueued.iterator(); bytesLeft > 0 && positions.hasNext(); ) {
+      for (var positions = published.iterator(); bytesLeft > 0 && positions.hasNext(); ) {
         var position = positions.next();
         byte[] key = KeyCodec.ofPayload(queue, position);
         if (rows.isValid() && !isAt(rows, key)) {
@@ -100,9 +100,9 @@ public final class RowReader implements AutoCloseable {
   }
 
   /** The failed attempts of a message. Thread-safe. */
-  public Optional<FailureHistory> failures(QueueId queue, MessagePosition enqueued)
+  public Optional<FailureHistory> failures(QueueId queue, MessagePosition published)
       throws RocksDBException, DamagedRowException {
-    byte[] key = KeyCodec.ofFailure(queue, enqueued);
+    byte[] key = KeyCodec.ofFailure(queue, published);
     byte[] value = database.db().get(database.family(RecordKey.Type.FAILURE), payloadOptions, key);
     return value == null
         ? Optional.empty()
@@ -111,13 +111,13 @@ public final class RowReader implements AutoCloseable {
   }
 
   /** Whether the payload of a message exists. Does not copy it. */
-  public boolean hasPayload(QueueId queue, MessagePosition enqueued) {
+  public boolean hasPayload(QueueId queue, MessagePosition published) {
     return database
         .db()
         .keyExists(
             database.family(ColumnFamily.PAYLOADS),
             payloadOptions,
-            KeyCodec.ofPayload(queue, enqueued));
+            KeyCodec.ofPayload(queue, published));
   }
 
   /**
@@ -127,13 +127,13 @@ public final class RowReader implements AutoCloseable {
    */
   public List<DelayedMessageRecord> delayed(
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       long fromMicros,
       MessagePosition from,
       long untilMicros,
       int limit)
       throws RocksDBException, DamagedRowException {
-    byte[] flow = KeyCodec.ofText(RecordKey.Type.DELAYED, queue, fairnessKey);
+    byte[] flow = KeyCodec.ofText(RecordKey.Type.DELAYED, queue, tenant);
     return page(
         DelayedMessageRecord.class,
         RecordKey.Type.DELAYED,
@@ -175,7 +175,7 @@ public final class RowReader implements AutoCloseable {
     byte[] prefix =
         from instanceof RecordKey.OfLaneMessage
             ? KeyCodec.withoutPosition(start)
-            : KeyCodec.ofText(from.type(), from.queue(), from.fairnessKey());
+            : KeyCodec.ofText(from.type(), from.queue(), from.tenant());
     return page(StateRecord.class, from.type(), prefix, start, _ -> false, limit);
   }
 
@@ -216,16 +216,16 @@ public final class RowReader implements AutoCloseable {
   }
 
   /**
-   * Reads up to {@code limit} flows of a queue, starting after {@code afterKey}, or with the first
-   * flow if it is null.
+   * Reads up to {@code limit} flows of a queue, starting after {@code afterTenant}, or with the
+   * first flow if it is null.
    */
-  public List<FlowRecord> flows(QueueId queue, @Nullable String afterKey, int limit)
+  public List<FlowRecord> flows(QueueId queue, @Nullable String afterTenant, int limit)
       throws RocksDBException, DamagedRowException {
     byte[] prefix = KeyCodec.prefixOf(RecordKey.Type.FLOW, queue);
     byte[] start =
-        afterKey == null
+        afterTenant == null
             ? prefix
-            : KeyCodec.next(KeyCodec.ofText(RecordKey.Type.FLOW, queue, afterKey));
+            : KeyCodec.next(KeyCodec.ofText(RecordKey.Type.FLOW, queue, afterTenant));
     return page(FlowRecord.class, RecordKey.Type.FLOW, prefix, start, _ -> false, limit);
   }
 
@@ -266,10 +266,9 @@ public final class RowReader implements AutoCloseable {
    * earlier messages. Stops at the end of the flow, and so does not read the tombstones of the next
    * flow.
    */
-  public List<MessageRecord> messages(
-      QueueId queue, String fairnessKey, MessagePosition from, int limit)
+  public List<MessageRecord> messages(QueueId queue, String tenant, MessagePosition from, int limit)
       throws RocksDBException, DamagedRowException {
-    byte[] flow = KeyCodec.ofText(RecordKey.Type.MESSAGE, queue, fairnessKey);
+    byte[] flow = KeyCodec.ofText(RecordKey.Type.MESSAGE, queue, tenant);
     return page(
         MessageRecord.class,
         RecordKey.Type.MESSAGE,

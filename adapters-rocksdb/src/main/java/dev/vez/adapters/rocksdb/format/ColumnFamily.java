@@ -73,7 +73,7 @@ public enum ColumnFamily {
   /** The column family that stores records of this type. */
   public static ColumnFamily of(RecordKey.Type type) {
     return switch (type) {
-      case FLOW, BUCKET, LANE -> FLOWS;
+      case FLOW, SHARED_LIMIT, LANE -> FLOWS;
       case MESSAGE, DELAYED, UNKEYED, LANE_MESSAGE, LANE_TIMER -> MESSAGES;
       case PAYLOAD, FAILURE -> PAYLOADS;
       case IDEMPOTENCY_KEY, KEY_CHECK, NAME -> KEYS;
@@ -82,7 +82,7 @@ public enum ColumnFamily {
           QUEUE,
           CONSUMER,
           KEY_DEADLINE,
-          KEY_SETTINGS,
+          TENANT_SETTINGS,
           DIGEST,
           CATALOGUE,
           SETTINGS,

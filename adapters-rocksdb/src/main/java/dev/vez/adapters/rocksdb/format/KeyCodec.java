@@ -8,7 +8,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfApiKey;
 import dev.vez.domain.record.RecordKey.OfAuthentication;
-import dev.vez.domain.record.RecordKey.OfBucket;
 import dev.vez.domain.record.RecordKey.OfCatalogue;
 import dev.vez.domain.record.RecordKey.OfConfig;
 import dev.vez.domain.record.RecordKey.OfConsumer;
@@ -20,7 +19,6 @@ import dev.vez.domain.record.RecordKey.OfGroup;
 import dev.vez.domain.record.RecordKey.OfIdempotencyKey;
 import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfKeyDeadline;
-import dev.vez.domain.record.RecordKey.OfKeySettings;
 import dev.vez.domain.record.RecordKey.OfLane;
 import dev.vez.domain.record.RecordKey.OfLaneMessage;
 import dev.vez.domain.record.RecordKey.OfLaneTimer;
@@ -32,6 +30,8 @@ import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
+import dev.vez.domain.record.RecordKey.OfSharedLimit;
+import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -58,25 +58,21 @@ public final class KeyCodec {
   /** Maximum size of a record's key. */
   public static int sizeMax(RecordKey key) {
     return switch (key) {
-      case OfFlow(var _, var fairnessKey) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(fairnessKey);
-      case OfMessage(var _, var fairnessKey, var _) ->
-          NUMBERS_BYTES_MAX + OrderedText.sizeMax(fairnessKey);
-      case OfDelayed(var _, var fairnessKey, var _, var _) ->
-          NUMBERS_BYTES_MAX + OrderedText.sizeMax(fairnessKey);
+      case OfFlow(var _, var tenant) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
+      case OfMessage(var _, var tenant, var _) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
+      case OfDelayed(var _, var tenant, var _, var _) ->
+          NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
       case OfLanes lane ->
-          NUMBERS_BYTES_MAX
-              + OrderedText.sizeMax(lane.fairnessKey())
-              + OrderedText.sizeMax(lane.lane());
+          NUMBERS_BYTES_MAX + OrderedText.sizeMax(lane.tenant()) + OrderedText.sizeMax(lane.lane());
       case OfName(var _, var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
       case OfCatalogue(var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
-      case OfKeySettings(var _, var fairnessKey) ->
-          NUMBERS_BYTES_MAX + OrderedText.sizeMax(fairnessKey);
+      case OfTenantSettings(var _, var tenant) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
       case OfIdempotencyKey(var _, var used) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(used);
       case OfKeyCheck(var _, var _, var used) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(used);
       case OfSettings(var of) ->
           NUMBERS_BYTES_MAX + OrderedText.sizeMax(of.queue()) + OrderedText.sizeMax(of.key());
       case OfConfig(var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
-      case OfBucket(var throttleKey) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(throttleKey);
+      case OfSharedLimit(var sharedLimit) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(sharedLimit);
       case OfApiKey(var id) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(id);
       case OfGroup(),
           OfAuthentication(),
@@ -99,14 +95,14 @@ public final class KeyCodec {
     switch (key) {
       case OfGroup() -> {}
       case OfQueue(var queue) -> put(queue, target);
-      case OfFlow(var queue, var fairnessKey) -> putFlow(queue, fairnessKey, target);
-      case OfMessage(var queue, var fairnessKey, var place) -> {
-        putFlow(queue, fairnessKey, target);
+      case OfFlow(var queue, var tenant) -> putFlow(queue, tenant, target);
+      case OfMessage(var queue, var tenant, var place) -> {
+        putFlow(queue, tenant, target);
         put(place, target);
       }
-      case OfPayload(var queue, var enqueued) -> {
+      case OfPayload(var queue, var published) -> {
         put(queue, target);
-        put(enqueued, target);
+        put(published, target);
       }
       case OfLease(var queue, var lease) -> {
         put(queue, target);
@@ -117,8 +113,8 @@ public final class KeyCodec {
         target.putLong(consumer.term()).putLong(consumer.number());
       }
       case OfDigest(var queue) -> put(queue, target);
-      case OfDelayed(var queue, var fairnessKey, var dueMicros, var place) -> {
-        putFlow(queue, fairnessKey, target);
+      case OfDelayed(var queue, var tenant, var dueMicros, var place) -> {
+        putFlow(queue, tenant, target);
         target.putLong(dueMicros);
         put(place, target);
       }
@@ -126,26 +122,26 @@ public final class KeyCodec {
         put(queue, target);
         put(place, target);
       }
-      case OfLane(var queue, var fairnessKey, var lane) -> {
-        putFlow(queue, fairnessKey, target);
+      case OfLane(var queue, var tenant, var lane) -> {
+        putFlow(queue, tenant, target);
         OrderedText.put(lane, target);
       }
-      case OfLaneMessage(var queue, var fairnessKey, var lane, var place) -> {
-        putFlow(queue, fairnessKey, target);
+      case OfLaneMessage(var queue, var tenant, var lane, var place) -> {
+        putFlow(queue, tenant, target);
         OrderedText.put(lane, target);
         put(place, target);
       }
-      case OfLaneTimer(var queue, var fairnessKey, var micros, var lane) -> {
-        putFlow(queue, fairnessKey, target);
+      case OfLaneTimer(var queue, var tenant, var micros, var lane) -> {
+        putFlow(queue, tenant, target);
         OrderedText.put(lane, target.putLong(micros));
       }
       case OfName(var queue, var name) -> {
         put(queue, target);
         OrderedText.put(name, target);
       }
-      case OfFailure(var queue, var enqueued) -> {
+      case OfFailure(var queue, var published) -> {
         put(queue, target);
-        put(enqueued, target);
+        put(published, target);
       }
       case OfIdempotencyKey(var queue, var used) -> {
         put(queue, target);
@@ -157,14 +153,14 @@ public final class KeyCodec {
         OrderedText.put(used, target);
       }
       case OfKeyDeadline(var queue) -> put(queue, target);
-      case OfKeySettings(var queue, var fairnessKey) -> putFlow(queue, fairnessKey, target);
+      case OfTenantSettings(var queue, var tenant) -> putFlow(queue, tenant, target);
       case OfCatalogue(var name) -> OrderedText.put(name, target);
       case OfSettings(var of) -> {
         OrderedText.put(of.queue(), target);
         OrderedText.put(of.key(), target);
       }
       case OfConfig(var name) -> OrderedText.put(name, target);
-      case OfBucket(var throttleKey) -> OrderedText.put(throttleKey, target);
+      case OfSharedLimit(var sharedLimit) -> OrderedText.put(sharedLimit, target);
       case OfMember(var nodeId) -> target.putLong(nodeId);
       case OfApiKey(var id) -> OrderedText.put(id, target);
       case OfAuthentication() -> {}
@@ -204,20 +200,20 @@ public final class KeyCodec {
       case IDEMPOTENCY_KEY -> new OfIdempotencyKey(queueId(source), OrderedText.get(source));
       case KEY_CHECK -> new OfKeyCheck(queueId(source), source.getLong(), OrderedText.get(source));
       case KEY_DEADLINE -> new OfKeyDeadline(queueId(source));
-      case KEY_SETTINGS -> new OfKeySettings(queueId(source), OrderedText.get(source));
+      case TENANT_SETTINGS -> new OfTenantSettings(queueId(source), OrderedText.get(source));
       case CATALOGUE -> new OfCatalogue(OrderedText.get(source));
       case SETTINGS -> new OfSettings(new Target(OrderedText.get(source), OrderedText.get(source)));
       case CONFIG -> new OfConfig(OrderedText.get(source));
-      case BUCKET -> new OfBucket(OrderedText.get(source));
+      case SHARED_LIMIT -> new OfSharedLimit(OrderedText.get(source));
       case MEMBER -> new OfMember(source.getLong());
       case API_KEY -> new OfApiKey(OrderedText.get(source));
       case AUTHENTICATION -> new OfAuthentication();
     };
   }
 
-  private static void putFlow(QueueId queue, String fairnessKey, ByteBuffer target) {
+  private static void putFlow(QueueId queue, String tenant, ByteBuffer target) {
     put(queue, target);
-    OrderedText.put(fairnessKey, target);
+    OrderedText.put(tenant, target);
   }
 
   /** The key of a record. */
@@ -233,19 +229,19 @@ public final class KeyCodec {
   }
 
   /** The key of a payload. */
-  public static byte[] ofPayload(QueueId queue, MessagePosition enqueued) {
-    return ofEnqueue(RecordKey.Type.PAYLOAD, queue, enqueued);
+  public static byte[] ofPayload(QueueId queue, MessagePosition published) {
+    return ofPublish(RecordKey.Type.PAYLOAD, queue, published);
   }
 
   /** The key of a message's failed attempts. */
-  public static byte[] ofFailure(QueueId queue, MessagePosition enqueued) {
-    return ofEnqueue(RecordKey.Type.FAILURE, queue, enqueued);
+  public static byte[] ofFailure(QueueId queue, MessagePosition published) {
+    return ofPublish(RecordKey.Type.FAILURE, queue, published);
   }
 
-  private static byte[] ofEnqueue(RecordKey.Type type, QueueId queue, MessagePosition enqueued) {
+  private static byte[] ofPublish(RecordKey.Type type, QueueId queue, MessagePosition published) {
     var key = ByteBuffer.allocate(1 + 2 * POSITION_BYTES).put(type.tag());
     put(queue, key);
-    put(enqueued, key);
+    put(published, key);
     return key.array();
   }
 
@@ -258,7 +254,7 @@ public final class KeyCodec {
 
   /**
    * The key of a queue's record that has a text as its key, or the common prefix of those that
-   * belong to a fairness key.
+   * belong to a tenant.
    */
   public static byte[] ofText(RecordKey.Type type, QueueId queue, String text) {
     var key = ByteBuffer.allocate(QUEUE_PREFIX_BYTES + OrderedText.sizeMax(text));
@@ -276,7 +272,7 @@ public final class KeyCodec {
 
   /** The key of a message that waits for its keys. */
   public static byte[] ofUnkeyed(QueueId queue, MessagePosition place) {
-    return ofEnqueue(RecordKey.Type.UNKEYED, queue, place);
+    return ofPublish(RecordKey.Type.UNKEYED, queue, place);
   }
 
   /** The key of a message in a flow. */

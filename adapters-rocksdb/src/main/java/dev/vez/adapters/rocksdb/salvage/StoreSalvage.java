@@ -1,8 +1,8 @@
 package dev.vez.adapters.rocksdb.salvage;
 
-import dev.vez.adapters.rocksdb.database.BatchWriter;
 import dev.vez.adapters.rocksdb.database.Database;
 import dev.vez.adapters.rocksdb.database.Failures;
+import dev.vez.adapters.rocksdb.database.MutationWriter;
 import dev.vez.adapters.rocksdb.format.ColumnFamily;
 import dev.vez.adapters.rocksdb.format.DamagedRowException;
 import dev.vez.adapters.rocksdb.format.KeyCodec;
@@ -16,7 +16,7 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
@@ -69,8 +69,8 @@ public final class StoreSalvage {
       List.of(
           RecordKey.Type.GROUP,
           RecordKey.Type.QUEUE,
-          RecordKey.Type.KEY_SETTINGS,
-          RecordKey.Type.BUCKET,
+          RecordKey.Type.TENANT_SETTINGS,
+          RecordKey.Type.SHARED_LIMIT,
           RecordKey.Type.CATALOGUE,
           RecordKey.Type.SETTINGS,
           RecordKey.Type.CONFIG,
@@ -87,7 +87,7 @@ public final class StoreSalvage {
           RecordKey.Type.MESSAGE,
           RecordKey.Type.LANE_MESSAGE);
 
-  /** Counts the copied messages of one fairness key. */
+  /** Counts the copied messages of one tenant. */
   private static final class Flow {
     private long pending;
     private long leased;
@@ -132,7 +132,7 @@ public final class StoreSalvage {
   private final Database target;
   private final boolean hasMissingFiles;
   private final Consumer<String> losses;
-  private final BatchWriter batches;
+  private final MutationWriter batches;
   private final RecordCodec codec = new RecordCodec();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final Map<QueueId, String> queues = new HashMap<>();
@@ -153,7 +153,7 @@ public final class StoreSalvage {
     this.target = target;
     this.hasMissingFiles = hasMissingFiles;
     this.losses = losses;
-    this.batches = new BatchWriter(target);
+    this.batches = new MutationWriter(target);
   }
 
   /**
@@ -214,17 +214,17 @@ public final class StoreSalvage {
   private void copyMessage(DamagedReader reader, StateRecord record) {
     switch (record) {
       case LeaseRecord lease -> {
-        if (copyContent(reader, lease.queue(), lease.fairnessKey(), lease.message())) {
+        if (copyContent(reader, lease.queue(), lease.tenant(), lease.message())) {
           write(lease);
-          flow(lease.queue(), lease.fairnessKey()).leased++;
+          flow(lease.queue(), lease.tenant()).leased++;
           if (lease.message().lane().isActive()) {
-            flow(lease.queue(), lease.fairnessKey()).lane(lease.message()).leased++;
+            flow(lease.queue(), lease.tenant()).lane(lease.message()).leased++;
           }
           if (!lease.isLast()) {
             writeName(
                 reader,
                 lease.queue(),
-                lease.fairnessKey(),
+                lease.tenant(),
                 Place.pendingOf(lease.message()),
                 lease.position(),
                 lease.message());
@@ -232,56 +232,50 @@ public final class StoreSalvage {
         }
       }
       case DelayedMessageRecord delayed -> {
-        if (copyContent(reader, delayed.queue(), delayed.fairnessKey(), delayed.message())) {
+        if (copyContent(reader, delayed.queue(), delayed.tenant(), delayed.message())) {
           write(delayed);
-          flow(delayed.queue(), delayed.fairnessKey())
-              .addDelayed(delayed.place(), delayed.message());
+          flow(delayed.queue(), delayed.tenant()).addDelayed(delayed.place(), delayed.message());
           writeName(
               reader,
               delayed.queue(),
-              delayed.fairnessKey(),
+              delayed.tenant(),
               delayed.place(),
               delayed.position(),
               delayed.message());
         }
       }
       case UnkeyedMessageRecord unkeyed -> {
-        if (copyContent(reader, unkeyed.queue(), unkeyed.fairnessKey(), unkeyed.message())) {
+        if (copyContent(reader, unkeyed.queue(), unkeyed.tenant(), unkeyed.message())) {
           write(unkeyed);
-          flow(unkeyed.queue(), unkeyed.fairnessKey()).addDelayed(Place.UNKEYED, unkeyed.message());
+          flow(unkeyed.queue(), unkeyed.tenant()).addDelayed(Place.UNKEYED, unkeyed.message());
           writeName(
               reader,
               unkeyed.queue(),
-              unkeyed.fairnessKey(),
+              unkeyed.tenant(),
               Place.UNKEYED,
               unkeyed.position(),
               unkeyed.message());
         }
       }
-      case LaneMessageRecord(var queue, var fairnessKey, var message) -> {
-        if (copyContent(reader, queue, fairnessKey, message)) {
+      case LaneMessageRecord(var queue, var tenant, var message) -> {
+        if (copyContent(reader, queue, tenant, message)) {
           write(record);
-          flow(queue, fairnessKey).lane(message).waiting++;
+          flow(queue, tenant).lane(message).waiting++;
           writeName(
-              reader,
-              queue,
-              fairnessKey,
-              Place.pendingOf(message),
-              message.lane().position(),
-              message);
+              reader, queue, tenant, Place.pendingOf(message), message.lane().position(), message);
         }
       }
       case MessageRecord front when front.message().lane().isActive() ->
           copyMessage(
-              reader, new LaneMessageRecord(front.queue(), front.fairnessKey(), front.message()));
+              reader, new LaneMessageRecord(front.queue(), front.tenant(), front.message()));
       case MessageRecord pending -> {
-        if (copyContent(reader, pending.queue(), pending.fairnessKey(), pending.message())) {
+        if (copyContent(reader, pending.queue(), pending.tenant(), pending.message())) {
           write(pending);
-          flow(pending.queue(), pending.fairnessKey()).addPending(pending);
+          flow(pending.queue(), pending.tenant()).addPending(pending);
           writeName(
               reader,
               pending.queue(),
-              pending.fairnessKey(),
+              pending.tenant(),
               Place.PENDING,
               pending.position(),
               pending.message());
@@ -294,14 +288,14 @@ public final class StoreSalvage {
   private void writeName(
       DamagedReader reader,
       QueueId queue,
-      String fairnessKey,
+      String tenant,
       Place place,
       MessagePosition position,
       MessageMetadata message) {
     String name = message.lifetime().name();
     if (!name.isEmpty()) {
       NameState state = stateOf(reader, queue, place, message);
-      write(new NameRecord(queue, name, message.id(), fairnessKey, place, position, state));
+      write(new NameRecord(queue, name, message.id(), tenant, place, position, state));
     }
   }
 
@@ -318,13 +312,13 @@ public final class StoreSalvage {
     } catch (RocksDBException e) {
       throw Failures.of("A name could not be read", e);
     }
-    if (place.whenDue() == WhenDue.REPEAT) {
+    if (place.kind() == RowKind.SCHEDULE) {
       losses.accept(
           "Lost the rule of schedule %s of queue %s: publish the schedule again"
               .formatted(message.id(), queues.get(queue)));
     }
     // A batch whose counts are lost must time out, because its follow-up must not start early.
-    return place.whenDue() == WhenDue.TIME_OUT
+    return place.kind() == RowKind.FOLLOW_UP
         ? new NameState.Batch(new BatchCounts(Integer.MAX_VALUE, 0, 0, 0), true)
         : NameState.NONE;
   }
@@ -335,27 +329,27 @@ public final class StoreSalvage {
    * @return false if the message is lost, deleted or already copied
    */
   private boolean copyContent(
-      DamagedReader reader, QueueId queue, String fairnessKey, MessageMetadata message) {
-    var key = new RecordKey.OfPayload(queue, message.enqueued());
-    if (!queues.containsKey(queue) || isCopied(queue, message.enqueued())) {
+      DamagedReader reader, QueueId queue, String tenant, MessageMetadata message) {
+    var key = new RecordKey.OfPayload(queue, message.published());
+    if (!queues.containsKey(queue) || isCopied(queue, message.published())) {
       return false;
     }
     try {
       var payload =
-          reader.read(RecordKey.Type.PAYLOAD, KeyCodec.ofPayload(queue, message.enqueued()));
+          reader.read(RecordKey.Type.PAYLOAD, KeyCodec.ofPayload(queue, message.published()));
       if (payload.isEmpty() && !hasMissingFiles) {
         return false; // The message was acked.
       }
       var failures =
           message.failuresHash() == 0
               ? Optional.<StateRecord>empty()
-              : reader.read(RecordKey.Type.FAILURE, KeyCodec.ofFailure(queue, message.enqueued()));
+              : reader.read(RecordKey.Type.FAILURE, KeyCodec.ofFailure(queue, message.published()));
       long failuresHash =
           failures.map(record -> RecordCodec.hashOf(codec.encode(record))).orElse(0L);
       if (payload.isPresent() && failuresHash == message.failuresHash()) {
         write(payload.get());
         failures.ifPresent(this::write);
-        flow(queue, fairnessKey).weight = message.weight(); // In case the flow's record is lost.
+        flow(queue, tenant).weight = message.weight(); // In case the flow's record is lost.
         return true;
       }
     } catch (DamagedRowException e) {
@@ -369,8 +363,8 @@ public final class StoreSalvage {
               .formatted(
                   message.id(),
                   queues.get(queue),
-                  fairnessKey,
-                  Instant.ofEpochMilli(message.enqueuedAtMillis())));
+                  tenant,
+                  Instant.ofEpochMilli(message.publishedAtMillis())));
     }
     return false;
   }
@@ -379,7 +373,7 @@ public final class StoreSalvage {
   private void keepLimitsOfFlow(StateRecord record) {
     var old = (FlowRecord) record;
     if (queues.containsKey(old.queue())) {
-      Flow flow = flow(old.queue(), old.fairnessKey());
+      Flow flow = flow(old.queue(), old.tenant());
       FlowLimits limits = old.limits();
       flow.weight = old.weight();
       flow.limits =
@@ -400,7 +394,7 @@ public final class StoreSalvage {
   private void keepLimitsOfLane(StateRecord record) {
     var old = (LaneRecord) record;
     if (queues.containsKey(old.queue())) {
-      Lane lane = flow(old.queue(), old.fairnessKey()).lane(old.lane());
+      Lane lane = flow(old.queue(), old.tenant()).lane(old.lane());
       lane.pausedUntilMicros = old.pausedUntilMicros();
       lane.tokens = old.tokens();
     }
@@ -410,7 +404,7 @@ public final class StoreSalvage {
   private void reportIfLost(StateRecord record) {
     var payload = (PayloadRecord) record;
     if (queues.containsKey(payload.queue())
-        && !isCopied(payload.queue(), payload.enqueued())
+        && !isCopied(payload.queue(), payload.published())
         && !reported.contains(payload.key())) {
       losses.accept(
           "Lost a message of queue " + queues.get(payload.queue()) + ", whose ID is unreadable");
@@ -485,14 +479,14 @@ public final class StoreSalvage {
    * Writes the lanes of a flow. Each gets a timer that is due at once, which moves the first
    * message of the lane into the flow.
    */
-  private LaneCounts writeLanes(QueueId queue, String fairnessKey, Flow flow) {
+  private LaneCounts writeLanes(QueueId queue, String tenant, Flow flow) {
     LaneCounts counts = LaneCounts.NONE;
     for (var each : flow.lanes.entrySet()) {
       Lane lane = each.getValue();
       write(
           new LaneRecord(
               queue,
-              fairnessKey,
+              tenant,
               each.getKey(),
               lane.waiting,
               lane.leased,
@@ -501,22 +495,22 @@ public final class StoreSalvage {
               lane.pausedUntilMicros,
               lane.tokens,
               /* timerMicros= */ 1));
-      write(new LaneTimerRecord(queue, fairnessKey, 1, each.getKey()));
+      write(new LaneTimerRecord(queue, tenant, 1, each.getKey()));
       counts = counts.plus(1, lane.waiting).withTimersFrom(1);
     }
     return counts;
   }
 
-  private Flow flow(QueueId queue, String fairnessKey) {
+  private Flow flow(QueueId queue, String tenant) {
     return flows
         .computeIfAbsent(queue, _ -> new TreeMap<>())
-        .computeIfAbsent(fairnessKey, _ -> new Flow());
+        .computeIfAbsent(tenant, _ -> new Flow());
   }
 
-  private boolean isCopied(QueueId queue, MessagePosition enqueued) {
+  private boolean isCopied(QueueId queue, MessagePosition published) {
     return target
         .db()
-        .keyExists(target.family(ColumnFamily.PAYLOADS), KeyCodec.ofPayload(queue, enqueued));
+        .keyExists(target.family(ColumnFamily.PAYLOADS), KeyCodec.ofPayload(queue, published));
   }
 
   private void write(StateRecord record) {
@@ -551,12 +545,12 @@ public final class StoreSalvage {
       case RecordKey.OfIdempotencyKey(var queue, _) -> queue;
       case RecordKey.OfKeyCheck(var queue, _, _) -> queue;
       case RecordKey.OfKeyDeadline(var queue) -> queue;
-      case RecordKey.OfKeySettings(var queue, _) -> queue;
+      case RecordKey.OfTenantSettings(var queue, _) -> queue;
       case RecordKey.OfGroup _,
           RecordKey.OfCatalogue _,
           RecordKey.OfSettings _,
           RecordKey.OfConfig _,
-          RecordKey.OfBucket _,
+          RecordKey.OfSharedLimit _,
           RecordKey.OfMember _,
           RecordKey.OfApiKey _,
           RecordKey.OfAuthentication _ ->

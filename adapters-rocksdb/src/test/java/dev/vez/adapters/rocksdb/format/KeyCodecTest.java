@@ -8,7 +8,6 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.RecordKey.OfBucket;
 import dev.vez.domain.record.RecordKey.OfCatalogue;
 import dev.vez.domain.record.RecordKey.OfConfig;
 import dev.vez.domain.record.RecordKey.OfConsumer;
@@ -20,12 +19,13 @@ import dev.vez.domain.record.RecordKey.OfGroup;
 import dev.vez.domain.record.RecordKey.OfIdempotencyKey;
 import dev.vez.domain.record.RecordKey.OfKeyCheck;
 import dev.vez.domain.record.RecordKey.OfKeyDeadline;
-import dev.vez.domain.record.RecordKey.OfKeySettings;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
+import dev.vez.domain.record.RecordKey.OfSharedLimit;
+import dev.vez.domain.record.RecordKey.OfTenantSettings;
 import dev.vez.ports.storage.RecordKeyOrder;
 import dev.vez.ports.storage.SampleRecords;
 import dev.vez.ports.storage.TextKeys;
@@ -57,7 +57,7 @@ class KeyCodecTest {
       keys.add(new OfConfig(text));
       keys.add(new RecordKey.OfSettings(new Target(text, "a")));
       keys.add(new RecordKey.OfSettings(new Target("queue", text)));
-      keys.add(new OfBucket(text));
+      keys.add(new OfSharedLimit(text));
       for (var queue : List.of(new QueueId(1, 0), new QueueId(1, 1))) {
         keys.add(new OfFlow(queue, text));
         keys.add(new OfMessage(queue, text, MessagePosition.NONE));
@@ -146,7 +146,7 @@ class KeyCodecTest {
     keys.add(new OfIdempotencyKey(queue, "c"));
     keys.add(new OfKeyCheck(queue, 1, "c"));
     keys.add(new OfKeyDeadline(queue));
-    keys.add(new OfKeySettings(queue, "c"));
+    keys.add(new OfTenantSettings(queue, "c"));
     if (ordinal == 0) {
       keys.add(new OfKeyCheck(new QueueId(9, 9), index, "c"));
     }

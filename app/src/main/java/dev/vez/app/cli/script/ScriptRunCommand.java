@@ -8,7 +8,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.ports.delivery.RequestedTiming;
 import dev.vez.ports.hooks.EnqueueHook;
-import dev.vez.ports.hooks.EnqueueVerdict;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
 import dev.vez.ports.hooks.HookResult;
 import java.util.LinkedHashMap;
@@ -164,18 +164,18 @@ final class ScriptRunCommand extends ScriptSubcommand {
     out().println("%-15s%s".formatted(label, text.isEmpty() ? "(none)" : TerminalText.of(text)));
   }
 
-  private static Map<String, Object> members(EnqueueVerdict verdict) {
+  private static Map<String, Object> members(EnqueueHookOutput output) {
     Map<String, Object> members = new LinkedHashMap<>();
-    members.put("tenant", verdict.fairnessKey());
-    if (verdict.lane() != null) {
-      members.put("lane", verdict.lane());
+    members.put("tenant", output.tenant());
+    if (output.lane() != null) {
+      members.put("lane", output.lane());
     }
-    members.put("weight", verdict.weight());
-    members.put("limits", verdict.throttleKeys());
-    if (!verdict.amounts().isEmpty()) {
-      members.put("amounts", verdict.amounts());
+    members.put("weight", output.weight());
+    members.put("limits", output.sharedLimits());
+    if (!output.amounts().isEmpty()) {
+      members.put("amounts", output.amounts());
     }
-    RequestedTiming timing = verdict.timing();
+    RequestedTiming timing = output.timing();
     if (timing.delayMillis() != RequestedTiming.UNSET) {
       members.put("delay_ms", timing.delayMillis());
     }
@@ -201,11 +201,11 @@ final class ScriptRunCommand extends ScriptSubcommand {
       case NackVerdict.Backoff() -> members.put("action", "retry");
       case NackVerdict.DeadLetter() -> members.put("action", "dlq");
       case NackVerdict.Snooze _ -> throw new IllegalStateException("Scripts cannot snooze");
-      case NackVerdict.Pause(var delayMillis, var throttleKey, _, _) -> {
+      case NackVerdict.Pause(var delayMillis, var sharedLimit, _, _) -> {
         members.put("action", "pause");
         members.put("delay_ms", delayMillis);
-        if (throttleKey != null) {
-          members.put("limit", throttleKey);
+        if (sharedLimit != null) {
+          members.put("limit", sharedLimit);
         }
       }
     }

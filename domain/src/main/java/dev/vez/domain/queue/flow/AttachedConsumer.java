@@ -6,7 +6,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.statemachine.MutationBatch;
+import dev.vez.domain.statemachine.ChangeSet;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -128,7 +128,7 @@ public final class AttachedConsumer extends Ring.Link<AttachedConsumer> {
   /** Writes its record, or removes it if it is detached. */
   void flush() {
     isDirty = false;
-    MutationBatch changes = queue.group.changes;
+    ChangeSet changes = queue.group.changes;
     if (isDetached) {
       changes.removeReplaced(queue.sum, written, new RecordKey.OfConsumer(queue.id, id));
     } else {

@@ -32,7 +32,7 @@ public final class Backlog {
   }
 
   private CachedMessage write(Flow flow, MessagePosition position, MessageMetadata message) {
-    MessageRecord record = new MessageRecord(flow.queue.id, flow.key, position, message);
+    MessageRecord record = new MessageRecord(flow.queue.id, flow.tenant, position, message);
     int slot = group.changes.put(flow.queue.sum, record);
     if (message.lifetime().expiresMicros() > 0) {
       group.wakes.note(flow, message.lifetime().expiresMicros());

@@ -25,23 +25,23 @@ public final class CachedMessage {
   /** Log index of the entry that put it at its position, 0 if it was read from the store. */
   final long putIndex;
 
-  /** Slot of the message in that entry's {@code MutationBatch}. */
+  /** Slot of the message in that entry's {@code ChangeSet}. */
   final int slot;
 
   /** Wall clock of the enqueue in epoch milliseconds. */
-  public final long enqueuedAtMillis;
+  public final long publishedAtMillis;
 
   private final long idHigh;
   private final long idLow;
   private final long positionIndex;
   private final int positionOrdinal;
-  private final int enqueuedOrdinal;
-  private final long enqueuedIndex;
+  private final int publishedOrdinal;
+  private final long publishedIndex;
   private final long payloadHash;
   private final long failuresHash;
   private final int weight;
   private final int attempts;
-  private final List<String> throttleKeys;
+  private final List<String> sharedLimits;
   private final List<Integer> amounts;
   private final Lifetime lifetime;
   private final LaneRef lane;
@@ -53,14 +53,14 @@ public final class CachedMessage {
     idLow = message.id().low();
     positionIndex = position.index();
     positionOrdinal = position.ordinal();
-    enqueuedIndex = message.enqueued().index();
-    enqueuedOrdinal = message.enqueued().ordinal();
-    enqueuedAtMillis = message.enqueuedAtMillis();
+    publishedIndex = message.published().index();
+    publishedOrdinal = message.published().ordinal();
+    publishedAtMillis = message.publishedAtMillis();
     payloadHash = message.payloadHash();
     failuresHash = message.failuresHash();
     weight = message.weight();
     attempts = message.attempts();
-    throttleKeys = message.throttleKeys();
+    sharedLimits = message.sharedLimits();
     amounts = message.amounts();
     lifetime = message.lifetime();
     lane = message.lane();
@@ -89,13 +89,13 @@ public final class CachedMessage {
   }
 
   /** Returns the names of the limits that apply to it. */
-  public List<String> throttleKeys() {
-    return throttleKeys;
+  public List<String> sharedLimits() {
+    return sharedLimits;
   }
 
-  /** Returns how much it takes from the limit with this position in {@link #throttleKeys}. */
-  int amount(int throttleKey) {
-    return amounts.isEmpty() ? 1 : amounts.get(throttleKey);
+  /** Returns how much it takes from the limit with this position in {@link #sharedLimits}. */
+  int amount(int sharedLimit) {
+    return amounts.isEmpty() ? 1 : amounts.get(sharedLimit);
   }
 
   /** Returns its record as a message of {@code flow}. */
@@ -103,23 +103,23 @@ public final class CachedMessage {
     MessageMetadata message =
         new MessageMetadata(
             new MessageId(idHigh, idLow),
-            new MessagePosition(enqueuedIndex, enqueuedOrdinal),
+            new MessagePosition(publishedIndex, publishedOrdinal),
             weight,
-            throttleKeys,
+            sharedLimits,
             amounts,
             attempts,
-            enqueuedAtMillis,
+            publishedAtMillis,
             payloadHash,
             failuresHash,
             lifetime,
             lane);
-    return new MessageRecord(flow.queue.id, flow.key, position(), message);
+    return new MessageRecord(flow.queue.id, flow.tenant, position(), message);
   }
 
   long bytes() {
     long bytes = (long) BYTES + lifetime.bytes() + lane.bytes();
-    for (String key : throttleKeys) {
-      bytes += 40 + key.length();
+    for (String name : sharedLimits) {
+      bytes += 40 + name.length();
     }
     if (!amounts.isEmpty()) {
       bytes += 24 + 20L * amounts.size();

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides what the broker limits between its queues: leases, limits of patterns, and memory for
- * fairness keys. A queue must leave as much to others as it uses itself, but it can always use its
- * equal share. So no queue can use up what others need. All of them together can exceed the limit,
- * but hardly ever reach twice its value. A dead-letter queue has no share of its own, but as much
- * as the queues that it belongs to. The queues of a client divide a single share, so that nobody
- * gets more by creating queues.
+ * tenants. A queue must leave as much to others as it uses itself, but it can always use its equal
+ * share. So no queue can use up what others need. All of them together can exceed the limit, but
+ * hardly ever reach twice its value. A dead-letter queue has no share of its own, but as much as
+ * the queues that it belongs to. The queues of a client divide a single share, so that nobody gets
+ * more by creating queues.
  */
 public final class FairLimits {
 
@@ -143,7 +143,7 @@ public final class FairLimits {
     boolean isAnyAffected = areSharesChanged || !group.settings().equals(limitedBy);
     if (isAnyAffected) {
       int most = queuesOfClients.values().stream().mapToInt(queues -> queues).max().orElse(1);
-      smallestShare = equalShare(most, group.settings().inFlightPerGroupMax());
+      smallestShare = equalShare(most, group.settings().leasesPerGroupMax());
     }
     int next = currentLeasesOfAny();
     if (next <= smallestShare) {
@@ -165,8 +165,8 @@ public final class FairLimits {
   /** Returns what a queue may have because it leaves as much to others. */
   private int currentLeasesOfAny() {
     GroupSettings settings = group.settings();
-    long left = Math.max(0, settings.inFlightPerGroupMax() - leaseUnits);
-    return (int) Math.min(settings.inFlightPerQueueMax(), Long.highestOneBit(left));
+    long left = Math.max(0, settings.leasesPerGroupMax() - leaseUnits);
+    return (int) Math.min(settings.leasesPerQueueMax(), Long.highestOneBit(left));
   }
 
   /** Whether a queue may have another lease in this entry. */
@@ -176,9 +176,9 @@ public final class FairLimits {
 
   private boolean allowsLease(MessageQueue queue, int ofAny) {
     GroupSettings settings = group.settings();
-    return queue.leaseUnits < settings.inFlightPerQueueMax()
+    return queue.leaseUnits < settings.leasesPerQueueMax()
         && (queue.leaseUnits < ofAny
-            || queue.leaseUnits < equalShare(queue, settings.inFlightPerGroupMax()));
+            || queue.leaseUnits < equalShare(queue, settings.leasesPerGroupMax()));
   }
 
   /** Whether a queue has reached its limit of leases. */
@@ -188,10 +188,10 @@ public final class FairLimits {
 
   /** Whether there are so few leases that no queue has to leave any to others. */
   public boolean hasManyLeasesLeft() {
-    return 3 * leaseUnits < group.settings().inFlightPerGroupMax();
+    return 3 * leaseUnits < group.settings().leasesPerGroupMax();
   }
 
-  // Fairness keys
+  // Tenants
 
   /** Counts a new flow. */
   void add(Flow flow) {
@@ -206,12 +206,12 @@ public final class FairLimits {
   }
 
   /**
-   * Whether a queue may have messages with this fairness key.
+   * Whether a queue may have messages with this tenant.
    *
-   * @param bytesMax memory for the fairness keys of the group, in bytes
+   * @param bytesMax memory for the tenants of the group, in bytes
    */
-  public boolean allowsKey(MessageQueue queue, String fairnessKey, long bytesMax) {
-    if (flowBytes < bytesMax / 2 || queue.flows.containsKey(fairnessKey)) {
+  public boolean allowsTenant(MessageQueue queue, String tenant, long bytesMax) {
+    if (flowBytes < bytesMax / 2 || queue.flows.containsKey(tenant)) {
       return true;
     }
     // Messages with further keys may have become dead letters.

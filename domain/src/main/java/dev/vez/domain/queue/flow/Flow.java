@@ -1,8 +1,8 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.RingPosition;
@@ -19,14 +19,14 @@ import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flow in memory: the messages of one fairness key. It contains the fields of the flow record and
- * a cache of the first pending messages. {@link FlowState} says where it waits.
+ * A flow in memory: the messages of one tenant. It contains the fields of the flow record and a
+ * cache of the first pending messages. {@link FlowState} says where it waits.
  *
  * <p>Every method that changes it marks it as dirty, so that its record is written at the end of
  * the entry, and updates the counts and rings of its queue.
@@ -60,7 +60,7 @@ public final class Flow extends Ring.Link<Flow> {
   private static final long RECENT_MICROS = 10_000_000;
 
   public final MessageQueue queue;
-  public final String key;
+  public final String tenant;
 
   final FlowCache cache = new FlowCache(this);
   private FlowState state = FlowState.INACTIVE;
@@ -109,7 +109,7 @@ public final class Flow extends Ring.Link<Flow> {
   /** No delay of its messages ends earlier; 0 if none is delayed. */
   private long delayedFromMicros;
 
-  /** Token bucket of its fairness key after the last delivery, null if its rate is not limited. */
+  /** Token bucket of its tenant after the last delivery, null if its rate is not limited. */
   private @Nullable TokenBucket bucket;
 
   /**
@@ -127,17 +127,17 @@ public final class Flow extends Ring.Link<Flow> {
   private boolean isDirty;
 
   /** Settings of its own, null if only those for each key of the queue apply. */
-  private @Nullable KeySettings settings;
+  private @Nullable TenantSettings settings;
 
-  public Flow(MessageQueue queue, String key) {
+  public Flow(MessageQueue queue, String tenant) {
     this.queue = queue;
-    this.key = key;
-    settings = queue.keySettings.own(key);
+    this.tenant = tenant;
+    settings = queue.tenantSettings.own(tenant);
   }
 
   /** Restores a flow, which is in no ring yet. */
   Flow(MessageQueue queue, FlowRecord record, Digest hash) {
-    this(queue, record.fairnessKey());
+    this(queue, record.tenant());
     pending = record.pending();
     leased = record.leased();
     delayed = record.delayed();
@@ -182,7 +182,7 @@ public final class Flow extends Ring.Link<Flow> {
   }
 
   /** Returns the shared limit at which it waits; null unless it is {@link FlowState#THROTTLED}. */
-  public @Nullable Limit blockingLimit() {
+  public @Nullable SharedLimit blockingLimit() {
     return waitList == null ? null : waitList.at.limit;
   }
 
@@ -219,7 +219,7 @@ public final class Flow extends Ring.Link<Flow> {
   }
 
   /** Interrupts its turn, and joins the flows that need the same shared limits. */
-  void throttle(List<String> needed, Limit blocking) {
+  void throttle(List<String> needed, SharedLimit blocking) {
     moveTo(FlowState.INACTIVE); // This may remove the last wait list at the same limit.
     setRingPosition(queue.group.entry.nextRingPosition());
     enter(FlowState.THROTTLED, queue.waitList(needed, blocking));
@@ -347,11 +347,12 @@ public final class Flow extends Ring.Link<Flow> {
   public @Nullable MessageMetadata readNext() {
     if (pending > 0) {
       // Not through the cache, which contains what is delivered next.
-      List<MessageRecord> next = queue.group.reader.readMessages(queue.id, key, first(), 1);
+      List<MessageRecord> next = queue.group.reader.readMessages(queue.id, tenant, first(), 1);
       return next.isEmpty() ? null : next.getFirst().message();
     }
     if (isBlockedByLanes() && oldestLane.name().isEmpty()) {
-      for (LaneRecord lane : queue.group.reader.readLanes(queue.id, key, "", LANES_INSPECTED_MAX)) {
+      for (LaneRecord lane :
+          queue.group.reader.readLanes(queue.id, tenant, "", LANES_INSPECTED_MAX)) {
         noteLane(lane.lane(), lane.waiting(), lane.first());
       }
     }
@@ -360,7 +361,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
     List<LaneMessageRecord> next =
         queue.group.reader.readLaneMessages(
-            queue.id, key, oldestLane.name(), oldestLane.position(), 1);
+            queue.id, tenant, oldestLane.name(), oldestLane.position(), 1);
     return next.isEmpty() ? null : next.getFirst().message();
   }
 
@@ -371,9 +372,9 @@ public final class Flow extends Ring.Link<Flow> {
 
   private void noteIfBlockedByLanes() {
     if (isBlockedByLanes()) {
-      queue.blockedByLanes.put(key, this);
+      queue.blockedByLanes.put(tenant, this);
     } else if (!queue.blockedByLanes.isEmpty()) {
-      queue.blockedByLanes.remove(key);
+      queue.blockedByLanes.remove(tenant);
     }
   }
 
@@ -488,9 +489,7 @@ public final class Flow extends Ring.Link<Flow> {
     return cache.removed == null ? 0 : cache.removed.size();
   }
 
-  /**
-   * Counts a delivery, which costs balance, and a token if the rate of its fairness key is limited.
-   */
+  /** Counts a delivery, which costs balance, and a token if the rate of its tenant is limited. */
   void addLease() {
     payForMessage();
     leased++;
@@ -654,7 +653,7 @@ public final class Flow extends Ring.Link<Flow> {
 
   /** Returns the weight for its next turn: the configured weight, or else its messages' weight. */
   public int turnWeight() {
-    KeySettings own = settings;
+    TenantSettings own = settings;
     return own == null || own.weight() == Setting.UNSET ? weight : (int) own.weight();
   }
 
@@ -669,7 +668,7 @@ public final class Flow extends Ring.Link<Flow> {
 
   // Limits of its own
 
-  void setSettings(@Nullable KeySettings own) {
+  void setSettings(@Nullable TenantSettings own) {
     settings = own;
   }
 
@@ -714,7 +713,7 @@ public final class Flow extends Ring.Link<Flow> {
     } else if (isBlocked()) {
       return pausedUntilMicros > queue.group.logTimeMicros
           ? WaitReason.PAUSED
-          : WaitReason.KEY_RATE_LIMIT;
+          : WaitReason.TENANT_RATE_LIMIT;
     } else if (waitList != null) {
       return waitList.at.limit.waitReason();
     }
@@ -729,8 +728,8 @@ public final class Flow extends Ring.Link<Flow> {
    * #blockingLimit}, this also finds an exhausted limit while the flow waits for its turn. May read
    * one message from the store.
    */
-  public @Nullable Limit scarceLimit() {
-    Limit waitedFor = blockingLimit();
+  public @Nullable SharedLimit scarceLimit() {
+    SharedLimit waitedFor = blockingLimit();
     if (waitedFor != null
         || pending == 0
         || queue.leases.isEmpty()
@@ -741,12 +740,12 @@ public final class Flow extends Ring.Link<Flow> {
     // Not through the cache, which contains what is delivered next.
     List<String> names =
         cached != null
-            ? cached.throttleKeys()
-            : queue.group.reader.readMessages(queue.id, key, first(), 1).stream()
-                .flatMap(next -> next.message().throttleKeys().stream())
+            ? cached.sharedLimits()
+            : queue.group.reader.readMessages(queue.id, tenant, first(), 1).stream()
+                .flatMap(next -> next.message().sharedLimits().stream())
                 .toList();
     for (String name : names) {
-      Limit limit = queue.group.limits.get(name);
+      SharedLimit limit = queue.group.limits.get(name);
       if (limit != null && limit.isUsedUp(queue.group.logTimeMicros)) {
         return limit;
       }
@@ -765,7 +764,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
     TokenBucket last = bucket;
     TokenBucket then = last == null ? null : bucket(Math.max(fromMicros, last.refilledAtMicros()));
-    return then == null || then.hasToken() ? null : WaitReason.KEY_RATE_LIMIT;
+    return then == null || then.hasToken() ? null : WaitReason.TENANT_RATE_LIMIT;
   }
 
   /** Whether one of its own limits blocks it, whatever its next message. */
@@ -780,7 +779,7 @@ public final class Flow extends Ring.Link<Flow> {
   /** Returns how many of its pending messages its own limits allow it to deliver at once. */
   long startable(long nowMicros) {
     TokenBucket now = bucket(nowMicros);
-    long tokens = now == null ? Long.MAX_VALUE : now.tokensMicros() / TokenBucketRecord.MICROS;
+    long tokens = now == null ? Long.MAX_VALUE : now.tokensMicros() / SharedLimitRecord.MICROS;
     return pausedUntilMicros > nowMicros
         ? 0
         : Math.clamp(Math.min(tokens, concurrencyMax() - leased), 0, unblocked());
@@ -817,10 +816,10 @@ public final class Flow extends Ring.Link<Flow> {
    * the bucket is looked at.
    */
   private @Nullable TokenBucket bucket(long nowMicros) {
-    if (!queue.keySettings.limitsRates()) {
+    if (!queue.tenantSettings.limitsRates()) {
       return null;
     }
-    RateLimit limit = queue.keySettings.rate(settings);
+    RateLimit limit = queue.tenantSettings.rate(settings);
     if (limit == null) {
       return null;
     }
@@ -846,24 +845,24 @@ public final class Flow extends Ring.Link<Flow> {
 
   /** Returns the maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit. */
   public long concurrencyMax() {
-    KeySettings own = settings;
+    TenantSettings own = settings;
     if (own != null && own.isPaused()) {
       return 0;
     }
     return own == null || own.concurrency() == Setting.UNSET
-        ? queue.keySettings.concurrency
+        ? queue.tenantSettings.concurrency
         : own.concurrency();
   }
 
   // Record
 
   public FlowCounts counts() {
-    return new FlowCounts(key, allPending(), deficit, turnWeight());
+    return new FlowCounts(tenant, allPending(), deficit, turnWeight());
   }
 
   /** Returns the memory that it uses, without that for its messages. */
   int bytes() {
-    return BYTES + key.length();
+    return BYTES + tenant.length();
   }
 
   long dueMicros(FlowTimers.Kind kind) {
@@ -910,9 +909,9 @@ public final class Flow extends Ring.Link<Flow> {
     noteIfBlockedByLanes();
     Digest written = new Digest(writtenHigh, writtenLow);
     if (isGone()) {
-      queue.flows.remove(key);
+      queue.flows.remove(tenant);
       group.fairLimits.remove(this);
-      group.changes.removeReplaced(queue.sum, written, new RecordKey.OfFlow(queue.id, key));
+      group.changes.removeReplaced(queue.sum, written, new RecordKey.OfFlow(queue.id, tenant));
     } else {
       setWritten(group.changes.replace(queue.sum, written, toRecord()));
     }
@@ -927,7 +926,7 @@ public final class Flow extends Ring.Link<Flow> {
   private FlowRecord toRecord() {
     return new FlowRecord(
         queue.id,
-        key,
+        tenant,
         pending,
         leased,
         delayed,
@@ -956,7 +955,7 @@ public final class Flow extends Ring.Link<Flow> {
     WaitList list = waitList;
     return list == null || (list.needed.size() > 1 && list.first() != this)
         ? ""
-        : list.at.limit.key;
+        : list.at.limit.name;
   }
 
   private FlowLimits limits() {

@@ -2,7 +2,7 @@ package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.effect.SchedulingRounds;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.record.KeySettingsRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +58,8 @@ public final class FlowRing {
   }
 
   /** Returns the current round, and since when the queue is fair by time. */
-  KeySettingsRecord.Rounds rounds() {
-    return new KeySettingsRecord.Rounds(round, sinceIndex);
+  TenantSettingsRecord.Rounds rounds() {
+    return new TenantSettingsRecord.Rounds(round, sinceIndex);
   }
 
   /** Returns the log index of the entry that made the queue fair by time, 0 if it is not. */
@@ -68,7 +68,7 @@ public final class FlowRing {
   }
 
   /** Changes how turns are charged. Existing flows keep their places. */
-  void setRounds(boolean fairByTime, KeySettingsRecord.Rounds rounds) {
+  void setRounds(boolean fairByTime, TenantSettingsRecord.Rounds rounds) {
     isByTime = fairByTime;
     round = rounds.current();
     sinceIndex = rounds.sinceIndex();

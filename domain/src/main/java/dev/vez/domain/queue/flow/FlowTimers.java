@@ -34,7 +34,7 @@ public final class FlowTimers {
     NavigableSet<Flow> newIndex() {
       return new TreeSet<>(
           Comparator.<Flow>comparingLong(flow -> flow.dueMicros(this))
-              .thenComparing(flow -> flow.key));
+              .thenComparing(flow -> flow.tenant));
     }
   }
 

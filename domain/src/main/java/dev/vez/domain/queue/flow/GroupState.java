@@ -8,9 +8,9 @@ import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateReader;
+import dev.vez.domain.statemachine.ChangeSet;
 import dev.vez.domain.statemachine.DigestSum;
 import dev.vez.domain.statemachine.EntryContext;
-import dev.vez.domain.statemachine.MutationBatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,7 +31,7 @@ public final class GroupState {
 
   public final StateReader reader;
   public final EntryContext entry = new EntryContext();
-  public final MutationBatch changes = new MutationBatch();
+  public final ChangeSet changes = new ChangeSet();
   public final DigestSum.Total digest = new DigestSum.Total();
   public final QueueNames queueNames = new QueueNames();
   public final DeadLetterTargets deadLetterTargets = new DeadLetterTargets(queueNames);
@@ -49,8 +49,8 @@ public final class GroupState {
    */
   final TreeSet<QueueId> runnable = new TreeSet<>();
 
-  /** The limits of throttle keys. For look-up by key. Never iterated: the order is undefined. */
-  final Map<String, Limit> limits = new HashMap<>();
+  /** The limits of shared limits. For look-up by key. Never iterated: the order is undefined. */
+  final Map<String, SharedLimit> limits = new HashMap<>();
 
   DigestSum rest = new DigestSum(QueueId.NONE, Digest.ZERO, digest);
 
@@ -214,7 +214,7 @@ public final class GroupState {
       listener.on(
           event,
           queue.id,
-          flow.key,
+          flow.tenant,
           queue.allPending() + queue.kinds().retrying(),
           flow.allPending() + flow.kinds().retrying(),
           error);

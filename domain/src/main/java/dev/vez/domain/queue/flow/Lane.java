@@ -10,7 +10,7 @@ import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class Lane {
     this.flow = flow;
     group = flow.queue.group;
     isStored = stored != null;
-    before = stored == null ? LaneRecord.empty(flow.queue.id, flow.key, name) : stored;
+    before = stored == null ? LaneRecord.empty(flow.queue.id, flow.tenant, name) : stored;
     waiting = new LaneMessages(flow, before);
     leased = before.leased();
     pausedUntilMicros = before.pausedUntilMicros();
@@ -53,7 +53,7 @@ final class Lane {
         name,
         flow.lanes().lanes() == 0
             ? null
-            : flow.queue.group.reader.readLane(flow.queue.id, flow.key, name).orElse(null));
+            : flow.queue.group.reader.readLane(flow.queue.id, flow.tenant, name).orElse(null));
   }
 
   boolean isStored() {
@@ -74,9 +74,13 @@ final class Lane {
     }
     if (frontMessage == null) {
       frontMessage =
-          group.reader.readMessages(flow.queue.id, flow.key, at.inFlow(), 1).getFirst().message();
+          group
+              .reader
+              .readMessages(flow.queue.id, flow.tenant, at.inFlow(), 1)
+              .getFirst()
+              .message();
     }
-    return new MessageRecord(flow.queue.id, flow.key, at.inFlow(), frontMessage);
+    return new MessageRecord(flow.queue.id, flow.tenant, at.inFlow(), frontMessage);
   }
 
   void setFront(MessageMetadata message, MessagePosition inFlow) {
@@ -152,7 +156,7 @@ final class Lane {
   }
 
   private static long burstMicros(long rateMicros) {
-    return Math.max(rateMicros, TokenBucketRecord.MICROS);
+    return Math.max(rateMicros, SharedLimitRecord.MICROS);
   }
 
   /** Returns how many jobs the settings of a queue allow one lane to start at once. */
@@ -164,7 +168,7 @@ final class Lane {
             : Integer.MAX_VALUE,
         rateMicros == Setting.UNSET
             ? Integer.MAX_VALUE
-            : burstMicros(rateMicros) / TokenBucketRecord.MICROS);
+            : burstMicros(rateMicros) / SharedLimitRecord.MICROS);
   }
 
   /** Describes it at a log time, and at a wall-clock time in epoch milliseconds. */
@@ -180,7 +184,7 @@ final class Lane {
     } else {
       reason = waitMicros > 0 ? WaitReason.LANE_RATE : WaitReason.TURN;
     }
-    long waitedMillis = pending == 0 ? 0 : Math.max(0, wallMillis - next().enqueuedAtMillis());
+    long waitedMillis = pending == 0 ? 0 : Math.max(0, wallMillis - next().publishedAtMillis());
     return new LanePage.Status(before.lane(), pending, leased, reason, waitMicros, waitedMillis);
   }
 
@@ -246,7 +250,7 @@ final class Lane {
     LaneRecord after =
         new LaneRecord(
             queue.id,
-            flow.key,
+            flow.tenant,
             before.lane(),
             waiting.size(),
             leased,
@@ -262,6 +266,6 @@ final class Lane {
   }
 
   private LaneTimerRecord timerAt(long micros) {
-    return new LaneTimerRecord(flow.queue.id, flow.key, micros, before.lane());
+    return new LaneTimerRecord(flow.queue.id, flow.tenant, micros, before.lane());
   }
 }

@@ -153,7 +153,7 @@ final class LaneMessages {
   }
 
   private List<LaneMessageRecord> read(MessagePosition from, int limit) {
-    return flow.queue.group.reader.readLaneMessages(flow.queue.id, flow.key, lane, from, limit);
+    return flow.queue.group.reader.readLaneMessages(flow.queue.id, flow.tenant, lane, from, limit);
   }
 
   private boolean isRemoved(MessagePosition position) {
@@ -166,6 +166,6 @@ final class LaneMessages {
   }
 
   private LaneMessageRecord toRecord(MessageMetadata message) {
-    return new LaneMessageRecord(flow.queue.id, flow.key, message);
+    return new LaneMessageRecord(flow.queue.id, flow.tenant, message);
   }
 }

@@ -143,11 +143,10 @@ public final class Lanes {
       return new CommandOutcome.QueueNotFound();
     }
     if (command.millis() > 0
-        && !group.fairLimits.allowsKey(
-            queue, command.fairnessKey(), command.fairnessKeyBytesMax())) {
-      return new PauseLane.TooManyFairnessKeys();
+        && !group.fairLimits.allowsTenant(queue, command.tenant(), command.tenantBytesMax())) {
+      return new PauseLane.TooManyTenants();
     }
-    Lane lane = change(queue.flowFor(command.fairnessKey()), command.lane());
+    Lane lane = change(queue.flowFor(command.tenant()), command.lane());
     lane.endPause();
     lane.pauseUntil(group.logTimeMicros + command.millis() * 1_000);
     return new PauseLane.Changed();
@@ -175,7 +174,7 @@ public final class Lanes {
     for (int limit = 2; ; limit *= 4) { // Usually, few are due.
       List<LaneTimerRecord> timers =
           group.reader.readLaneTimers(
-              flow.queue.id, flow.key, flow.lanes().timersFromMicros(), limit);
+              flow.queue.id, flow.tenant, flow.lanes().timersFromMicros(), limit);
       if (limit > max || timers.size() < limit || timers.getLast().micros() > group.logTimeMicros) {
         return timers;
       }
@@ -235,7 +234,7 @@ public final class Lanes {
     List<LaneRecord> records =
         flow.lanes().lanes() == 0
             ? List.of()
-            : flow.queue.group.reader.readLanes(flow.queue.id, flow.key, from, max + 1);
+            : flow.queue.group.reader.readLanes(flow.queue.id, flow.tenant, from, max + 1);
     return new LanePage(
         records.stream()
             .limit(max)

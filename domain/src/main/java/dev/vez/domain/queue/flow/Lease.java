@@ -16,10 +16,10 @@ import java.util.Comparator;
  */
 public final class Lease {
 
-  /** Memory for throttle keys and a name that counts as another lease, in bytes. */
+  /** Memory for shared limits and a name that counts as another lease, in bytes. */
   private static final int KEY_BYTES_PER_UNIT = 512;
 
-  /** Approximate heap size of a throttle key without its characters. */
+  /** Approximate heap size of a shared limit without its characters. */
   private static final int KEY_OVERHEAD_BYTES = 56;
 
   /** Orders leases by deadline, then by ID. */
@@ -39,7 +39,7 @@ public final class Lease {
   final ConsumerId consumer;
 
   /**
-   * How many leases it counts as. Leases are in memory with the throttle keys and names of their
+   * How many leases it counts as. Leases are in memory with the shared limits and names of their
    * messages, so one with very long keys counts as several.
    */
   final int units;
@@ -78,8 +78,8 @@ public final class Lease {
     this.message = message;
     this.consumer = consumer;
     int keyBytes = message.lifetime().bytes() + message.lane().bytes();
-    for (String key : message.throttleKeys()) {
-      keyBytes += KEY_OVERHEAD_BYTES + 2 * key.length();
+    for (String name : message.sharedLimits()) {
+      keyBytes += KEY_OVERHEAD_BYTES + 2 * name.length();
     }
     this.units = 1 + keyBytes / KEY_BYTES_PER_UNIT;
     this.deadlineMicros = deadlineMicros;
@@ -223,7 +223,7 @@ public final class Lease {
     return new LeaseRecord(
         flow.queue.id,
         id,
-        flow.key,
+        flow.tenant,
         position,
         message,
         consumer,

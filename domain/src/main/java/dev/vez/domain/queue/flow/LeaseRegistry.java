@@ -71,7 +71,7 @@ public final class LeaseRegistry {
             consumer.id,
             consumer.deliver(lease),
             lease.id,
-            flow.key,
+            flow.tenant,
             lease.message,
             lease.deadlineMicros,
             queue.ring.isByTime(),

@@ -27,16 +27,16 @@ public final class LimitMonitor {
   private final GroupState group;
 
   /** Limits that need a tick. */
-  private final TreeSet<Limit> deadlines = new TreeSet<>(Limit.BY_NEXT_TICK);
+  private final TreeSet<SharedLimit> deadlines = new TreeSet<>(SharedLimit.BY_NEXT_TICK);
 
   /** Limits with capacity of which some waiting queue may not know, by key. */
-  private final TreeMap<String, Limit> unannounced = new TreeMap<>();
+  private final TreeMap<String, SharedLimit> unannounced = new TreeMap<>();
 
   /** Whether limits were added there since the last {@link #announceTo}. */
   private boolean isNew;
 
   /** Limits that the current entry has changed. */
-  final List<Limit> changed = new ArrayList<>();
+  final List<SharedLimit> changed = new ArrayList<>();
 
   LimitMonitor(GroupState group) {
     this.group = group;
@@ -89,7 +89,7 @@ public final class LimitMonitor {
       return;
     }
     isNew = false;
-    for (Limit limit : unannounced.values()) {
+    for (SharedLimit limit : unannounced.values()) {
       WaitListsAtLimit lists = limit.waiting.get(queue.id);
       if (lists != null) {
         lists.list();
@@ -98,19 +98,19 @@ public final class LimitMonitor {
   }
 
   /** Refills a limit, and offers its capacity to the waiting flows or withdraws it. */
-  void update(Limit limit) {
+  void update(SharedLimit limit) {
     advance(limit);
     refresh(limit);
   }
 
   /** Like {@link #update}, for a limit whose record has changed. */
-  void save(Limit limit) {
+  void save(SharedLimit limit) {
     touch(limit);
     update(limit);
   }
 
   /** Refills a limit, and ends its pause. The record must show that, too. */
-  void advance(Limit limit) {
+  void advance(SharedLimit limit) {
     boolean wasPaused = limit.pausedUntilMicros > 0;
     limit.advance(group.logTimeMicros);
     if (wasPaused && limit.pausedUntilMicros == 0) {
@@ -119,19 +119,19 @@ public final class LimitMonitor {
     }
   }
 
-  void refresh(Limit limit) {
+  void refresh(SharedLimit limit) {
     boolean isAwaited = !limit.waiting.isEmpty();
     boolean hasCapacity = limit.hasCapacity();
     boolean eligible = isAwaited && hasCapacity && !limit.isReserved;
     if (eligible != limit.eligible) {
       limit.eligible = eligible;
       if (!eligible) {
-        unannounced.remove(limit.key);
+        unannounced.remove(limit.name);
         limit.listed().forEach(WaitListsAtLimit::list);
       } else if (limit.waiting.size() <= NOTIFIED_AT_ONCE_MIN + unannounced.size()) {
         limit.waiting.values().forEach(WaitListsAtLimit::list);
       } else {
-        unannounced.put(limit.key, limit);
+        unannounced.put(limit.name, limit);
         isNew = true;
       }
     }
@@ -143,7 +143,7 @@ public final class LimitMonitor {
   }
 
   /** Marks a limit as changed, so that its record is written. */
-  void touch(Limit limit) {
+  void touch(SharedLimit limit) {
     if (!limit.dirty) {
       limit.dirty = true;
       changed.add(limit);
@@ -151,11 +151,11 @@ public final class LimitMonitor {
   }
 
   /** Removes a deleted limit. */
-  void forget(Limit limit) {
+  void forget(SharedLimit limit) {
     register(limit, Long.MAX_VALUE);
   }
 
-  private static long nextTickMicros(Limit limit, boolean isAwaited, boolean hasCapacity) {
+  private static long nextTickMicros(SharedLimit limit, boolean isAwaited, boolean hasCapacity) {
     if (isAwaited) {
       return hasCapacity ? Long.MAX_VALUE : limit.nextCapacityMicros();
     }
@@ -165,7 +165,7 @@ public final class LimitMonitor {
         : Long.MAX_VALUE;
   }
 
-  private void register(Limit limit, long micros) {
+  private void register(SharedLimit limit, long micros) {
     if (micros == limit.registeredMicros) {
       return;
     }

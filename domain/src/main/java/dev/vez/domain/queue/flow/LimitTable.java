@@ -6,7 +6,7 @@ import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.RecordKey;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of throttle keys, as configured. A limit belongs to one key, or it is a pattern for
+ * The limits of shared limits, as configured. A limit belongs to one key, or it is a pattern for
  * each key with a prefix ({@code tenant:*}). Keys without a limit of their own inherit that of
  * their pattern as soon as a message needs it.
  */
@@ -36,20 +36,20 @@ public final class LimitTable {
   /** Lowest maximum number of limits of either kind, whatever the settings are. */
   private static final int LIMITS_MIN = 1_000;
 
-  /** Length of a throttle key that counts as another limit. */
+  /** Length of a shared limit that counts as another limit. */
   private static final int KEY_LENGTH_PER_UNIT = 256;
 
   private final GroupState group;
   private final LimitMonitor monitor;
 
   /** The same limits as in {@link GroupState#limits}. */
-  private final TreeMap<String, Limit> ordered = new TreeMap<>();
+  private final TreeMap<String, SharedLimit> ordered = new TreeMap<>();
 
   /** Limits for each key with a prefix, by that prefix. */
-  private final TreeMap<String, Limit> patterns = new TreeMap<>();
+  private final TreeMap<String, SharedLimit> patterns = new TreeMap<>();
 
   /** Patterns whose last change has not been adopted by all limits. */
-  private final TreeMap<String, Limit> changedPatterns = new TreeMap<>();
+  private final TreeMap<String, SharedLimit> changedPatterns = new TreeMap<>();
 
   private final Usage inherited = new Usage();
   private final Usage paused = new Usage();
@@ -60,8 +60,8 @@ public final class LimitTable {
   }
 
   /** Limits the rate of a key. A new limit is full, and an existing one keeps its tokens. */
-  public void set(String key, long rateMicros, long burstMicros) {
-    Limit limit = findOrCreate(key);
+  public void set(String name, long rateMicros, long burstMicros) {
+    SharedLimit limit = findOrCreate(name);
     setRate(limit, rateMicros, burstMicros);
     limit.isRateInherited = false;
     configured(limit);
@@ -71,8 +71,8 @@ public final class LimitTable {
    * Removes the rate limit of a key, if it has one, and ends its pause. Flows that wait for either
    * may continue.
    */
-  public void remove(String key) {
-    Limit limit = group.limits.get(key);
+  public void remove(String name) {
+    SharedLimit limit = group.limits.get(name);
     if (limit != null && !limit.hasNoRate) {
       limit.isRateInherited = true;
       limit.pausedUntilMicros = 0;
@@ -86,8 +86,8 @@ public final class LimitTable {
    *
    * @param max the maximum, or {@link Setting#UNSET} to remove the limit and end a pause
    */
-  public void setConcurrency(String key, long max) {
-    Limit limit = findOrCreate(key);
+  public void setConcurrency(String name, long max) {
+    SharedLimit limit = findOrCreate(name);
     if (max == Setting.UNSET) {
       limit.isConcurrencyInherited = true;
       limit.pausedUntilMicros = 0;
@@ -105,18 +105,18 @@ public final class LimitTable {
    * @param queue the queue that needs the pause
    * @return false if the key has no limit yet, and the queue has paused too many such keys
    */
-  public boolean pause(MessageQueue queue, String key, long untilMicros) {
-    if (!group.limits.containsKey(key) && !allows(paused, queue, maxOf(LEASES_PER_PAUSE))) {
+  public boolean pause(MessageQueue queue, String name, long untilMicros) {
+    if (!group.limits.containsKey(name) && !allows(paused, queue, maxOf(LEASES_PER_PAUSE))) {
       return false;
     }
-    Limit limit = findOrCreate(key);
+    SharedLimit limit = findOrCreate(name);
     limit.pause(queue.id, untilMicros);
     return true;
   }
 
   /** Ends the pause of a key, if it has one. */
-  public void endPause(String key) {
-    Limit limit = group.limits.get(key);
+  public void endPause(String name) {
+    SharedLimit limit = group.limits.get(name);
     if (limit != null && limit.pausedUntilMicros != 0) {
       limit.pausedUntilMicros = 0;
       monitor.save(limit);
@@ -131,14 +131,14 @@ public final class LimitTable {
   public boolean adoptPatterns() {
     int left = group.settings().movesPerEntryMax();
     while (!changedPatterns.isEmpty()) {
-      Limit pattern = changedPatterns.firstEntry().getValue();
+      SharedLimit pattern = changedPatterns.firstEntry().getValue();
       String prefix = prefixOf(pattern);
       String last = pattern.adoptedUpTo;
       if (left == 0) {
         return true;
       }
       left--;
-      Map.Entry<String, Limit> next =
+      Map.Entry<String, SharedLimit> next =
           last == null || last.isEmpty() ? ordered.ceilingEntry(prefix) : ordered.higherEntry(last);
       if (next == null || !next.getKey().startsWith(prefix)) {
         pattern.adoptedUpTo = null;
@@ -164,9 +164,9 @@ public final class LimitTable {
   }
 
   /** Returns what a key has left at a log time, without creating a limit from its pattern. */
-  LoadEstimator.Capacity capacity(String key, long nowMicros) {
-    Limit own = group.limits.get(key);
-    Limit limit = own == null ? patternOf(key) : own;
+  LoadEstimator.Capacity capacity(String name, long nowMicros) {
+    SharedLimit own = group.limits.get(name);
+    SharedLimit limit = own == null ? patternOf(name) : own;
     if (limit == null) {
       return new LoadEstimator.Capacity(Long.MAX_VALUE, Long.MAX_VALUE);
     } else if (own != null && own.pausedUntilMicros > nowMicros) {
@@ -178,11 +178,11 @@ public final class LimitTable {
         limit.concurrency == Setting.UNSET
             ? Long.MAX_VALUE
             : limit.concurrency - (own == null ? 0 : own.occupied),
-        limit.hasNoRate ? Long.MAX_VALUE : tokensMicros / TokenBucketRecord.MICROS);
+        limit.hasNoRate ? Long.MAX_VALUE : tokensMicros / SharedLimitRecord.MICROS);
   }
 
-  void restore(TokenBucketRecord record) {
-    Limit limit = new Limit(monitor, record, group.changes.hashOf(record));
+  void restore(SharedLimitRecord record) {
+    SharedLimit limit = new SharedLimit(monitor, record, group.changes.hashOf(record));
     add(limit);
     count(limit, true);
     notePattern(limit);
@@ -197,15 +197,15 @@ public final class LimitTable {
 
   /** Writes the limits that the entry has changed. */
   public void flush() {
-    for (Limit limit : monitor.changed) {
+    for (SharedLimit limit : monitor.changed) {
       limit.dirty = false;
       limit.advance(group.logTimeMicros);
       if (limit.isRedundant()) {
-        group.limits.remove(limit.key, limit);
-        ordered.remove(limit.key, limit);
+        group.limits.remove(limit.name, limit);
+        ordered.remove(limit.name, limit);
         count(limit, false);
         monitor.forget(limit);
-        RecordKey key = new RecordKey.OfBucket(limit.key);
+        RecordKey key = new RecordKey.OfSharedLimit(limit.name);
         group.changes.removeReplaced(group.rest, limit.written, key);
       } else {
         limit.written = group.changes.replace(group.rest, limit.written, limit.toRecord());
@@ -215,12 +215,12 @@ public final class LimitTable {
     monitor.changed.clear();
   }
 
-  /** Returns the limits that apply to a message, in the order of its throttle keys. */
-  List<Limit> neededBy(CachedMessage message) {
-    List<String> keys = message.throttleKeys();
-    List<Limit> needed = new ArrayList<>(keys.size());
-    for (String key : keys) {
-      Limit limit = find(key);
+  /** Returns the limits that apply to a message, in the order of its shared limits. */
+  List<SharedLimit> neededBy(CachedMessage message) {
+    List<String> names = message.sharedLimits();
+    List<SharedLimit> needed = new ArrayList<>(names.size());
+    for (String name : names) {
+      SharedLimit limit = find(name);
       if (limit != null && !needed.contains(limit)) {
         needed.add(limit);
       }
@@ -229,12 +229,12 @@ public final class LimitTable {
   }
 
   /** Returns the limit of a key, or null if it has none. */
-  @Nullable Limit find(String key) {
-    Limit limit = group.limits.get(key);
-    Limit pattern = patternOf(key);
+  @Nullable SharedLimit find(String name) {
+    SharedLimit limit = group.limits.get(name);
+    SharedLimit pattern = patternOf(name);
     if (pattern != null) {
       if (limit == null) {
-        limit = findOrCreate(key);
+        limit = findOrCreate(name);
       } else if (pattern.adoptedUpTo != null && inherit(limit)) {
         monitor.update(limit);
       }
@@ -245,17 +245,17 @@ public final class LimitTable {
   /**
    * Whether a message must wait because it needs a new limit of a pattern, although its queue
    * already uses too many. Such a limit exists until its tokens are back, so scripts that invent
-   * throttle keys could otherwise fill the memory.
+   * shared limits could otherwise fill the memory.
    */
   boolean lacksRoomFor(CachedMessage message, MessageQueue queue) {
     int max = maxOf(LEASES_PER_LIMIT);
     return inherited.units >= max / 2
         && !allows(inherited, queue, max)
-        && message.throttleKeys().stream().anyMatch(this::isNewKeyOfPattern);
+        && message.sharedLimits().stream().anyMatch(this::isNewNameOfPattern);
   }
 
   private int maxOf(int leasesPerLimit) {
-    return Math.max(LIMITS_MIN, group.settings().inFlightPerGroupMax() / leasesPerLimit);
+    return Math.max(LIMITS_MIN, group.settings().leasesPerGroupMax() / leasesPerLimit);
   }
 
   /** Whether a queue may use another limit. */
@@ -266,15 +266,15 @@ public final class LimitTable {
             queue, usage.ofQueues.getOrDefault(queue.id, 0L), usage.units, max);
   }
 
-  private boolean isNewKeyOfPattern(String key) {
-    Limit limit = group.limits.get(key);
-    return patternOf(key) != null && (limit == null || limit.written.equals(Digest.ZERO));
+  private boolean isNewNameOfPattern(String name) {
+    SharedLimit limit = group.limits.get(name);
+    return patternOf(name) != null && (limit == null || limit.written.equals(Digest.ZERO));
   }
 
-  private Limit findOrCreate(String key) {
-    Limit limit = group.limits.get(key);
+  private SharedLimit findOrCreate(String name) {
+    SharedLimit limit = group.limits.get(name);
     if (limit == null) {
-      limit = new Limit(monitor, key, group.logTimeMicros);
+      limit = new SharedLimit(monitor, name, group.logTimeMicros);
       add(limit);
       inherit(limit);
       monitor.touch(limit);
@@ -282,15 +282,15 @@ public final class LimitTable {
     return limit;
   }
 
-  private void add(Limit limit) {
-    group.limits.put(limit.key, limit);
-    ordered.put(limit.key, limit);
+  private void add(SharedLimit limit) {
+    group.limits.put(limit.name, limit);
+    ordered.put(limit.name, limit);
   }
 
   /** Updates how many limits each queue uses. Limits that are configured for their key are free. */
-  private void count(Limit limit, boolean isLeft) {
+  private void count(SharedLimit limit, boolean isLeft) {
     // The memory for a long key counts, too.
-    long next = isLeft && limit.isTemporary() ? 1 + limit.key.length() / KEY_LENGTH_PER_UNIT : 0;
+    long next = isLeft && limit.isTemporary() ? 1 + limit.name.length() / KEY_LENGTH_PER_UNIT : 0;
     Usage usage = limit.hasNoRate && limit.concurrency == Setting.UNSET ? paused : inherited;
     Usage earlier = limit.isCountedAsPause ? paused : inherited;
     if (next != limit.units || !limit.turn().equals(limit.user) || usage != earlier) {
@@ -302,23 +302,23 @@ public final class LimitTable {
     }
   }
 
-  private @Nullable Limit patternOf(String key) {
+  private @Nullable SharedLimit patternOf(String name) {
     if (patterns.isEmpty()) {
       return null;
     }
-    int separator = key.indexOf(LimitName.PREFIX_END);
-    Limit pattern = separator < 0 ? null : patterns.get(key.substring(0, separator + 1));
-    return pattern == null || pattern.key.equals(key) ? null : pattern;
+    int separator = name.indexOf(LimitName.PREFIX_END);
+    SharedLimit pattern = separator < 0 ? null : patterns.get(name.substring(0, separator + 1));
+    return pattern == null || pattern.name.equals(name) ? null : pattern;
   }
 
-  private static String prefixOf(Limit pattern) {
-    return pattern.key.substring(0, pattern.key.length() - 1);
+  private static String prefixOf(SharedLimit pattern) {
+    return pattern.name.substring(0, pattern.name.length() - 1);
   }
 
   /** Registers a limit that applies to each key with a prefix. */
-  private void notePattern(Limit limit) {
-    if (LimitName.isPattern(limit.key)) {
-      // A pause concerns only messages that have the pattern itself as their throttle key.
+  private void notePattern(SharedLimit limit) {
+    if (LimitName.isPattern(limit.name)) {
+      // A pause concerns only messages that have the pattern itself as their shared limit.
       boolean isRemoved = limit.hasNoRate && limit.concurrency == Setting.UNSET;
       if (isRemoved && limit.adoptedUpTo == null) {
         patterns.remove(prefixOf(limit));
@@ -326,9 +326,9 @@ public final class LimitTable {
         patterns.put(prefixOf(limit), limit);
       }
       if (limit.adoptedUpTo == null) {
-        changedPatterns.remove(limit.key);
+        changedPatterns.remove(limit.name);
       } else {
-        changedPatterns.put(limit.key, limit);
+        changedPatterns.put(limit.name, limit);
       }
     }
   }
@@ -338,8 +338,8 @@ public final class LimitTable {
    *
    * @return whether that has changed anything
    */
-  private boolean inherit(Limit limit) {
-    Limit pattern = patternOf(limit.key);
+  private boolean inherit(SharedLimit limit) {
+    SharedLimit pattern = patternOf(limit.name);
     boolean isChanged = false;
     if (limit.hasNoRate || limit.isRateInherited) {
       if (pattern == null || pattern.hasNoRate) {
@@ -368,7 +368,7 @@ public final class LimitTable {
     return isChanged;
   }
 
-  private void setRate(Limit limit, long rateMicros, long burstMicros) {
+  private void setRate(SharedLimit limit, long rateMicros, long burstMicros) {
     if (limit.hasNoRate) {
       limit.hasNoRate = false;
       limit.bucket.renew(rateMicros, burstMicros, group.logTimeMicros);
@@ -378,14 +378,14 @@ public final class LimitTable {
     }
   }
 
-  private void setConcurrency(Limit limit, long max, long since) {
+  private void setConcurrency(SharedLimit limit, long max, long since) {
     if (limit.concurrency == Setting.UNSET) {
       limit.slotsSince = since;
     } else if (max == Setting.UNSET && limit.occupied > 0) {
       limit.occupied = 0;
       group.occupying.removeIf(
           queue -> {
-            queue.slots.remove(limit.key);
+            queue.slots.remove(limit.name);
             return queue.slots.isEmpty();
           });
     }
@@ -393,8 +393,8 @@ public final class LimitTable {
   }
 
   /** Writes a new configuration. That of a pattern is passed on by {@link #adoptPatterns}. */
-  private void configured(Limit limit) {
-    if (LimitName.isPattern(limit.key)) {
+  private void configured(SharedLimit limit) {
+    if (LimitName.isPattern(limit.name)) {
       limit.adoptedUpTo = "";
       notePattern(limit);
     }
@@ -404,7 +404,7 @@ public final class LimitTable {
   /** How many limits exist that are not configured for their key. */
   private static final class Usage {
 
-    /** Sum of their {@link Limit#units}. */
+    /** Sum of their {@link SharedLimit#units}. */
     private long units;
 
     /** The same for each queue. */

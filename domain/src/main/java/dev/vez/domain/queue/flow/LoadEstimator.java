@@ -49,9 +49,9 @@ public final class LoadEstimator {
   public QueueLoad of(MessageQueue queue) {
     long running = queue.leases.size();
     long wanted = running;
-    if (queue.pending > 0 && !queue.keySettings.isPaused()) {
+    if (queue.pending > 0 && !queue.tenantSettings.isPaused()) {
       Sample sample = new Sample(queue);
-      long room = Math.max(0, group.settings().inFlightPerQueueMax() - queue.leaseUnits);
+      long room = Math.max(0, group.settings().leasesPerQueueMax() - queue.leaseUnits);
       wanted += Math.min(sample.startable(), Math.min(queue.allPending(), room));
       if (wanted == 0 && !sample.isComplete) {
         // A flow outside the sample may be able to start. A worker finds it, or parks all flows.
@@ -98,7 +98,7 @@ public final class LoadEstimator {
         if (left-- <= 0) {
           return false;
         }
-        if (limits.capacity(at.limit.key, nowMicros).jobs(1) == 0) {
+        if (limits.capacity(at.limit.name, nowMicros).jobs(1) == 0) {
           continue;
         }
         for (Flow flow = at.first();
@@ -121,10 +121,10 @@ public final class LoadEstimator {
         if (message == null) {
           return false;
         }
-        for (int i = 0; i < message.throttleKeys().size(); i++) {
-          if (amounts.putIfAbsent(message.throttleKeys().get(i), (long) message.amount(i))
+        for (int i = 0; i < message.sharedLimits().size(); i++) {
+          if (amounts.putIfAbsent(message.sharedLimits().get(i), (long) message.amount(i))
               == null) {
-            users.merge(message.throttleKeys().get(i), 1, Integer::sum);
+            users.merge(message.sharedLimits().get(i), 1, Integer::sum);
           }
         }
       }
@@ -140,7 +140,7 @@ public final class LoadEstimator {
       // Not through the cache, which contains what is delivered next.
       List<MessageRecord> stored =
           readsLeft-- > 0
-              ? group.reader.readMessages(queue.id, flow.key, flow.first(), 1)
+              ? group.reader.readMessages(queue.id, flow.tenant, flow.first(), 1)
               : List.of();
       return stored.isEmpty() ? null : stored.getFirst().message();
     }
@@ -163,15 +163,15 @@ public final class LoadEstimator {
         long jobs = demand.jobs * flows;
         for (Map.Entry<String, Long> each : demand.amounts.entrySet()) {
           long allowed =
-              left.computeIfAbsent(each.getKey(), key -> limits.capacity(key, nowMicros))
+              left.computeIfAbsent(each.getKey(), name -> limits.capacity(name, nowMicros))
                   .jobs(each.getValue());
           boolean isShared = users.getOrDefault(each.getKey(), 0) > 1;
           jobs = Math.min(jobs, isShared ? allowed : allowed * flows);
         }
         long taken = jobs;
         demand.amounts.forEach(
-            (key, amount) ->
-                left.computeIfPresent(key, (_, before) -> before.after(taken, amount)));
+            (name, amount) ->
+                left.computeIfPresent(name, (_, before) -> before.after(taken, amount)));
         total += jobs;
       }
       return total;

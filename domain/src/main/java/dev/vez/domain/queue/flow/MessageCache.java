@@ -184,7 +184,7 @@ public final class MessageCache {
     MessagePosition first = firstStored(flow);
     int skipped = removed == null ? 0 : removed.tailSet(first).size();
     List<MessageRecord> page =
-        reader.readMessages(flow.queue.id, flow.key, first, pageMessages + skipped);
+        reader.readMessages(flow.queue.id, flow.tenant, first, pageMessages + skipped);
     return removed == null
         ? page
         : page.stream().filter(each -> !removed.contains(each.position())).toList();

@@ -9,7 +9,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedCounts;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.QueueRecord;
@@ -79,9 +79,9 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   public final OldestBlockedLane oldestBlockedLane = new OldestBlockedLane();
 
-  public final QueueKeySettings keySettings = new QueueKeySettings(this);
+  public final QueueTenantSettings tenantSettings = new QueueTenantSettings(this);
 
-  /** For look-up by the throttle keys that they need. Never iterated: the order is undefined. */
+  /** For look-up by the shared limits that they need. Never iterated: the order is undefined. */
   final Map<List<String>, WaitList> waitLists = new HashMap<>();
 
   /** Its wait lists, one element for each limit. */
@@ -96,7 +96,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /** Elements of {@link #waiting} whose limit has found that this queue cannot deliver. */
   final List<WaitListsAtLimit> passedOver = new ArrayList<>();
 
-  /** Number of slots that its leases occupy, by throttle key. */
+  /** Number of slots that its leases occupy, by shared limit. */
   final TreeMap<String, Long> slots = new TreeMap<>();
 
   /** Flows in which something is due at a certain time, by {@link FlowTimers.Kind}. */
@@ -246,7 +246,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    * Whether a lease or delay that began at this log index may belong to a message that has the keys
    * of an earlier script.
    */
-  public boolean hasOldKeys(long index) {
+  public boolean needsRekey(long index) {
     Sweep last = rekey;
     return last != null && (last.isRunning() || index < last.endIndex());
   }
@@ -269,13 +269,13 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    */
   public @Nullable Sweep cancellationOf(Flow flow, MessagePosition position) {
     Sweep last = purge;
-    return last != null && last.isCancelling(flow.key) && last.isAfter(position) ? last : null;
+    return last != null && last.isCancelling(flow.tenant) && last.isAfter(position) ? last : null;
   }
 
   /** Whether a cancellation of a flow's messages is in progress. */
   boolean isCancelling(Flow flow) {
     Sweep last = purge;
-    return last != null && last.isCancelling(flow.key);
+    return last != null && last.isCancelling(flow.tenant);
   }
 
   /** Whether a redrive of this dead-letter queue is in progress. */
@@ -291,19 +291,19 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   // Flows
 
-  /** Returns the flow of a fairness key, or null if it has none. */
-  public @Nullable Flow flow(String fairnessKey) {
-    return flows.get(fairnessKey);
+  /** Returns the flow of a tenant, or null if it has none. */
+  public @Nullable Flow flow(String tenant) {
+    return flows.get(tenant);
   }
 
-  /** Returns the flow of a fairness key, which is created if necessary. */
-  public Flow flowFor(String fairnessKey) {
-    Flow flow = flows.get(fairnessKey);
-    return flow == null ? add(new Flow(this, fairnessKey)) : flow;
+  /** Returns the flow of a tenant, which is created if necessary. */
+  public Flow flowFor(String tenant) {
+    Flow flow = flows.get(tenant);
+    return flow == null ? add(new Flow(this, tenant)) : flow;
   }
 
   Flow add(Flow flow) {
-    flows.put(flow.key, flow);
+    flows.put(flow.tenant, flow);
     group.fairLimits.add(flow);
     return flow;
   }
@@ -311,7 +311,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   /**
    * Returns the wait list of the flows that need these limits. A new one waits at {@code blocking}.
    */
-  WaitList waitList(List<String> needed, Limit blocking) {
+  WaitList waitList(List<String> needed, SharedLimit blocking) {
     return waitLists.computeIfAbsent(
         needed, _ -> new WaitList(this, needed, blocking.listsOf(this)));
   }
@@ -407,7 +407,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    * although a redriven message with the same ID may be running.
    */
   public @Nullable Lease leaseOf(NameRecord name) {
-    return name.place().whenDue() == WhenDue.FORGET ? null : lease(name.message());
+    return name.place().kind() == RowKind.RESULT ? null : lease(name.message());
   }
 
   /** Returns the lease that began first, or null if there is none. */
@@ -478,7 +478,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   /** Follows the consumers with credit, the leases and the pause of the queue. */
   void refreshDeliverable() {
-    deliverable = hasCredit() && group.fairLimits.allowsLease(this) && !keySettings.isPaused();
+    deliverable = hasCredit() && group.fairLimits.allowsLease(this) && !tenantSettings.isPaused();
     if (deliverable && !passedOver.isEmpty()) {
       passedOver.forEach(lists -> lists.limit.resume(lists));
       passedOver.clear();

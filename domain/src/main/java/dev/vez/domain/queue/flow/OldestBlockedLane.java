@@ -42,6 +42,6 @@ public final class OldestBlockedLane {
     return lane == null || lane.waiting.size() == 0
         ? null
         : new Found(
-            lane.flow, lane.waiting.peekFirst().enqueuedAtMillis(), lane.opensAtMicros(nowMicros));
+            lane.flow, lane.waiting.peekFirst().publishedAtMillis(), lane.opensAtMicros(nowMicros));
   }
 }

@@ -1,20 +1,20 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.catalogue.CatalogueChange.KeyValue;
-import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.catalogue.CatalogueChange.TenantValue;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.TenantSettingsRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Enforces the limits of fairness keys: concurrency limits (at most N messages in flight), rate
- * limits, and pauses.
+ * Enforces the limits of tenants: concurrency limits (at most N messages in flight), rate limits,
+ * and pauses.
  *
  * <p>A limit is checked when the turn of a flow comes. A flow at its limit is parked: it leaves the
  * ring of its queue, so that it costs nothing until one of its leases ends, the time comes at which
@@ -53,28 +53,28 @@ public final class ParkedFlows {
     return false;
   }
 
-  /** Changes settings of fairness keys, which apply to pending messages at once. */
-  public void set(MessageQueue queue, List<KeyValue> values) {
-    for (KeyValue each : values) {
-      KeySettings earlier = queue.keySettings.get(each.fairnessKey());
-      KeySettings settings = earlier.with(each.setting(), each.value());
-      Flow flow = queue.flows.get(each.fairnessKey());
-      boolean isOfEach = each.fairnessKey().equals(KeySettings.EACH_KEY);
+  /** Changes settings of tenants, which apply to pending messages at once. */
+  public void set(MessageQueue queue, List<TenantValue> values) {
+    for (TenantValue each : values) {
+      TenantSettings earlier = queue.tenantSettings.get(each.tenant());
+      TenantSettings settings = earlier.with(each.setting(), each.value());
+      Flow flow = queue.flows.get(each.tenant());
+      boolean isOfEach = each.tenant().equals(TenantSettings.EACH_TENANT);
       if (flow != null && !isOfEach && each.setting() == Setting.PAUSED && !settings.isPaused()) {
         flow.endPause();
       }
       if (settings.equals(earlier)) {
         continue;
       }
-      queue.keySettings.set(each.fairnessKey(), settings);
+      queue.tenantSettings.set(each.tenant(), settings);
       if (isOfEach) {
         if (settings.concurrencyMax() > earlier.concurrencyMax()
             || !Objects.equals(settings.rate(), earlier.rate())) {
           releaseLater(queue);
         }
-        queue.keySettings.write();
+        queue.tenantSettings.write();
       } else {
-        write(queue, each.fairnessKey(), earlier, settings);
+        write(queue, each.tenant(), earlier, settings);
         if (flow != null) {
           if (each.setting() == Setting.WEIGHT) {
             flow.limitTurn();
@@ -83,13 +83,13 @@ public final class ParkedFlows {
         }
       }
     }
-    workerTime.setFairByTime(queue, queue.keySettings.isFairByTime());
+    workerTime.setFairByTime(queue, queue.tenantSettings.isFairByTime());
   }
 
   private void releaseLater(MessageQueue queue) {
     Flow last = queue.parked.peekLast();
     if (last != null) {
-      queue.keySettings.releaseUpTo = last.ringPosition();
+      queue.tenantSettings.releaseUpTo = last.ringPosition();
       releasing.add(queue.id);
     }
   }
@@ -117,12 +117,12 @@ public final class ParkedFlows {
 
   /** Returns whether no flows are left to check. */
   private boolean releaseNext(MessageQueue queue, int max) {
-    RingPosition last = queue.keySettings.releaseUpTo;
+    RingPosition last = queue.tenantSettings.releaseUpTo;
     for (int left = max; left >= 0; left--) {
       Flow flow = queue.parked.peekFirst();
       if (flow == null || flow.ringPosition().compareTo(last) > 0) {
-        queue.keySettings.releaseUpTo = RingPosition.NONE;
-        queue.keySettings.write();
+        queue.tenantSettings.releaseUpTo = RingPosition.NONE;
+        queue.tenantSettings.write();
         return true;
       }
       if (left == 0) {
@@ -137,12 +137,12 @@ public final class ParkedFlows {
     return false;
   }
 
-  void restore(MessageQueue queue, KeySettingsRecord record) {
-    queue.keySettings.set(record.fairnessKey(), record.settings());
+  void restore(MessageQueue queue, TenantSettingsRecord record) {
+    queue.tenantSettings.set(record.tenant(), record.settings());
     workerTime.restore(queue, record);
-    if (record.fairnessKey().equals(KeySettings.EACH_KEY)) {
-      queue.keySettings.written = group.changes.hashOf(record);
-      queue.keySettings.releaseUpTo = record.releaseUpTo();
+    if (record.tenant().equals(TenantSettings.EACH_TENANT)) {
+      queue.tenantSettings.written = group.changes.hashOf(record);
+      queue.tenantSettings.releaseUpTo = record.releaseUpTo();
       if (!record.releaseUpTo().equals(RingPosition.NONE)) {
         releasing.add(queue.id);
       }
@@ -155,21 +155,21 @@ public final class ParkedFlows {
   }
 
   private void write(
-      MessageQueue queue, String fairnessKey, KeySettings earlier, KeySettings settings) {
+      MessageQueue queue, String tenant, TenantSettings earlier, TenantSettings settings) {
     Digest written =
-        earlier.equals(KeySettings.NONE)
+        earlier.equals(TenantSettings.NONE)
             ? Digest.ZERO
-            : group.changes.hashOf(record(queue, fairnessKey, earlier));
-    if (settings.equals(KeySettings.NONE)) {
-      RecordKey key = new RecordKey.OfKeySettings(queue.id, fairnessKey);
+            : group.changes.hashOf(record(queue, tenant, earlier));
+    if (settings.equals(TenantSettings.NONE)) {
+      RecordKey key = new RecordKey.OfTenantSettings(queue.id, tenant);
       group.changes.removeReplaced(queue.sum, written, key);
     } else {
-      group.changes.replace(queue.sum, written, record(queue, fairnessKey, settings));
+      group.changes.replace(queue.sum, written, record(queue, tenant, settings));
     }
   }
 
-  private static KeySettingsRecord record(
-      MessageQueue queue, String fairnessKey, KeySettings settings) {
-    return new KeySettingsRecord(queue.id, fairnessKey, settings, RingPosition.NONE);
+  private static TenantSettingsRecord record(
+      MessageQueue queue, String tenant, TenantSettings settings) {
+    return new TenantSettingsRecord(queue.id, tenant, settings, RingPosition.NONE);
   }
 }

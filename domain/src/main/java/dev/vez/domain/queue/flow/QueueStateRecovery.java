@@ -7,12 +7,12 @@ import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
-import dev.vez.domain.record.KeySettingsRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateReader;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import dev.vez.domain.statemachine.DigestSum;
 import dev.vez.domain.statemachine.MachineVersion;
 import java.util.ArrayList;
@@ -63,8 +63,9 @@ public final class QueueStateRecovery {
     for (QueueRecord queue : read(RecordKey.Type.QUEUE, QueueRecord.class)) {
       group.add(queue, sums.getOrDefault(queue.id(), Digest.ZERO));
     }
-    reader.scan(RecordKey.Type.BUCKET, record -> limitTable.restore((TokenBucketRecord) record));
-    reader.scan(RecordKey.Type.KEY_SETTINGS, record -> restore((KeySettingsRecord) record));
+    reader.scan(
+        RecordKey.Type.SHARED_LIMIT, record -> limitTable.restore((SharedLimitRecord) record));
+    reader.scan(RecordKey.Type.TENANT_SETTINGS, record -> restore((TenantSettingsRecord) record));
     reader.scan(RecordKey.Type.FLOW, record -> restore((FlowRecord) record));
     read(RecordKey.Type.CONSUMER, ConsumerRecord.class).stream()
         .sorted(Comparator.comparing(ConsumerRecord::ringPosition))
@@ -95,7 +96,7 @@ public final class QueueStateRecovery {
     group.restore(record);
   }
 
-  private void restore(KeySettingsRecord record) {
+  private void restore(TenantSettingsRecord record) {
     parkedFlows.restore(group.existingQueue(record.queue()), record);
   }
 
@@ -118,7 +119,7 @@ public final class QueueStateRecovery {
   }
 
   private void restore(LeaseRecord record) {
-    Flow flow = group.existingQueue(record.queue()).flow(record.fairnessKey());
+    Flow flow = group.existingQueue(record.queue()).flow(record.tenant());
     if (flow == null) {
       throw new IllegalStateException(
           "Lease " + record.id() + " of queue " + record.queue() + " has no flow");

@@ -29,7 +29,7 @@ public final class StarvationGuard {
   private final LimitMonitor monitor;
 
   /** Limits whose capacity is reserved for the rest of the entry. */
-  private final List<Limit> reserved = new ArrayList<>();
+  private final List<SharedLimit> reserved = new ArrayList<>();
 
   /** The wait list for which limits keep capacity. Null if there is none. */
   private @Nullable WaitList starved;
@@ -40,13 +40,13 @@ public final class StarvationGuard {
   }
 
   /** Whether a limit keeps its last token or slot for another wait list than this one. */
-  boolean isReserved(Limit limit, @Nullable WaitList list) {
+  boolean isReserved(SharedLimit limit, @Nullable WaitList list) {
     WaitList other = starved;
     if (other == null
         || other == list
         || other.at.limit == limit
         || !other.queue.deliverable
-        || !other.needed.contains(limit.key)
+        || !other.needed.contains(limit.name)
         || limit.hasCapacityFor(2)) {
       return false;
     }
@@ -54,7 +54,7 @@ public final class StarvationGuard {
   }
 
   /** Stops offering the capacity of a limit for the rest of the entry. */
-  void reserve(Limit limit) {
+  void reserve(SharedLimit limit) {
     limit.isReserved = true;
     reserved.add(limit);
     monitor.refresh(limit);
@@ -135,8 +135,8 @@ public final class StarvationGuard {
         list.at.limit.lacksSlot() && list.keptUntilMicros > group.logTimeMicros
             ? list.keptUntilMicros
             : Long.MAX_VALUE;
-    for (String key : list.needed) {
-      Limit limit = group.limits.get(key);
+    for (String name : list.needed) {
+      SharedLimit limit = group.limits.get(name);
       if (limit != null && limit != list.at.limit && !limit.waiting.isEmpty()) {
         long second = limit.nextCapacityMicros(2);
         next = second > group.logTimeMicros ? Math.min(next, second) : next;
@@ -147,7 +147,7 @@ public final class StarvationGuard {
 
   /** Whether limits keep capacity for a starved wait list until it has what it lacks now. */
   private boolean isCapacityDue(WaitList list) {
-    Limit limit = list.at.limit;
+    SharedLimit limit = list.at.limit;
     monitor.advance(limit);
     return limit.lacksSlot()
         ? group.logTimeMicros < list.keptUntilMicros
@@ -160,7 +160,7 @@ public final class StarvationGuard {
     if (other == null) {
       return true;
     }
-    Limit limit = list.at.limit;
+    SharedLimit limit = list.at.limit;
     // Otherwise, lists that lack the same slot would keep capacity idle one after the other.
     boolean lacksSameSlot =
         other != list && other.queue.deliverable && other.at.limit == limit && limit.lacksSlot();
@@ -195,9 +195,9 @@ public final class StarvationGuard {
 
   private void free() {
     if (!reserved.isEmpty()) {
-      List<Limit> freed = List.copyOf(reserved);
+      List<SharedLimit> freed = List.copyOf(reserved);
       reserved.clear();
-      for (Limit limit : freed) {
+      for (SharedLimit limit : freed) {
         limit.isReserved = false;
         monitor.update(limit);
       }

@@ -2,13 +2,13 @@ package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.ThrottleDecisions;
-import dev.vez.domain.message.ThrottleAmount;
+import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.record.FlowRecord;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Enforces rate limits and concurrency limits of throttle keys, which all queues share.
+ * Enforces rate limits and concurrency limits of shared limits, which all queues share.
  *
  * <p>A message needs capacity of all its limits. If one has none, the flow leaves the ring of its
  * queue in the middle of its turn and joins a {@link WaitList}, which waits at that limit. When the
@@ -35,7 +35,7 @@ public final class Throttler {
   private final StarvationGuard starvationGuard;
 
   /** Limits from which the current entry has requested capacity. */
-  private final List<Limit> asked = new ArrayList<>();
+  private final List<SharedLimit> asked = new ArrayList<>();
 
   public Throttler(GroupState group, LimitTable limitTable) {
     this.group = group;
@@ -44,7 +44,7 @@ public final class Throttler {
     this.starvationGuard = group.starvationGuard;
   }
 
-  /** Whether any throttle key has a limit. */
+  /** Whether any shared limit has a limit. */
   public boolean hasLimits() {
     return !group.limits.isEmpty();
   }
@@ -55,18 +55,18 @@ public final class Throttler {
    * is in a wait list, it must be the first of the lists whose turn it is.
    */
   public Answer request(Flow flow, CachedMessage head) {
-    List<Limit> needed = limitTable.neededBy(head);
-    for (Limit limit : needed) {
+    List<SharedLimit> needed = limitTable.neededBy(head);
+    for (SharedLimit limit : needed) {
       if (!admits(limit, flow)) {
         return wait(flow, needed, limit) ? Answer.MOVED : Answer.REFUSED;
       }
     }
-    for (Limit limit : needed) {
+    for (SharedLimit limit : needed) {
       noteAsked(limit);
       if (limit.concurrency != Setting.UNSET) {
         occupySlot(flow.queue, limit);
       }
-      limit.take(flow.queue.id, head.amount(head.throttleKeys().indexOf(limit.key)));
+      limit.take(flow.queue.id, head.amount(head.sharedLimits().indexOf(limit.name)));
     }
     WaitList list = flow.waitList();
     if (list != null) {
@@ -83,10 +83,10 @@ public final class Throttler {
   /** Frees the slots of a lease that has ended. */
   void release(Lease lease) {
     if (!lease.flow.queue.slots.isEmpty()) {
-      for (Limit limit : occupiedBy(lease)) {
+      for (SharedLimit limit : occupiedBy(lease)) {
 
         lease.flow.queue.slots.computeIfPresent(
-            limit.key, (_, count) -> count == 1 ? null : count - 1);
+            limit.name, (_, count) -> count == 1 ? null : count - 1);
         limit.freeSlots(1);
       }
     }
@@ -96,10 +96,10 @@ public final class Throttler {
    * Corrects the amounts that a delivery has taken. What was not used is returned, and what was
    * used in addition becomes debt.
    */
-  public void correct(Lease lease, List<ThrottleAmount> used) {
-    for (ThrottleAmount each : used) {
-      int i = lease.message.throttleKeys().indexOf(each.throttleKey());
-      Limit limit = i < 0 ? null : limitTable.find(each.throttleKey());
+  public void correct(Lease lease, List<LimitAmount> used) {
+    for (LimitAmount each : used) {
+      int i = lease.message.sharedLimits().indexOf(each.sharedLimit());
+      SharedLimit limit = i < 0 ? null : limitTable.find(each.sharedLimit());
       if (limit != null && !limit.hasNoRate && lease.id.index() >= limit.rateSince) {
         limit.correct(lease.flow.queue.id, lease.message.amount(i) - each.amount());
       }
@@ -108,9 +108,9 @@ public final class Throttler {
 
   /** Whether a message needs exactly the limits for which the flows of a list wait. */
   boolean needsOnly(WaitList list, CachedMessage head) {
-    List<Limit> needed = limitTable.neededBy(head);
+    List<SharedLimit> needed = limitTable.neededBy(head);
     return needed.size() == list.needed.size()
-        && needed.stream().allMatch(limit -> list.needed.contains(limit.key));
+        && needed.stream().allMatch(limit -> list.needed.contains(limit.name));
   }
 
   /** Removes the waiting flows and occupied slots of a deleted queue. */
@@ -123,8 +123,8 @@ public final class Throttler {
     starvationGuard.forget(queue);
     group.occupying.remove(queue);
     queue.slots.forEach(
-        (key, count) -> {
-          Limit limit = group.limits.get(key);
+        (name, count) -> {
+          SharedLimit limit = group.limits.get(name);
           if (limit != null) {
             monitor.touch(limit);
             limit.freeSlots(count);
@@ -134,33 +134,33 @@ public final class Throttler {
 
   /** Counts the slots that a restored lease occupies. */
   void restoreSlots(Lease lease) {
-    for (Limit limit : occupiedBy(lease)) {
+    for (SharedLimit limit : occupiedBy(lease)) {
       limit.occupied++;
       occupySlot(lease.flow.queue, limit);
     }
   }
 
-  private void occupySlot(MessageQueue queue, Limit limit) {
+  private void occupySlot(MessageQueue queue, SharedLimit limit) {
     if (queue.slots.isEmpty()) {
       group.occupying.add(queue);
     }
-    queue.slots.merge(limit.key, 1L, Long::sum);
+    queue.slots.merge(limit.name, 1L, Long::sum);
   }
 
   /**
    * Returns the wait list that the record of a flow names. The first flow of a list restores it.
    */
   WaitList restoreWaitList(MessageQueue queue, FlowRecord record) {
-    List<String> keys =
-        record.limits().needed().isEmpty() ? List.of(record.bucket()) : record.limits().needed();
-    WaitList list = queue.waitLists.get(keys);
+    List<String> names =
+        record.limits().needed().isEmpty() ? List.of(record.waitsAt()) : record.limits().needed();
+    WaitList list = queue.waitLists.get(names);
     if (list == null) {
-      Limit limit = group.limits.get(record.bucket());
+      SharedLimit limit = group.limits.get(record.waitsAt());
       if (limit == null) {
         throw new IllegalStateException(
             "A flow of queue " + queue.id + " waits for a limit that does not exist");
       }
-      list = queue.waitList(keys, limit);
+      list = queue.waitList(names, limit);
       starvationGuard.restore(list, record.limits());
     }
     return list;
@@ -168,15 +168,15 @@ public final class Throttler {
 
   /** Reports how often the entry has asked each limit for capacity. */
   public void report() {
-    for (Limit limit : asked) {
-      group.entry.effect(new ThrottleDecisions(limit.key, limit.given, limit.refusals));
+    for (SharedLimit limit : asked) {
+      group.entry.effect(new ThrottleDecisions(limit.name, limit.given, limit.refusals));
       limit.given = 0;
       limit.refusals = 0;
     }
     asked.clear();
   }
 
-  private boolean admits(Limit limit, Flow flow) {
+  private boolean admits(SharedLimit limit, Flow flow) {
     monitor.advance(limit);
     WaitList list = flow.waitList();
     if (!limit.hasCapacity() || starvationGuard.isReserved(limit, list)) {
@@ -194,10 +194,10 @@ public final class Throttler {
    *
    * @return whether the flow or its wait list has moved
    */
-  private boolean wait(Flow flow, List<Limit> needed, Limit limit) {
+  private boolean wait(Flow flow, List<SharedLimit> needed, SharedLimit limit) {
     WaitList list = flow.waitList();
-    List<String> keys = needed.stream().map(each -> each.key).sorted().toList();
-    if (list != null && list.needed.equals(keys)) {
+    List<String> names = needed.stream().map(each -> each.name).sorted().toList();
+    if (list != null && list.needed.equals(names)) {
       if (list.at.limit == limit) {
         // The flow keeps its position, because its turn is not finished.
         if (starvationGuard.isReserved(limit, list)) {
@@ -208,7 +208,7 @@ public final class Throttler {
       list.moveTo(limit.listsOf(flow.queue));
       starvationGuard.moved(list);
     } else {
-      flow.throttle(keys, limit);
+      flow.throttle(names, limit);
     }
     noteRefusal(limit);
     monitor.update(limit);
@@ -216,10 +216,10 @@ public final class Throttler {
   }
 
   /** Returns the limits of which a lease occupies a slot. */
-  private List<Limit> occupiedBy(Lease lease) {
-    List<Limit> occupied = new ArrayList<>();
-    for (String key : lease.message.throttleKeys()) {
-      Limit limit = group.limits.get(key);
+  private List<SharedLimit> occupiedBy(Lease lease) {
+    List<SharedLimit> occupied = new ArrayList<>();
+    for (String name : lease.message.sharedLimits()) {
+      SharedLimit limit = group.limits.get(name);
       if (limit != null && limit.isOccupiedBy(lease.id) && !occupied.contains(limit)) {
         occupied.add(limit);
       }
@@ -227,12 +227,12 @@ public final class Throttler {
     return occupied;
   }
 
-  private void noteRefusal(Limit limit) {
+  private void noteRefusal(SharedLimit limit) {
     noteAsked(limit);
     limit.refusals++;
   }
 
-  private void noteAsked(Limit limit) {
+  private void noteAsked(SharedLimit limit) {
     if (limit.given == 0 && limit.refusals == 0) {
       asked.add(limit);
     }

@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.math.BigInteger;
 
 /**
@@ -12,7 +12,7 @@ import java.math.BigInteger;
  */
 public final class TokenBucket {
 
-  private static final int MICROS = TokenBucketRecord.MICROS;
+  private static final int MICROS = SharedLimitRecord.MICROS;
   private static final int DEBT_SECONDS = 60;
 
   /** The rate per second: whole tokens here, the remaining micro-tokens in {@link #ratePart}. */
@@ -82,7 +82,7 @@ public final class TokenBucket {
   void give(long tokens) {
     long debtMicrosMax =
         Math.min(
-            TokenBucketRecord.DEBT_MICROS_MAX, Math.max(burstMicros, DEBT_SECONDS * rateMicros()));
+            SharedLimitRecord.DEBT_MICROS_MAX, Math.max(burstMicros, DEBT_SECONDS * rateMicros()));
     tokensMicros = Math.max(-debtMicrosMax, tokensMicros + tokens * (long) MICROS);
     if (tokensMicros >= burstMicros) {
       fill();

@@ -21,7 +21,7 @@ final class WaitList {
 
   final MessageQueue queue;
 
-  /** Throttle keys of the limits that the next messages need, in order. */
+  /** Shared limits of the limits that the next messages need, in order. */
   final List<String> needed;
 
   final Ring<Flow> flows = new Ring<>();

@@ -16,7 +16,7 @@ public final class WaitListsAtLimit extends Ring.Link<WaitListsAtLimit> {
       Comparator.comparing(lists -> Objects.requireNonNull(lists.listed));
 
   final MessageQueue queue;
-  public final Limit limit;
+  public final SharedLimit limit;
   final TreeSet<WaitList> lists = new TreeSet<>(WaitList.BY_FIRST);
 
   /**
@@ -24,7 +24,7 @@ public final class WaitListsAtLimit extends Ring.Link<WaitListsAtLimit> {
    */
   private @Nullable RingPosition listed;
 
-  WaitListsAtLimit(MessageQueue queue, Limit limit) {
+  WaitListsAtLimit(MessageQueue queue, SharedLimit limit) {
     this.queue = queue;
     this.limit = limit;
   }

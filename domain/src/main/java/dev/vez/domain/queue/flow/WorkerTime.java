@@ -1,8 +1,8 @@
 package dev.vez.domain.queue.flow;
 
-import dev.vez.domain.config.KeySettings;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.record.KeySettingsRecord;
+import dev.vez.domain.record.TenantSettingsRecord;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.TreeSet;
@@ -43,10 +43,10 @@ public final class WorkerTime {
     }
     if (isByTime) {
       ring.setRounds(
-          true, new KeySettingsRecord.Rounds(Math.max(ring.round(), 1), group.entry.index()));
+          true, new TenantSettingsRecord.Rounds(Math.max(ring.round(), 1), group.entry.index()));
       merging.remove(queue.id);
     } else {
-      ring.setRounds(false, new KeySettingsRecord.Rounds(ring.round(), 0));
+      ring.setRounds(false, new TenantSettingsRecord.Rounds(ring.round(), 0));
       merging.add(queue.id);
       queue.charges.clear();
       charges.forget(queue);
@@ -145,8 +145,8 @@ public final class WorkerTime {
   }
 
   /** Restores the rounds of a queue. */
-  void restore(MessageQueue queue, KeySettingsRecord record) {
-    if (record.fairnessKey().equals(KeySettings.EACH_KEY)) {
+  void restore(MessageQueue queue, TenantSettingsRecord record) {
+    if (record.tenant().equals(TenantSettings.EACH_TENANT)) {
       queue.ring.setRounds(record.settings().isFairByTime(), record.rounds());
       if (!queue.ring.isByTime() && queue.ring.round() != 0) {
         merging.add(queue.id);
@@ -163,7 +163,7 @@ public final class WorkerTime {
 
   /** Writes the rounds that the entry has changed. */
   public void flush() {
-    changed.forEach(queue -> queue.keySettings.write());
+    changed.forEach(queue -> queue.tenantSettings.write());
     changed.clear();
   }
 

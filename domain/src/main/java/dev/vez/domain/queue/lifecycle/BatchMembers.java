@@ -4,7 +4,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.NameRecord;
@@ -78,6 +78,6 @@ public final class BatchMembers {
   }
 
   private static boolean isWaiting(NameRecord name, BatchRef ref) {
-    return name.message().equals(ref.id()) && name.place().whenDue() == WhenDue.TIME_OUT;
+    return name.message().equals(ref.id()) && name.place().kind() == RowKind.FOLLOW_UP;
   }
 }

@@ -1,7 +1,7 @@
 package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.config.Setting;
-import dev.vez.domain.config.SharedLimits;
+import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
@@ -12,7 +12,7 @@ import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -72,14 +72,14 @@ public final class DeadLetters {
         ? FailureHistory.NONE
         : group
             .reader
-            .readFailures(queue.id, message.enqueued())
+            .readFailures(queue.id, message.published())
             .orElseThrow(
                 () ->
                     new IllegalStateException(
                         "Failure history not found in queue "
                             + queue.id
                             + " at "
-                            + message.enqueued()));
+                            + message.published()));
   }
 
   /**
@@ -98,7 +98,7 @@ public final class DeadLetters {
     ended.end(flow.queue, stored, Ending.DEAD_LETTERED);
     group.changes.addFailures(
         target.sum,
-        new FailureHistoryRecord(target.id, message.enqueued(), history),
+        new FailureHistoryRecord(target.id, message.published(), history),
         message.failuresHash());
     long ttlMicros = target.settings().number(Setting.TTL) * 1_000;
     Lifetime lifetime =
@@ -116,7 +116,7 @@ public final class DeadLetters {
       Flow flow, MessagePosition position, MessageMetadata message, FailureHistory history) {
     giveUpName(flow, message, history);
     ended.leaveBatch(message);
-    Place place = new Place.Delayed(group.logTimeMicros(), WhenDue.DEAD_LETTER);
+    Place place = new Place.Delayed(group.logTimeMicros(), RowKind.DEAD_LETTER);
     waiting.put(flow, place, position, withoutLifetime(message));
   }
 
@@ -137,7 +137,7 @@ public final class DeadLetters {
     boolean isRefused =
         destination != null
             && destination.settings().flag(Setting.REQUIRE_TENANT)
-            && letter.fairnessKey().equals(NewMessage.DEFAULT_FAIRNESS_KEY)
+            && letter.tenant().equals(NewMessage.DEFAULT_TENANT)
             && (redrive.isForAll() || letter.message().attempts() == 0);
     return isRefused ? null : destination;
   }
@@ -149,15 +149,15 @@ public final class DeadLetters {
   public void redrive(WaitingMessage letter, MessageQueue parent) {
     waiting.end(letter, Ending.REDRIVEN);
     MessageMetadata message = withoutLifetime(letter.message()).withoutAttempts();
-    SharedLimits required = SharedLimits.of(parent.settings());
+    SharedLimitsSetting required = SharedLimitsSetting.of(parent.settings());
     if (!required.entries().isEmpty()) {
       SortedMap<String, Integer> limits =
-          required.addTo(letter.flow().key, message.throttleKeys(), message.amounts());
+          required.addTo(letter.flow().tenant, message.sharedLimits(), message.amounts());
       message =
-          message.withKeys(
+          message.withWeightAndLimits(
               message.weight(), List.copyOf(limits.keySet()), List.copyOf(limits.values()));
     }
-    copy(letter.flow(), parent, message.inLaneAt(message.enqueued())); // It joins its lane again.
+    copy(letter.flow(), parent, message.inLaneAt(message.published())); // It joins its lane again.
   }
 
   /** A message leaves its name, expiry and batch behind when it moves to another queue. */
@@ -169,27 +169,27 @@ public final class DeadLetters {
   private static MessageMetadata moved(MessageMetadata message, Lifetime lifetime) {
     BatchCounts counts = message.lifetime().counts();
     return message.with(
-        counts == null ? lifetime : lifetime.withCounts(counts), message.enqueuedAtMillis());
+        counts == null ? lifetime : lifetime.withCounts(counts), message.publishedAtMillis());
   }
 
   /**
-   * Appends a message of an earlier entry to the flow of its fairness key in another queue. It
-   * keeps its enqueue position. Its weight is used only if the flow there is new.
+   * Appends a message of an earlier entry to the flow of its tenant in another queue. It keeps its
+   * enqueue position. Its weight is used only if the flow there is new.
    */
   private void copy(Flow from, MessageQueue to, MessageMetadata message) {
     QueueId queue = from.queue.id;
     Bytes payload =
         group
             .reader
-            .readPayload(queue, message.enqueued())
+            .readPayload(queue, message.published())
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "Payload not found in queue " + queue + " at " + message.enqueued()));
+                        "Payload not found in queue " + queue + " at " + message.published()));
     bytes += BYTES_PER_MESSAGE + payload.size();
     group.changes.putPayload(
-        to.sum, new PayloadRecord(to.id, message.enqueued(), payload), message.payloadHash());
-    Flow flow = to.flowFor(from.key);
+        to.sum, new PayloadRecord(to.id, message.published(), payload), message.payloadHash());
+    Flow flow = to.flowFor(from.tenant);
     if (flow.isGone()) {
       flow.setWeight(message.weight());
     }

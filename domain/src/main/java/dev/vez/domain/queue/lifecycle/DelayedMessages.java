@@ -2,7 +2,7 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Backlog;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
@@ -13,9 +13,9 @@ import java.util.List;
 
 /**
  * Messages that wait for the end of a delay, which their producer has chosen, or for the end of a
- * retry delay (backoff). They are only in the store, by fairness key and time. Each flow has a
- * timer in memory. So if many messages of one key are due at the same time, they do not delay the
- * messages of other keys.
+ * retry delay (backoff). They are only in the store, by tenant and time. Each flow has a timer in
+ * memory. So if many messages of one key are due at the same time, they do not delay the messages
+ * of other keys.
  *
  * <p>The same timer removes pending messages that have expired, as long as they are the first of
  * their flow. One that waits behind a message without an expiry is removed when its turn comes. It
@@ -114,7 +114,7 @@ public final class DelayedMessages {
     List<DelayedMessageRecord> page =
         group.reader.readDelayed(
             flow.queue.id,
-            flow.key,
+            flow.tenant,
             flow.delayedFromMicros(),
             MessagePosition.NONE,
             removed == 0 ? group.logTimeMicros() : Long.MAX_VALUE,
@@ -127,7 +127,7 @@ public final class DelayedMessages {
       }
       if (returned == max
           || record.dueMicros() > group.logTimeMicros()
-          || ((record.isDeadLetter() || record.whenDue() == WhenDue.TIME_OUT)
+          || ((record.isDeadLetter() || record.kind() == RowKind.FOLLOW_UP)
               && !deadLetters.hasRoom())) {
         flow.setDelayedFromMicros(record.dueMicros());
         break;
@@ -142,16 +142,16 @@ public final class DelayedMessages {
 
   /** Handles a row that is due and was already removed. */
   private void bringBack(WaitingMessage row) {
-    switch (row.place().whenDue()) {
-      case DELIVER -> waiting.makePending(row, row.message());
+    switch (row.place().kind()) {
+      case MESSAGE -> waiting.makePending(row, row.message());
       case DEAD_LETTER -> moveToDeadLetters(row);
-      case TIME_OUT -> {
+      case FOLLOW_UP -> {
         if (!waiting.endIfCancelled(row)) {
           followUps.timeOut(row);
         }
       }
-      case REPEAT -> schedules.ask(row);
-      case FORGET -> ended.end(row.flow().queue, row.message(), Ending.FORGOTTEN);
+      case SCHEDULE -> schedules.ask(row);
+      case RESULT -> ended.end(row.flow().queue, row.message(), Ending.FORGOTTEN);
     }
   }
 

@@ -13,7 +13,7 @@ import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
@@ -196,29 +196,29 @@ public final class FailedDeliveries {
     group.changes.replaceFailures(
         queue.sum,
         lease.message,
-        new FailureHistoryRecord(queue.id, message.enqueued(), history),
+        new FailureHistoryRecord(queue.id, message.published(), history),
         message.failuresHash());
   }
 
   /**
-   * Pauses the lane or the fairness key of a message, or one of its throttle keys. It cannot pause
-   * the throttle keys of other messages.
+   * Pauses the lane or the tenant of a message, or one of its shared limits. It cannot pause the
+   * shared limits of other messages.
    *
    * @return whether the attempt counts
    */
   private boolean pause(Lease lease, NackVerdict.Pause verdict) {
     long untilMicros = group.logTimeMicros() + verdict.delayMillis() * 1_000;
-    String throttleKey = verdict.throttleKey();
-    if (throttleKey == null || !lease.message.throttleKeys().contains(throttleKey)) {
+    String sharedLimit = verdict.sharedLimit();
+    if (sharedLimit == null || !lease.message.sharedLimits().contains(sharedLimit)) {
       waiting.lanes.pauseLaneOrFlow(lease, untilMicros);
-    } else if (limitTable.pause(lease.flow.queue, throttleKey, untilMicros)) {
+    } else if (limitTable.pause(lease.flow.queue, sharedLimit, untilMicros)) {
       return false;
     } else {
       // Like the paused limit, this holds back all lanes: the others may need the same limit.
       lease.flow.pauseUntil(untilMicros);
     }
-    // It is not the fault of a worker's message if the queue has paused too many throttle keys.
-    return throttleKey == null || !verdict.isFromWorker();
+    // It is not the fault of a worker's message if the queue has paused too many shared limits.
+    return sharedLimit == null || !verdict.isFromWorker();
   }
 
   private boolean isDead(MessageQueue queue, MessageMetadata message, NackVerdict verdict) {
@@ -252,7 +252,7 @@ public final class FailedDeliveries {
     } else if (delayMillis > 0) {
       waiting.put(
           lease.flow,
-          new Place.Delayed(dueMicros, WhenDue.DELIVER),
+          new Place.Delayed(dueMicros, RowKind.MESSAGE),
           positionOfDelay(lease),
           message);
     } else {
@@ -270,7 +270,7 @@ public final class FailedDeliveries {
 
   /** The old position shows that the message still has old keys when its delay ends. */
   private MessagePosition positionOfDelay(Lease lease) {
-    return lease.flow.queue.hasOldKeys(lease.id.index())
+    return lease.flow.queue.needsRekey(lease.id.index())
         ? lease.position
         : group.entry.nextPosition();
   }

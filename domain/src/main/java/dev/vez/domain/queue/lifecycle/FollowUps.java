@@ -6,7 +6,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.NameState;
@@ -75,14 +75,17 @@ public final class FollowUps {
       release(row, batch); // This entry has removed the last members.
     } else if (target == null) {
       deadLetters.noteMissing(queue);
-      Place later = new Place.Delayed(group.logTimeMicros() + DAY_MICROS, WhenDue.TIME_OUT);
+      Place later = new Place.Delayed(group.logTimeMicros() + DAY_MICROS, RowKind.FOLLOW_UP);
       waiting.put(row.flow(), later, row.position(), row.message());
     } else {
       MessageMetadata message = withCounts(row, batch);
       FailureHistory history =
           FailureHistory.NONE.with(
               new FailedAttempt(
-                  1, FailedAttempt.Kind.EXPIRED, message.enqueuedAtMillis(), whatIsMissing(batch)));
+                  1,
+                  FailedAttempt.Kind.EXPIRED,
+                  message.publishedAtMillis(),
+                  whatIsMissing(batch)));
       deadLetters.add(
           row.flow(),
           target,

@@ -43,28 +43,28 @@ public final class JobStatusReader {
     }
     WaitingMessage row = waiting.find(queue, named);
     MessageMetadata message = row.message();
-    if (!(row.place() instanceof Place.Delayed(long dueMicros, var whenDue))) {
+    if (!(row.place() instanceof Place.Delayed(long dueMicros, var kind))) {
       return unfinished(State.PENDING, queue, message, 0, details);
     }
     long leftMicros = dueMicros - nowMicros;
-    return switch (whenDue) {
-      case DELIVER, DEAD_LETTER ->
+    return switch (kind) {
+      case MESSAGE, DEAD_LETTER ->
           unfinished(
               message.attempts() == 0 ? State.SCHEDULED : State.RETRYING,
               queue,
               message,
               leftMicros,
               details);
-      case TIME_OUT ->
+      case FOLLOW_UP ->
           unfinished(
               State.WAITING_FOR_BATCH, queue, message, leftMicros, NameState.Batch.of(details));
-      case REPEAT ->
+      case SCHEDULE ->
           details instanceof NameState.Schedule schedule
               ? unfinished(
                   State.RECURRING, queue, message, schedule.dueMicros() - nowMicros, details)
               : JobStatus.UNKNOWN;
       // Time decides, not the removal of the row.
-      case FORGET ->
+      case RESULT ->
           leftMicros > 0 && details instanceof NameState.Outcome outcome
               ? ended(queue, message, outcome)
               : JobStatus.UNKNOWN;
@@ -76,14 +76,14 @@ public final class JobStatusReader {
     List<FailedAttempt> attempts =
         message.failuresHash() == 0
             ? List.of()
-            : group.reader.readFailures(queue.id, message.enqueued()).orElseThrow().attempts();
+            : group.reader.readFailures(queue.id, message.published()).orElseThrow().attempts();
     String error = attempts.isEmpty() ? "" : attempts.getLast().error();
     long millis = Math.ceilDiv(Math.max(0, micros), 1_000);
     return new JobStatus(state, message, millis, details, Bytes.EMPTY, error);
   }
 
   private JobStatus ended(MessageQueue queue, MessageMetadata row, NameState.Outcome outcome) {
-    Bytes report = group.reader.readPayload(queue.id, row.enqueued()).orElseThrow();
+    Bytes report = group.reader.readPayload(queue.id, row.published()).orElseThrow();
     State state =
         switch (outcome) {
           case SUCCEEDED -> State.SUCCEEDED;

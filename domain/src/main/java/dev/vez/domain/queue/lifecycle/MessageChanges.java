@@ -4,7 +4,7 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -26,12 +26,12 @@ public final class MessageChanges {
 
   public ChangeMessage.Outcome apply(ChangeMessage command) {
     MessageQueue queue = group.queue(command.queue());
-    Flow flow = queue == null ? null : queue.flow(command.fairnessKey());
+    Flow flow = queue == null ? null : queue.flow(command.tenant());
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
     if (found == null
         || !found.message().id().equals(command.message())
-        || found.place().whenDue() == WhenDue.DEAD_LETTER
-        || found.place().whenDue() == WhenDue.FORGET) {
+        || found.place().kind() == RowKind.DEAD_LETTER
+        || found.place().kind() == RowKind.RESULT) {
       return new ChangeMessage.NotFound();
     }
     return switch (command.action()) {
@@ -45,12 +45,12 @@ public final class MessageChanges {
   }
 
   private ChangeMessage.Outcome retry(WaitingMessage found) {
-    if (!(found.place() instanceof Place.Delayed) || found.place().whenDue() != WhenDue.DELIVER) {
+    if (!(found.place() instanceof Place.Delayed) || found.place().kind() != RowKind.MESSAGE) {
       return new ChangeMessage.NotApplicable();
     }
     MessageMetadata message = found.message();
     // The wait of a scheduled message counts from its due time, which is now.
-    long dueMillis = Math.min(message.enqueuedAtMillis(), group.wallMillis());
+    long dueMillis = Math.min(message.publishedAtMillis(), group.wallMillis());
     waiting.remove(found);
     waiting.makePending(found, message.with(message.lifetime(), dueMillis));
     return new ChangeMessage.Changed();
@@ -60,7 +60,7 @@ public final class MessageChanges {
     QueueId owner = group.deadLetterTargets.ownerOf(found.flow().queue.id);
     MessageQueue source =
         deadLetters.destinationOf(
-            MessageView.of(found.flow().key, found.place(), found.position(), found.message()),
+            MessageView.of(found.flow().tenant, found.place(), found.position(), found.message()),
             new SweepTask.Redrive(owner, 1, null, null, 0, /* isForAll= */ false));
     if (source == null || source == found.flow().queue || !Place.isPending(found.place())) {
       return new ChangeMessage.NotApplicable();

@@ -74,7 +74,7 @@ public final class MessageNames {
     boolean isSame = earlier != null && earlier.record().message().equals(message.id());
     NameState state = earlier != null && isSame ? earlier.record().state() : NameState.NONE;
     NameRecord record =
-        new NameRecord(queue.id, name, message.id(), flow.key, place, position, state);
+        new NameRecord(queue.id, name, message.id(), flow.tenant, place, position, state);
     group.changes.replace(
         queue.sum, earlier == null ? Digest.ZERO : group.changes.hashOf(earlier.record()), record);
     changed.put(new NameOf(queue.id, name), new Named(record, message));

@@ -6,7 +6,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
@@ -70,18 +70,18 @@ public final class Results {
                 message.id(),
                 position,
                 /* weight= */ 1,
-                /* throttleKeys= */ List.of(),
+                /* sharedLimits= */ List.of(),
                 message.attempts(),
-                message.enqueuedAtMillis(),
+                message.publishedAtMillis(),
                 XxHash64.of(report),
                 /* failuresHash= */ 0)
             .with(
                 new Lifetime(name.name(), 0, 0).withCounts(message.lifetime().counts()),
-                message.enqueuedAtMillis());
-    Flow flow = queue.flowFor(name.fairnessKey());
+                message.publishedAtMillis());
+    Flow flow = queue.flowFor(name.tenant());
     Place place =
         new Place.Delayed(
-            group.logTimeMicros() + message.lifetime().keepMillis() * 1_000, WhenDue.FORGET);
+            group.logTimeMicros() + message.lifetime().keepMillis() * 1_000, RowKind.RESULT);
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, report), row.payloadHash());
     WaitingMessages.writeDelayed(group, new WaitingMessage(flow, place, position, row));

@@ -10,8 +10,8 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.message.WhenDue;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -62,7 +62,7 @@ public final class Schedules {
             rule,
             timing.ttlMillis(),
             group.logTimeMicros() + timing.delayMillis() * 1_000,
-            message.enqueuedAtMillis() + timing.delayMillis(),
+            message.publishedAtMillis() + timing.delayMillis(),
             Schedule.Runs.NONE);
     Schedule earlier = scheduleOf(flow.queue, timing.name());
     if (earlier != null) {
@@ -73,7 +73,7 @@ public final class Schedules {
     }
     timed.replace(flow.queue, timing.name());
     Lifetime lifetime = new Lifetime(timing.name(), 0, 0);
-    put(flow, message.enqueued(), message.with(lifetime, message.enqueuedAtMillis()), schedule);
+    put(flow, message.published(), message.with(lifetime, message.publishedAtMillis()), schedule);
   }
 
   /** A replacement inherits the run history, so its first run cannot overlap the previous run. */
@@ -93,9 +93,9 @@ public final class Schedules {
       // The salvage of a damaged store has lost the rule.
       ended.end(flow.queue, row.message(), Ending.CANCELLED);
     } else if (!(isCancelled(row) && waiting.endIfCancelled(row))) {
-      Place later = new Place.Delayed(group.logTimeMicros() + ASK_AGAIN_MICROS, WhenDue.REPEAT);
+      Place later = new Place.Delayed(group.logTimeMicros() + ASK_AGAIN_MICROS, RowKind.SCHEDULE);
       waiting.put(flow, later, row.position(), row.message());
-      group.entry.effect(new ScheduleDue(flow.queue.id, flow.key, row.message(), schedule));
+      group.entry.effect(new ScheduleDue(flow.queue.id, flow.tenant, row.message(), schedule));
     }
   }
 
@@ -119,13 +119,12 @@ public final class Schedules {
           || !hasSameTime(schedule, answer)
           || isCancelled(row)
           || (run != null
-              && !group.fairLimits.allowsKey(
-                  queue, run.fairnessKey(), command.fairnessKeyBytesMax()))) {
+              && !group.fairLimits.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
         continue;
       }
       waiting.remove(row);
       // A new script may have chosen another tenant. The schedule follows its runs.
-      Flow flow = run == null ? row.flow() : queue.flowFor(run.fairnessKey());
+      Flow flow = run == null ? row.flow() : queue.flowFor(run.tenant());
       Schedule.Runs runs = schedule.runs();
       if (run != null && isRunning(queue, runs)) {
         runs = runs.afterSkip();
@@ -163,11 +162,11 @@ public final class Schedules {
   /** Enqueues a run with the payload of its schedule, whatever the backlog. */
   private MessagePosition start(Flow flow, MessageMetadata schedule, NewMessage run) {
     MessageQueue queue = flow.queue;
-    Bytes payload = group.reader.readPayload(queue.id, schedule.enqueued()).orElseThrow();
+    Bytes payload = group.reader.readPayload(queue.id, schedule.published()).orElseThrow();
     MessagePosition position = group.entry.nextPosition();
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, payload), schedule.payloadHash());
-    timed.enqueue(flow, run.metadata().enqueuedAt(position, schedule.payloadHash()), run.timing());
+    timed.publish(flow, run.metadata().publishedAt(position, schedule.payloadHash()), run.timing());
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
     return position;
   }
@@ -187,7 +186,7 @@ public final class Schedules {
   private void put(
       Flow flow, MessagePosition position, MessageMetadata message, Schedule schedule) {
     long dueMicros = Math.max(group.logTimeMicros(), schedule.dueMicros());
-    waiting.put(flow, new Place.Delayed(dueMicros, WhenDue.REPEAT), position, message);
+    waiting.put(flow, new Place.Delayed(dueMicros, RowKind.SCHEDULE), position, message);
     names.setState(flow.queue, message.lifetime().name(), schedule);
   }
 

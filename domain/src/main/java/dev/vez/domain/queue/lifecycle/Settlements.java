@@ -97,7 +97,7 @@ public final class Settlements {
 
   public CommandOutcome ackReturned(AckReturnedMessage command) {
     MessageQueue queue = group.queue(command.queue());
-    Flow flow = queue == null ? null : queue.flow(command.fairnessKey());
+    Flow flow = queue == null ? null : queue.flow(command.tenant());
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
     if (found == null || !found.message().id().equals(command.message())) {
       return new CommandOutcome.LeaseNotFound();
@@ -121,11 +121,11 @@ public final class Settlements {
     if (!lease.matches(command.lease())) {
       return new CommandOutcome.LeaseLost(lease.id);
     }
-    if (command.verdict() instanceof NackVerdict.Pause(_, var throttleKey, var isFromWorker, _)
+    if (command.verdict() instanceof NackVerdict.Pause(_, var sharedLimit, var isFromWorker, _)
         && isFromWorker
-        && throttleKey != null
-        && !lease.message.throttleKeys().contains(throttleKey)) {
-      return new NackMessage.UnknownLimit(throttleKey);
+        && sharedLimit != null
+        && !lease.message.sharedLimits().contains(sharedLimit)) {
+      return new NackMessage.UnknownLimit(sharedLimit);
     }
     NackMessage.Outcome outcome = failedDeliveries.nacked(lease, command);
     throttler.correct(lease, command.report().used());

@@ -5,8 +5,8 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.message.WhenDue;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
@@ -45,7 +45,7 @@ public final class TimedMessages {
   }
 
   /** Enqueues a message whose payload is already written. */
-  public void enqueue(Flow flow, MessageMetadata message, Timing timing) {
+  public void publish(Flow flow, MessageMetadata message, Timing timing) {
     MessageQueue queue = flow.queue;
     WaitingMessage earlier =
         timing.name().isEmpty() ? null : supersede(queue, timing.name(), /* isCancelled= */ false);
@@ -72,12 +72,12 @@ public final class TimedMessages {
                     timing.ttlMillis() == 0 ? 0 : dueMicros + timing.ttlMillis() * 1_000)
                 .withKeep(timing.keepMillis())
                 .withBatch(timing.batch()),
-            message.enqueuedAtMillis() + (dueMicros - now) / 1_000);
+            message.publishedAtMillis() + (dueMicros - now) / 1_000);
 
     Place place =
-        dueMicros > now ? new Place.Delayed(dueMicros, WhenDue.DELIVER) : Place.pendingOf(message);
+        dueMicros > now ? new Place.Delayed(dueMicros, RowKind.MESSAGE) : Place.pendingOf(message);
     if (timing.opensBatch()) {
-      place = new Place.Delayed(now + timing.batchTimeoutMillis() * 1_000, WhenDue.TIME_OUT);
+      place = new Place.Delayed(now + timing.batchTimeoutMillis() * 1_000, RowKind.FOLLOW_UP);
     }
     members.joined(scheduled);
 
@@ -86,7 +86,7 @@ public final class TimedMessages {
     }
     flow.setWeight(message.weight());
     if (earlier == null || earlier.flow() != flow) {
-      waiting.put(flow, place, message.enqueued(), scheduled);
+      waiting.put(flow, place, message.published(), scheduled);
     } else if (isUpdate
         && Place.isPending(place)
         && place.equals(earlier.place())
@@ -96,7 +96,7 @@ public final class TimedMessages {
       waiting.replaceInPlace(earlier, scheduled);
     } else {
       waiting.remove(earlier);
-      waiting.put(flow, place, message.enqueued(), scheduled);
+      waiting.put(flow, place, message.published(), scheduled);
     }
     if (earlier != null) {
       ended.end(queue, earlier.message(), isUpdate ? Ending.REPLACED : Ending.EXPIRED);
@@ -113,20 +113,20 @@ public final class TimedMessages {
 
   private void endReplaced(WaitingMessage earlier) {
     waiting.end(
-        earlier, earlier.place().whenDue() == WhenDue.FORGET ? Ending.FORGOTTEN : Ending.REPLACED);
+        earlier, earlier.place().kind() == RowKind.RESULT ? Ending.FORGOTTEN : Ending.REPLACED);
   }
 
   /** False for schedules and kept outcomes: a message that replaces one inherits nothing. */
   private static boolean isMessage(WaitingMessage row) {
-    return row.place().whenDue() != WhenDue.REPEAT && row.place().whenDue() != WhenDue.FORGET;
+    return row.place().kind() != RowKind.SCHEDULE && row.place().kind() != RowKind.RESULT;
   }
 
   /** Whether a message with this name waits in the flow, so that a new one would replace it. */
-  public boolean isWaiting(MessageQueue queue, String name, String fairnessKey) {
+  public boolean isWaiting(MessageQueue queue, String name, String tenant) {
     MessageNames.Named named = name.isEmpty() ? null : names.find(queue, name);
     return named != null
-        && named.record().place().whenDue() != WhenDue.FORGET
-        && named.record().fairnessKey().equals(fairnessKey)
+        && named.record().place().kind() != RowKind.RESULT
+        && named.record().tenant().equals(tenant)
         && queue.leaseOf(named.record()) == null;
   }
 
@@ -144,12 +144,12 @@ public final class TimedMessages {
 
   private CancelMessages.Result cancel(MessageQueue queue, String name) {
     MessageNames.Named named = names.find(queue, name);
-    if (named == null || named.record().place().whenDue() == WhenDue.FORGET) {
+    if (named == null || named.record().place().kind() == RowKind.RESULT) {
       return CancelMessages.Result.NOT_FOUND;
     }
     WaitingMessage found = supersede(queue, name, /* isCancelled= */ true);
     if (found == null) {
-      return CancelMessages.Result.IN_FLIGHT;
+      return CancelMessages.Result.RUNNING;
     }
     boolean isExpired = found.message().lifetime().isOver(group.logTimeMicros());
     waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);

@@ -4,7 +4,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
@@ -24,11 +24,11 @@ public record WaitingMessage(
   StateRecord toRecord() {
     QueueId queue = flow.queue.id;
     return switch (place) {
-      case Place.Pending _ -> new MessageRecord(queue, flow.key, position, message);
-      case Place.Delayed(long dueMicros, WhenDue whenDue) ->
-          new DelayedMessageRecord(queue, flow.key, dueMicros, position, message, whenDue);
-      case Place.InLane _ -> new LaneMessageRecord(queue, flow.key, message);
-      case Place.Unkeyed _ -> new UnkeyedMessageRecord(queue, position, flow.key, message);
+      case Place.Pending _ -> new MessageRecord(queue, flow.tenant, position, message);
+      case Place.Delayed(long dueMicros, RowKind kind) ->
+          new DelayedMessageRecord(queue, flow.tenant, dueMicros, position, message, kind);
+      case Place.InLane _ -> new LaneMessageRecord(queue, flow.tenant, message);
+      case Place.Unkeyed _ -> new UnkeyedMessageRecord(queue, position, flow.tenant, message);
     };
   }
 

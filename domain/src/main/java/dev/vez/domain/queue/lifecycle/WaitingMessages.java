@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.effect.KeysNeeded;
+import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
@@ -33,7 +33,7 @@ public final class WaitingMessages {
   private final EndedMessages ended;
 
   /** Queues for which the current entry has asked the leader for keys. */
-  private final SequencedSet<QueueId> needingKeys = new LinkedHashSet<>();
+  private final SequencedSet<QueueId> needingRekey = new LinkedHashSet<>();
 
   public WaitingMessages(
       GroupState group, Backlog backlog, Lanes lanes, MessageNames names, EndedMessages ended) {
@@ -64,8 +64,8 @@ public final class WaitingMessages {
       writeDelayed(group, new WaitingMessage(flow, place, position, message));
     }
     names.put(flow, place, position, message);
-    if (place instanceof Place.Unkeyed && needingKeys.add(queue.id)) {
-      group.entry.effect(new KeysNeeded(queue.id));
+    if (place instanceof Place.Unkeyed && needingRekey.add(queue.id)) {
+      group.entry.effect(new RekeyNeeded(queue.id));
     }
   }
 
@@ -99,15 +99,15 @@ public final class WaitingMessages {
     Stream<WaitingMessage> next =
         switch (place) {
           case Place.Pending _, Place.InLane _ ->
-              reader.readMessages(queue, flow.key, position, 1).stream()
+              reader.readMessages(queue, flow.tenant, position, 1).stream()
                   .filter(it -> !it.message().lane().isActive()) // A front belongs to its lane.
                   .map(it -> new WaitingMessage(flow, place, it.position(), it.message()));
           case Place.Delayed(long due, _) ->
-              reader.readDelayed(queue, flow.key, due, position, due, 1).stream()
+              reader.readDelayed(queue, flow.tenant, due, position, due, 1).stream()
                   .map(it -> WaitingMessage.of(flow, it));
           case Place.Unkeyed _ ->
               reader.readUnkeyed(queue, position, 1).stream()
-                  .filter(it -> it.fairnessKey().equals(flow.key))
+                  .filter(it -> it.tenant().equals(flow.tenant))
                   .map(it -> new WaitingMessage(flow, place, it.position(), it.message()));
         };
     return next.filter(it -> it.position().equals(position)).findFirst().orElse(null);
@@ -116,7 +116,7 @@ public final class WaitingMessages {
   /** Returns the row to which a name refers. The message must not have a lease. */
   WaitingMessage find(MessageQueue queue, MessageNames.Named named) {
     NameRecord at = named.record();
-    Flow flow = Objects.requireNonNull(queue.flow(at.fairnessKey()));
+    Flow flow = Objects.requireNonNull(queue.flow(at.tenant()));
     MessageMetadata message = named.message();
     return message == null
         ? Objects.requireNonNull(find(flow, at.place(), at.position()))
@@ -212,7 +212,7 @@ public final class WaitingMessages {
     } else {
       put(
           flow,
-          flow.queue.hasOldKeys(sinceIndex) && !message.lane().isActive()
+          flow.queue.needsRekey(sinceIndex) && !message.lane().isActive()
               ? Place.UNKEYED
               : Place.PENDING,
           position == null ? group.entry.nextPosition() : position,
@@ -242,7 +242,7 @@ public final class WaitingMessages {
 
   /** Ends the entry. */
   public void flush() {
-    needingKeys.clear();
+    needingRekey.clear();
     names.flush();
   }
 }

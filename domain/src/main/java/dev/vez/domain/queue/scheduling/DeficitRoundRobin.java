@@ -191,7 +191,7 @@ public final class DeficitRoundRobin {
    */
   private boolean takeCapacity(Flow flow) {
     CachedMessage head = backlog.peekFirst(flow);
-    if (head.throttleKeys().isEmpty()) {
+    if (head.sharedLimits().isEmpty()) {
       return true;
     }
     if (throttler.lacksRoomFor(flow, head)) {

@@ -6,16 +6,16 @@ import dev.vez.domain.queue.flow.CachedMessage;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.Limit;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.flow.OldestBlockedLane;
+import dev.vez.domain.queue.flow.SharedLimit;
 import dev.vez.domain.queue.flow.WaitListsAtLimit;
 import dev.vez.domain.queue.stats.DeliveryStatus;
-import dev.vez.domain.queue.stats.DeliveryStatus.KeyStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.LimitStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.State;
+import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
-import dev.vez.domain.queue.stats.DeliveryStatus.WaitingKeys;
+import dev.vez.domain.queue.stats.DeliveryStatus.WaitingTenants;
 import dev.vez.domain.queue.stats.FlowWait;
 import dev.vez.domain.queue.stats.QueueCondition;
 import dev.vez.domain.queue.stats.QueueCounts;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Explains why messages wait, with the conditions that scheduling itself uses. */
 public final class DeliveryStatusReader {
 
-  private static final int THROTTLE_KEYS_MAX = 100;
+  private static final int SHARED_LIMITS_MAX = 100;
   private static final int WAIT_LISTS_MAX = 10_000;
 
   private DeliveryStatusReader() {}
@@ -39,17 +39,17 @@ public final class DeliveryStatusReader {
   /**
    * Reads the status of a queue.
    *
-   * @param fairnessKey the only key to describe, or null for the first {@code max} keys in
-   *     scheduling order
+   * @param tenant the only key to describe, or null for the first {@code max} keys in scheduling
+   *     order
    */
   public static DeliveryStatus read(
-      GroupState group, MessageQueue queue, @Nullable String fairnessKey, int max) {
-    if (fairnessKey == null) {
+      GroupState group, MessageQueue queue, @Nullable String tenant, int max) {
+    if (tenant == null) {
       return status(
           group, queue, queue.flows(max).stream().map(flow -> status(group, flow, 0)).toList());
     }
-    Flow known = queue.flow(fairnessKey);
-    Flow flow = known == null ? new Flow(queue, fairnessKey) : known;
+    Flow known = queue.flow(tenant);
+    Flow flow = known == null ? new Flow(queue, tenant) : known;
     return status(group, queue, List.of(status(group, flow, sinceMillis(flow))));
   }
 
@@ -71,7 +71,7 @@ public final class DeliveryStatusReader {
         queue,
         oldest.stream()
             .map(flow -> status(group, flow, sinceMillis(flow)))
-            .sorted(Comparator.comparingLong(KeyStatus::sinceMillis))
+            .sorted(Comparator.comparingLong(TenantStatus::sinceMillis))
             .limit(max)
             .toList());
   }
@@ -84,27 +84,28 @@ public final class DeliveryStatusReader {
    */
   public static QueueCondition condition(
       GroupState group, MessageQueue queue, @Nullable FlowWait longest, long nowMicros) {
-    List<KeyStatus> keys = new ArrayList<>();
-    Flow known = longest == null ? null : queue.flow(longest.fairnessKey());
+    List<TenantStatus> tenants = new ArrayList<>();
+    Flow known = longest == null ? null : queue.flow(longest.tenant());
     if (longest != null && known != null && longest.sinceMillis() != Long.MAX_VALUE) {
-      keys.add(status(group, known, longest.sinceMillis()));
+      tenants.add(status(group, known, longest.sinceMillis()));
     }
     for (Flow flow : Arrays.asList(queue.firstFlow(), queue.firstBlocked())) {
       if (flow != null && flow != known && flow.firstCached() != null) {
-        keys.add(status(group, flow, sinceMillis(flow)));
+        tenants.add(status(group, flow, sinceMillis(flow)));
       }
     }
     if (known == null && !queue.blockedByLanes().isEmpty()) {
       Flow flow = queue.blockedByLanes().firstEntry().getValue();
-      keys.add(status(group, flow, sinceMillis(flow)));
+      tenants.add(status(group, flow, sinceMillis(flow)));
     }
     long now = group.logTimeMicros();
     if (queue.oldestBlockedLane.read(now)
             instanceof OldestBlockedLane.Found(var flow, var since, var opensAt)
-        && keys.stream()
+        && tenants.stream()
             .noneMatch(
-                key -> key.reason() == WaitReason.LANES && key.fairnessKey().equals(flow.key))) {
-      keys.add(status(group, flow, WaitReason.LANES, opensAt, null, since));
+                tenant ->
+                    tenant.reason() == WaitReason.LANES && tenant.tenant().equals(flow.tenant))) {
+      tenants.add(status(group, flow, WaitReason.LANES, opensAt, null, since));
     }
     Lease oldest = queue.oldestLease();
     return new QueueCondition(
@@ -115,15 +116,15 @@ public final class DeliveryStatusReader {
             ? queue.settings().text(Setting.DEAD_LETTER_QUEUE)
             : "",
         group.deadLetterTargets.contains(queue.id),
-        oldest == null ? "" : oldest.flow.key,
+        oldest == null ? "" : oldest.flow.tenant,
         oldest == null ? 0 : Math.max(0, nowMicros - oldest.startMicros()) / 1_000,
-        keys);
+        tenants);
   }
 
   private static long deadLetters(MessageQueue queue) {
     MessageQueue target = queue.deadLetterQueue();
     QueueCounts dead = target == null ? null : target.counts();
-    return dead == null ? 0 : dead.pending() + dead.delayed() + dead.inFlight();
+    return dead == null ? 0 : dead.pending() + dead.delayed() + dead.leased();
   }
 
   /** Returns the {@code max} flows with the least numbers, in any order. */
@@ -147,66 +148,69 @@ public final class DeliveryStatusReader {
   private static long sinceMillis(Flow flow) {
     CachedMessage cached = flow.firstCached();
     if (cached != null) {
-      return cached.enqueuedAtMillis;
+      return cached.publishedAtMillis;
     }
     MessageMetadata next = flow.readNext();
-    return next == null ? 0 : next.enqueuedAtMillis();
+    return next == null ? 0 : next.publishedAtMillis();
   }
 
-  private static DeliveryStatus status(GroupState group, MessageQueue queue, List<KeyStatus> keys) {
+  private static DeliveryStatus status(
+      GroupState group, MessageQueue queue, List<TenantStatus> tenants) {
     QueueCounts counts = queue.counts();
     return new DeliveryStatus(
         state(group, queue),
         counts.consumers(),
         counts.pending(),
-        counts.inFlight(),
+        counts.leased(),
         deadLetters(queue),
         waiting(group, queue),
-        keys);
+        tenants);
   }
 
   private static State state(GroupState group, MessageQueue queue) {
-    if (queue.keySettings.isPaused()) {
+    if (queue.tenantSettings.isPaused()) {
       return State.PAUSED;
     } else if (queue.counts().consumers() == 0) {
       return State.NO_CONSUMER;
     } else if (group.fairLimits.isFull(queue)) {
-      return State.IN_FLIGHT_LIMIT;
+      return State.LEASE_LIMIT;
     }
     return queue.isDeliverable() ? State.DELIVERING : State.NO_CREDIT;
   }
 
-  private static List<WaitingKeys> waiting(GroupState group, MessageQueue queue) {
-    List<WaitingKeys> waiting = new ArrayList<>();
+  private static List<WaitingTenants> waiting(GroupState group, MessageQueue queue) {
+    List<WaitingTenants> waiting = new ArrayList<>();
     if (queue.ring.size() > 0) {
-      waiting.add(new WaitingKeys(WaitReason.TURN, LimitStatus.NONE, queue.ring.size()));
+      waiting.add(new WaitingTenants(WaitReason.TURN, LimitStatus.NONE, queue.ring.size()));
     }
     if (!queue.parked.isEmpty()) {
-      waiting.add(new WaitingKeys(WaitReason.CONCURRENCY, LimitStatus.NONE, queue.parked.size()));
+      waiting.add(
+          new WaitingTenants(WaitReason.CONCURRENCY, LimitStatus.NONE, queue.parked.size()));
     }
     if (!queue.blockedByLanes().isEmpty()) {
       waiting.add(
-          new WaitingKeys(WaitReason.LANES, LimitStatus.NONE, queue.blockedByLanes().size()));
+          new WaitingTenants(WaitReason.LANES, LimitStatus.NONE, queue.blockedByLanes().size()));
     }
     WaitListsAtLimit lists = queue.waiting.peekFirst();
-    for (int i = 0; lists != null && i < THROTTLE_KEYS_MAX; i++) {
+    for (int i = 0; lists != null && i < SHARED_LIMITS_MAX; i++) {
       // The number of lists is limited, too: with many of them, the sum would take too long.
-      long keys = lists.countFlows(WAIT_LISTS_MAX);
-      Limit limit = lists.limit;
-      waiting.add(new WaitingKeys(limit.waitReason(), limit.status(group.logTimeMicros()), keys));
+      long tenants = lists.countFlows(WAIT_LISTS_MAX);
+      SharedLimit limit = lists.limit;
+      waiting.add(
+          new WaitingTenants(limit.waitReason(), limit.status(group.logTimeMicros()), tenants));
       lists = queue.waiting.after(lists);
     }
     return waiting;
   }
 
-  private static KeyStatus status(GroupState group, Flow flow, long sinceMillis) {
+  private static TenantStatus status(GroupState group, Flow flow, long sinceMillis) {
     long now = group.logTimeMicros();
     WaitReason reason = flow.waitReason();
     boolean isShared =
         reason == WaitReason.RATE_LIMIT
-            || reason == WaitReason.THROTTLE_KEY_CONCURRENCY
-            || reason == WaitReason.THROTTLE_KEY_PAUSED;
-    Limit limit = isShared ? flow.blockingLimit() : null;
+            || reason == WaitReason.SHARED_LIMIT_CONCURRENCY
+            || reason == WaitReason.SHARED_LIMIT_PAUSED;
+    SharedLimit limit = isShared ? flow.blockingLimit() : null;
     long next =
         switch (reason) {
           case NO_MESSAGES -> 0;
@@ -222,17 +226,17 @@ public final class DeliveryStatusReader {
    * @param next log time at which the reason ends; 0 or {@link Long#MAX_VALUE} if that is unknown
    * @param limit the shared limit for which the flow waits, or null
    */
-  private static KeyStatus status(
+  private static TenantStatus status(
       GroupState group,
       Flow flow,
       WaitReason reason,
       long next,
-      @Nullable Limit limit,
+      @Nullable SharedLimit limit,
       long sinceMillis) {
     long now = group.logTimeMicros();
-    Limit scarce = sinceMillis == 0 ? null : flow.scarceLimit();
-    return new KeyStatus(
-        flow.key,
+    SharedLimit scarce = sinceMillis == 0 ? null : flow.scarceLimit();
+    return new TenantStatus(
+        flow.tenant,
         flow.allPending(),
         flow.leased(),
         flow.delayedMessages(),
@@ -243,7 +247,7 @@ public final class DeliveryStatusReader {
         limit == null ? LimitStatus.NONE : limit.status(now),
         flow.turnWeight(),
         sinceMillis,
-        scarce == null ? "" : scarce.status(now).throttleKey(),
+        scarce == null ? "" : scarce.status(now).sharedLimit(),
         flow.recentLimit());
   }
 }

@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the fairness keys with the longest wait, for metrics. An index of all keys, sorted by wait,
- * would cost time for every message. Instead, each sample examines a limited number of keys, and
- * the next sample examines the following ones. A key that waits for long is therefore found within
- * a few samples. It is then checked in each later sample.
+ * Finds the tenants with the longest wait, for metrics. An index of all keys, sorted by wait, would
+ * cost time for every message. Instead, each sample examines a limited number of keys, and the next
+ * sample examines the following ones. A key that waits for long is therefore found within a few
+ * samples. It is then checked in each later sample.
  *
  * <p>Samples never affect a result of the state machine.
  */
@@ -155,7 +155,7 @@ public final class WaitSampler {
     for (Flow flow : queue.blockedByLanes().tailMap(before.nextBlocked, true).values()) {
       Found found = left-- == 0 ? null : find(flow);
       if (found == null) {
-        return new Sampled(longest, before.next, flow.key);
+        return new Sampled(longest, before.next, flow.tenant);
       }
       if (longest == null || found.sinceMillis < longest.sinceMillis) {
         longest = found;
@@ -206,7 +206,7 @@ public final class WaitSampler {
     MessagePosition first = flow.nextPosition();
     CachedMessage cached = flow.firstCached();
     if (cached != null) {
-      return new Found(flow, first, cached.enqueuedAtMillis);
+      return new Found(flow, first, cached.publishedAtMillis);
     }
     Found known = read.get(flow);
     if (known != null && known.first.equals(first)) {
@@ -217,7 +217,7 @@ public final class WaitSampler {
     }
     readsLeft--;
     MessageMetadata next = flow.readNext();
-    long sinceMillis = next == null ? Long.MAX_VALUE : next.enqueuedAtMillis();
+    long sinceMillis = next == null ? Long.MAX_VALUE : next.publishedAtMillis();
     Found found = new Found(flow, flow.nextPosition(), sinceMillis);
     read.putLast(flow, found);
     if (read.size() > READ_FLOWS_MAX) {
@@ -233,7 +233,7 @@ public final class WaitSampler {
    */
   private record Found(Flow flow, MessagePosition first, long sinceMillis) {
     FlowWait toWait() {
-      return new FlowWait(flow.queue.id, flow.key, sinceMillis);
+      return new FlowWait(flow.queue.id, flow.tenant, sinceMillis);
     }
   }
 

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param state whether the queue delivers messages
  * @param consumers number of attached consumers
  * @param pending number of messages that wait to be delivered
- * @param inFlight number of messages with a lease
+ * @param leased number of messages with a lease
  * @param deadLetters number of messages in its dead-letter queue
- * @param waiting number of fairness keys with pending messages, by what they wait for
- * @param keys status of some fairness keys
+ * @param waiting number of tenants with pending messages, by what they wait for
+ * @param tenants status of some tenants
  */
 public record DeliveryStatus(
     State state,
     int consumers,
     long pending,
-    long inFlight,
+    long leased,
     long deadLetters,
-    List<WaitingKeys> waiting,
-    List<KeyStatus> keys) {
+    List<WaitingTenants> waiting,
+    List<TenantStatus> tenants) {
 
   public DeliveryStatus {
     waiting = List.copyOf(waiting);
-    keys = List.copyOf(keys);
+    tenants = List.copyOf(tenants);
   }
 
   /** Whether a queue delivers messages, and if not, why. */
@@ -39,12 +39,12 @@ public record DeliveryStatus(
     /** No consumer is attached. */
     NO_CONSUMER,
     /** The queue or its group has reached its limit of messages in flight. */
-    IN_FLIGHT_LIMIT,
+    LEASE_LIMIT,
     /** All consumers have as many messages as they accept. */
     NO_CREDIT
   }
 
-  /** What the next message of a fairness key waits for. */
+  /** What the next message of a tenant waits for. */
   public enum WaitReason {
     /** No message is pending or delayed. */
     NO_MESSAGES,
@@ -62,13 +62,13 @@ public record DeliveryStatus(
     /** The key is paused, by the configuration or by a script. */
     PAUSED,
     /** The key has reached its own rate limit. */
-    KEY_RATE_LIMIT,
-    /** The next message lacks a token of a throttle key. */
+    TENANT_RATE_LIMIT,
+    /** The next message lacks a token of a shared limit. */
     RATE_LIMIT,
-    /** All slots of a throttle key are in use. */
-    THROTTLE_KEY_CONCURRENCY,
-    /** A throttle key is paused. */
-    THROTTLE_KEY_PAUSED,
+    /** All slots of a shared limit are in use. */
+    SHARED_LIMIT_CONCURRENCY,
+    /** A shared limit is paused. */
+    SHARED_LIMIT_PAUSED,
     /** All pending messages of the key are in lanes that are paused or at a limit. */
     LANES,
     /** The lane has reached its concurrency limit. */
@@ -84,34 +84,34 @@ public record DeliveryStatus(
    *
    * @param reason {@link WaitReason#CONCURRENCY} includes all keys that wait for limits of their
    *     own
-   * @param limit the limit of the throttle key for which they wait; {@link LimitStatus#NONE} if
+   * @param limit the limit of the shared limit for which they wait; {@link LimitStatus#NONE} if
    *     they do not wait for one
    */
-  public record WaitingKeys(WaitReason reason, LimitStatus limit, long keys) {}
+  public record WaitingTenants(WaitReason reason, LimitStatus limit, long tenants) {}
 
   /**
-   * Status of the limit of a throttle key.
+   * Status of the limit of a shared limit.
    *
-   * @param throttleKey the key, or empty
+   * @param sharedLimit the key, or empty
    * @param tokens whole tokens that it has; negative if it is in debt
    * @param inFlight number of messages in flight that count towards {@code concurrencyMax}
    * @param concurrencyMax maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit
    */
-  public record LimitStatus(String throttleKey, long tokens, long inFlight, long concurrencyMax) {
+  public record LimitStatus(String sharedLimit, long tokens, long inFlight, long concurrencyMax) {
 
     /** No limit. */
     public static final LimitStatus NONE = new LimitStatus("", 0, 0, Long.MAX_VALUE);
   }
 
   /**
-   * Status of a fairness key.
+   * Status of a tenant.
    *
-   * @param inFlight number of messages with a lease
+   * @param leased number of messages with a lease
    * @param delayed number of scheduled and retrying messages
    * @param concurrencyMax maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit
    * @param waitMicros log time until the reason ends if nothing else happens, in microseconds; 0 if
    *     that is unknown or depends on leases
-   * @param limit the limit of a throttle key for which it waits; {@link LimitStatus#NONE} if it
+   * @param limit the limit of a shared limit for which it waits; {@link LimitStatus#NONE} if it
    *     does not wait for one
    * @param weight its share is proportional to its weight
    * @param sinceMillis since when its next message can be delivered, as wall clock in epoch
@@ -119,13 +119,13 @@ public record DeliveryStatus(
    * @param scarceLimit a shared limit that it has used up, even if it waits for its turn just now;
    *     empty for none, or if {@code sinceMillis} is 0
    * @param recentLimit a limit of its own that it has reached in the last seconds, even if it waits
-   *     for its turn just now: {@link WaitReason#CONCURRENCY}, {@link WaitReason#KEY_RATE_LIMIT} or
-   *     null
+   *     for its turn just now: {@link WaitReason#CONCURRENCY}, {@link WaitReason#TENANT_RATE_LIMIT}
+   *     or null
    */
-  public record KeyStatus(
-      String fairnessKey,
+  public record TenantStatus(
+      String tenant,
       long pending,
-      long inFlight,
+      long leased,
       long delayed,
       DelayedCounts kinds,
       long concurrencyMax,

@@ -24,7 +24,7 @@ public record LanePage(List<Status> lanes, String next, long total) {
   public record Status(
       String name,
       long pending,
-      long inFlight,
+      long leased,
       DeliveryStatus.WaitReason reason,
       long waitMicros,
       long waitedMillis) {}

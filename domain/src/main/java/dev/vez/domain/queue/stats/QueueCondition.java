@@ -11,8 +11,8 @@ import java.util.List;
  * @param isDeadLetterQueue whether it receives the dead letters of another queue
  * @param oldestJobTenant tenant of the job that has been running longest; empty if none is running
  * @param oldestJobMillis for how long that job has been running
- * @param keys some tenants with pending messages, including one that a limit holds back. A tenant
- *     with a blocked lane may appear a second time, with the wait of that lane
+ * @param tenants some tenants with pending messages, including one that a limit holds back. A
+ *     tenant with a blocked lane may appear a second time, with the wait of that lane
  */
 public record QueueCondition(
     QueueCounts counts,
@@ -22,9 +22,9 @@ public record QueueCondition(
     boolean isDeadLetterQueue,
     String oldestJobTenant,
     long oldestJobMillis,
-    List<DeliveryStatus.KeyStatus> keys) {
+    List<DeliveryStatus.TenantStatus> tenants) {
 
   public QueueCondition {
-    keys = List.copyOf(keys);
+    tenants = List.copyOf(tenants);
   }
 }

@@ -9,7 +9,7 @@ import dev.vez.domain.message.DelayedCounts;
  * @param queue the queue
  * @param pending number of pending messages
  * @param delayed number of scheduled and retrying messages
- * @param inFlight number of messages with a lease
+ * @param leased number of messages with a lease
  * @param consumers number of attached consumers
  * @param activeFlows number of flows in the ring: with pending messages, neither throttled nor
  *     parked
@@ -19,7 +19,7 @@ public record QueueCounts(
     QueueId queue,
     long pending,
     long delayed,
-    int inFlight,
+    int leased,
     int consumers,
     int activeFlows,
     DelayedCounts kinds) {}

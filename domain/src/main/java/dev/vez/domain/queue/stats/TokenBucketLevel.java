@@ -3,10 +3,10 @@ package dev.vez.domain.queue.stats;
 /**
  * Contents and limits of a token bucket at the group's log time. A token is 1,000,000 micro-tokens.
  *
- * @param throttleKey the bucket's key
+ * @param sharedLimit the bucket's key
  * @param tokensMicros contents in micro-tokens
  * @param rateMicros tokens gained, in micro-tokens per second
  * @param burstMicros capacity in micro-tokens
  */
 public record TokenBucketLevel(
-    String throttleKey, long tokensMicros, long rateMicros, long burstMicros) {}
+    String sharedLimit, long tokensMicros, long rateMicros, long burstMicros) {}

@@ -28,14 +28,14 @@ final class LaneBrowser {
   static MessageView viewOf(MessageRecord record) {
     LaneRef lane = record.message().lane();
     MessageView inFlow =
-        MessageView.of(record.fairnessKey(), Place.PENDING, record.position(), record.message());
+        MessageView.of(record.tenant(), Place.PENDING, record.position(), record.message());
     return lane.isActive() ? inFlow.at(lane.position()) : inFlow;
   }
 
   /** Returns the messages of one lane from a position on, including its front. */
   MessagePage readOne(Flow flow, String name, MessagePosition from, long untilIndex, int max) {
     List<MessageView> found = new ArrayList<>();
-    LaneRecord lane = reader.readLane(flow.queue.id, flow.key, name).orElse(null);
+    LaneRecord lane = reader.readLane(flow.queue.id, flow.tenant, name).orElse(null);
     MessageCursor next =
         lane == null ? null : read(lane, from, untilIndex, /* hasFronts= */ true, max, found);
     return new MessagePage(found, next);
@@ -55,14 +55,14 @@ final class LaneBrowser {
       int max,
       List<MessageView> found) {
     int sizeMax = found.size() + max;
-    List<LaneRecord> lanes = reader.readLanes(flow.queue.id, flow.key, from.lane(), max + 1);
+    List<LaneRecord> lanes = reader.readLanes(flow.queue.id, flow.tenant, from.lane(), max + 1);
     for (int i = 0; i < lanes.size(); i++) {
       LaneRecord lane = lanes.get(i);
       MessagePosition start =
           lane.lane().equals(from.lane()) ? from.position() : MessagePosition.NONE;
       MessageCursor next =
           i == max || found.size() == sizeMax
-              ? new MessageCursor(flow.key, 0, start, lane.lane())
+              ? new MessageCursor(flow.tenant, 0, start, lane.lane())
               : read(lane, start, untilIndex, hasFronts, sizeMax - found.size(), found);
       if (next != null) {
         return next;
@@ -78,18 +78,18 @@ final class LaneBrowser {
       boolean hasFronts,
       int max,
       List<MessageView> found) {
-    String key = lane.fairnessKey();
+    String tenant = lane.tenant();
     List<MessageMetadata> messages = new ArrayList<>();
     if (hasFronts
         && lane.front() instanceof LaneRecord.Front(var inLane, var inFlow)
         && inLane.compareTo(from) >= 0) {
-      messages.add(reader.readMessages(lane.queue(), key, inFlow, 1).getFirst().message());
+      messages.add(reader.readMessages(lane.queue(), tenant, inFlow, 1).getFirst().message());
     }
     if (lane.waiting() > 0) {
       // Does not read the deleted rows before the first message.
       MessagePosition start = from.compareTo(lane.first()) < 0 ? lane.first() : from;
       reader
-          .readLaneMessages(lane.queue(), key, lane.lane(), start, max + 1)
+          .readLaneMessages(lane.queue(), tenant, lane.lane(), start, max + 1)
           .forEach(record -> messages.add(record.message()));
     }
     // A message that has returned may be ahead of the front.
@@ -101,7 +101,7 @@ final class LaneBrowser {
       if (position.index() >= untilIndex) {
         break;
       }
-      MessageView view = MessageView.of(key, place, position, messages.get(i));
+      MessageView view = MessageView.of(tenant, place, position, messages.get(i));
       if (i == max) {
         return view.cursor();
       }

@@ -7,14 +7,14 @@ import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.Lease;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -62,15 +62,16 @@ public final class MessageBrowser {
 
   /** Returns the next messages of a sweep, and perhaps some that are too new for it. */
   MessagePage read(MessageQueue queue, Sweep sweep, int max) {
-    if (sweep.task() instanceof SweepTask.Purge(String key, _, _, String lane)
-        && key != null
+    if (sweep.task() instanceof SweepTask.Purge(String tenant, _, _, String lane)
+        && tenant != null
         && !lane.isEmpty()) {
-      return readLane(queue, sweep.state(), key, lane, sweep.next(), sweep.id().index() + 1, max);
+      return readLane(
+          queue, sweep.state(), tenant, lane, sweep.next(), sweep.id().index() + 1, max);
     }
     return read(
         queue,
         sweep.state(),
-        sweep.fairnessKey(),
+        sweep.tenant(),
         sweep.next(),
         /* untilIndex= */ sweep.id().index() + 1,
         max);
@@ -79,24 +80,24 @@ public final class MessageBrowser {
   /**
    * Returns messages of one state.
    *
-   * @param onlyKey only returns messages of this fairness key; null for all
+   * @param onlyTenant only returns messages of this tenant; null for all
    * @param untilIndex only returns pending and leased messages with positions below this log index
    * @param max maximum number of messages to read, and of flows to inspect, 1 or greater
    */
   public MessagePage read(
       MessageQueue queue,
       MessageState state,
-      @Nullable String onlyKey,
+      @Nullable String onlyTenant,
       MessageCursor from,
       long untilIndex,
       int max) {
     return switch (state) {
-      case PENDING -> byFlow(queue, state, onlyKey, from, untilIndex, max);
-      case LEASED -> leased(queue, onlyKey, from, untilIndex, max);
+      case PENDING -> byFlow(queue, state, onlyTenant, from, untilIndex, max);
+      case LEASED -> leased(queue, onlyTenant, from, untilIndex, max);
       case DELAYED ->
           from.micros() == Place.UNKEYED.micros()
-              ? unkeyed(queue, onlyKey, from.position(), max)
-              : byFlow(queue, state, onlyKey, from, untilIndex, max);
+              ? unkeyed(queue, onlyTenant, from.position(), max)
+              : byFlow(queue, state, onlyTenant, from, untilIndex, max);
     };
   }
 
@@ -104,12 +105,12 @@ public final class MessageBrowser {
   public MessagePage readLane(
       MessageQueue queue,
       MessageState state,
-      String key,
+      String tenant,
       String lane,
       MessageCursor from,
       long untilIndex,
       int max) {
-    Flow flow = queue.flow(key);
+    Flow flow = queue.flow(tenant);
     // Dead letters keep the name of their lane, but wait in the flow. So in a dead-letter queue,
     // or in a flow without lanes, all messages are read and filtered.
     if (flow != null
@@ -118,7 +119,7 @@ public final class MessageBrowser {
         && !group.deadLetterTargets.contains(queue.id)) {
       return lanes.readOne(flow, lane, from.position(), untilIndex, max);
     }
-    MessagePage all = read(queue, state, key, from, untilIndex, max);
+    MessagePage all = read(queue, state, tenant, from, untilIndex, max);
     return new MessagePage(
         all.messages().stream().filter(each -> each.message().lane().name().equals(lane)).toList(),
         all.next());
@@ -128,30 +129,34 @@ public final class MessageBrowser {
    * Returns delayed rows of one kind. Skips the flows that have none, so that a few retrying
    * messages are found quickly among many scheduled ones.
    *
-   * @param onlyKey only returns rows of this fairness key; null for all
+   * @param onlyTenant only returns rows of this tenant; null for all
    */
   public MessagePage readKind(
-      MessageQueue queue, DelayedKind kind, @Nullable String onlyKey, MessageCursor from, int max) {
+      MessageQueue queue,
+      DelayedKind kind,
+      @Nullable String onlyTenant,
+      MessageCursor from,
+      int max) {
     if (kind.count(queue.delayed(), queue.kinds()) == 0) {
       return NO_MESSAGES;
     }
     if (from.micros() == Place.UNKEYED.micros()) {
-      return unkeyed(queue, onlyKey, from.position(), max);
+      return unkeyed(queue, onlyTenant, from.position(), max);
     }
-    String first = onlyKey == null ? from.fairnessKey() : onlyKey;
-    List<String> keys = new ArrayList<>(first == null ? List.of() : List.of(first));
-    if (onlyKey == null) {
+    String first = onlyTenant == null ? from.tenant() : onlyTenant;
+    List<String> tenants = new ArrayList<>(first == null ? List.of() : List.of(first));
+    if (onlyTenant == null) {
       group
           .reader
           .readFlows(queue.id, first, INSPECTED_MAX)
-          .forEach(flow -> keys.add(flow.fairnessKey()));
+          .forEach(flow -> tenants.add(flow.tenant()));
     }
     List<MessageView> found = new ArrayList<>();
     int rowsLeft = INSPECTED_MAX;
-    for (String key : keys) {
-      Flow flow = queue.flow(key);
+    for (String tenant : tenants) {
+      Flow flow = queue.flow(tenant);
       long missing = flow == null ? 0 : kind.count(flow.delayed(), flow.kinds());
-      MessageCursor next = key.equals(first) ? from : MessageCursor.START;
+      MessageCursor next = tenant.equals(first) ? from : MessageCursor.START;
       while (flow != null && missing > 0 && next != null) {
         int count =
             found.size() == max ? 0 : Math.clamp(flow.delayed(), 0, Math.min(max, rowsLeft));
@@ -162,7 +167,7 @@ public final class MessageBrowser {
         }
         rowsLeft -= count;
         for (MessageView row : rows) {
-          if (kind.includes(row.whenDue(), row.message())) {
+          if (kind.includes(row.kind(), row.message())) {
             if (found.size() == max) {
               return new MessagePage(found, row.cursor());
             }
@@ -174,8 +179,8 @@ public final class MessageBrowser {
     }
     return new MessagePage(
         found,
-        keys.size() >= INSPECTED_MAX
-            ? new MessageCursor(keys.getLast(), LAST_MICROS, END)
+        tenants.size() >= INSPECTED_MAX
+            ? new MessageCursor(tenants.getLast(), LAST_MICROS, END)
             : afterDelayed(queue));
   }
 
@@ -187,7 +192,7 @@ public final class MessageBrowser {
   /** Returns the message with a name, or an empty page. */
   public MessagePage named(MessageQueue queue, String name) {
     NameRecord at = group.reader.readName(queue.id, name).orElse(null);
-    if (at == null || at.place().whenDue() == WhenDue.FORGET) {
+    if (at == null || at.place().kind() == RowKind.RESULT) {
       return NO_MESSAGES;
     }
     Lease lease = queue.leaseOf(at);
@@ -195,29 +200,29 @@ public final class MessageBrowser {
       return new MessagePage(List.of(viewOf(lease)), null);
     }
     if (at.place() instanceof Place.InLane(String lane)) {
-      Flow flow = Objects.requireNonNull(queue.flow(at.fairnessKey()));
+      Flow flow = Objects.requireNonNull(queue.flow(at.tenant()));
       return new MessagePage(
           lanes.readOne(flow, lane, at.position(), Long.MAX_VALUE, 1).messages(), null);
     }
     MessageState state =
         at.place() instanceof Place.Pending ? MessageState.PENDING : MessageState.DELAYED;
-    MessageCursor from = new MessageCursor(at.fairnessKey(), at.place().micros(), at.position());
+    MessageCursor from = new MessageCursor(at.tenant(), at.place().micros(), at.position());
     return new MessagePage(
-        read(queue, state, at.fairnessKey(), from, Long.MAX_VALUE, 1).messages(), null);
+        read(queue, state, at.tenant(), from, Long.MAX_VALUE, 1).messages(), null);
   }
 
   /** Returns a message if it is running or still at a cursor; otherwise an empty page. */
   public MessagePage at(MessageQueue queue, MessageId id, MessageCursor at) {
     Lease lease = queue.lease(id);
     MessageState state = at.micros() == 0 ? MessageState.PENDING : MessageState.DELAYED;
-    Flow flow = at.fairnessKey() == null ? null : queue.flow(at.fairnessKey());
+    Flow flow = at.tenant() == null ? null : queue.flow(at.tenant());
     List<MessageView> found;
     if (lease != null) {
       found = List.of(viewOf(lease));
     } else if (flow != null && !at.lane().isEmpty()) {
       found = lanes.readOne(flow, at.lane(), at.position(), Long.MAX_VALUE, 1).messages();
     } else {
-      found = read(queue, state, at.fairnessKey(), at, Long.MAX_VALUE, 1).messages();
+      found = read(queue, state, at.tenant(), at, Long.MAX_VALUE, 1).messages();
     }
     return new MessagePage(
         found.stream().filter(each -> each.message().id().equals(id)).toList(), null);
@@ -228,7 +233,7 @@ public final class MessageBrowser {
    *
    * @param max maximum number of messages of each state, 1 or greater
    */
-  public @Nullable RekeyBatch nextToRekey(MessageQueue queue, long catalogueIndex, int max) {
+  public @Nullable RekeyPage nextToRekey(MessageQueue queue, long catalogueIndex, int max) {
     Sweep rekey = queue.lastRekey();
     if (rekey == null || queue.isPurging()) {
       return null;
@@ -238,13 +243,13 @@ public final class MessageBrowser {
     if (!rekey.isRunning()) {
       return messages.isEmpty()
           ? null
-          : new RekeyBatch(catalogueIndex, rekey.id(), messages, rekey.next(), rekey.next(), false);
+          : new RekeyPage(catalogueIndex, rekey.id(), messages, rekey.next(), rekey.next(), false);
     }
     MessagePage pending = read(queue, rekey, max);
     pending.messages().stream()
         .filter(each -> !each.message().lane().isActive())
         .forEach(messages::add);
-    return new RekeyBatch(
+    return new RekeyPage(
         catalogueIndex,
         rekey.id(),
         messages,
@@ -255,18 +260,17 @@ public final class MessageBrowser {
 
   /** Returns messages that wait for their keys, which count as delayed. */
   private MessagePage unkeyed(
-      MessageQueue queue, @Nullable String onlyKey, MessagePosition from, int max) {
+      MessageQueue queue, @Nullable String onlyTenant, MessagePosition from, int max) {
     if (queue.delayed() == 0) {
       return NO_MESSAGES;
     }
     List<UnkeyedMessageRecord> page = group.reader.readUnkeyed(queue.id, from, max);
     return new MessagePage(
         page.stream()
-            .filter(each -> onlyKey == null || onlyKey.equals(each.fairnessKey()))
+            .filter(each -> onlyTenant == null || onlyTenant.equals(each.tenant()))
             .map(
                 each ->
-                    MessageView.of(
-                        each.fairnessKey(), Place.UNKEYED, each.position(), each.message()))
+                    MessageView.of(each.tenant(), Place.UNKEYED, each.position(), each.message()))
             .toList(),
         page.size() < max ? null : unkeyedFrom(page.getLast().position().next()));
   }
@@ -279,7 +283,7 @@ public final class MessageBrowser {
   private MessagePage byFlow(
       MessageQueue queue,
       MessageState state,
-      @Nullable String onlyKey,
+      @Nullable String onlyTenant,
       MessageCursor from,
       long untilIndex,
       int max) {
@@ -289,43 +293,44 @@ public final class MessageBrowser {
     }
     MessageCursor afterLast = state == MessageState.DELAYED ? afterDelayed(queue) : null;
     List<MessageView> found = new ArrayList<>();
-    String key = onlyKey == null ? from.fairnessKey() : onlyKey;
-    if (key != null) {
-      MessageCursor next = readFlow(queue, state, key, from, untilIndex, max, found);
-      if (next != null || onlyKey != null) {
+    String tenant = onlyTenant == null ? from.tenant() : onlyTenant;
+    if (tenant != null) {
+      MessageCursor next = readFlow(queue, state, tenant, from, untilIndex, max, found);
+      if (next != null || onlyTenant != null) {
         return new MessagePage(found, next == null ? afterLast : next);
       }
     }
     int inspected = 0;
     while (inspected < max) {
       List<FlowRecord> flows =
-          group.reader.readFlows(queue.id, key, Math.min(max - inspected, FLOWS_PER_READ));
+          group.reader.readFlows(queue.id, tenant, Math.min(max - inspected, FLOWS_PER_READ));
       if (flows.isEmpty()) {
         return new MessagePage(found, afterLast);
       }
       for (FlowRecord flow : flows) {
-        key = flow.fairnessKey();
+        tenant = flow.tenant();
         MessageCursor next =
-            readFlow(queue, state, key, MessageCursor.START, untilIndex, max - found.size(), found);
+            readFlow(
+                queue, state, tenant, MessageCursor.START, untilIndex, max - found.size(), found);
         if (next != null) {
           return new MessagePage(found, next);
         }
         inspected++;
       }
     }
-    return new MessagePage(found, new MessageCursor(key, LAST_MICROS, END));
+    return new MessagePage(found, new MessageCursor(tenant, LAST_MICROS, END));
   }
 
   /** Returns the cursor at which to continue, or null if the flow has no more messages. */
   private @Nullable MessageCursor readFlow(
       MessageQueue queue,
       MessageState state,
-      String key,
+      String tenant,
       MessageCursor from,
       long untilIndex,
       int max,
       List<MessageView> found) {
-    Flow flow = queue.flow(key);
+    Flow flow = queue.flow(tenant);
     if (flow == null || (state == MessageState.PENDING ? flow.allPending() : flow.delayed()) == 0) {
       return null;
     }
@@ -357,7 +362,7 @@ public final class MessageBrowser {
         lanes.readAll(
             flow, from, untilIndex, /* hasFronts= */ isSweep, sizeMax - found.size(), found);
     return next == null && flow.lanes().lanes() > FEW_LANES
-        ? new MessageCursor(flow.key, LAST_MICROS, END)
+        ? new MessageCursor(flow.tenant, LAST_MICROS, END)
         : next;
   }
 
@@ -371,9 +376,9 @@ public final class MessageBrowser {
     // Does not read the deleted rows before the first message.
     MessagePosition start = from.compareTo(flow.first()) < 0 ? flow.first() : from;
     if (max == 0) {
-      return new MessageCursor(flow.key, 0, start);
+      return new MessageCursor(flow.tenant, 0, start);
     }
-    List<MessageRecord> page = group.reader.readMessages(flow.queue.id, flow.key, start, max);
+    List<MessageRecord> page = group.reader.readMessages(flow.queue.id, flow.tenant, start, max);
     for (MessageRecord record : page) {
       if (record.position().index() >= untilIndex) {
         return null;
@@ -384,31 +389,32 @@ public final class MessageBrowser {
     }
     return page.size() < max
         ? null
-        : new MessageCursor(flow.key, 0, page.getLast().position().next());
+        : new MessageCursor(flow.tenant, 0, page.getLast().position().next());
   }
 
   private @Nullable MessageCursor readDelayed(
       Flow flow, MessageCursor from, int max, List<MessageView> found) {
     MessageCursor start =
         from.micros() < flow.delayedFromMicros()
-            ? new MessageCursor(flow.key, flow.delayedFromMicros(), MessagePosition.NONE)
-            : new MessageCursor(flow.key, from.micros(), from.position());
+            ? new MessageCursor(flow.tenant, flow.delayedFromMicros(), MessagePosition.NONE)
+            : new MessageCursor(flow.tenant, from.micros(), from.position());
     if (max == 0) {
       return start;
     }
     List<DelayedMessageRecord> page =
         group.reader.readDelayed(
-            flow.queue.id, flow.key, start.micros(), start.position(), Long.MAX_VALUE, max);
+            flow.queue.id, flow.tenant, start.micros(), start.position(), Long.MAX_VALUE, max);
     for (DelayedMessageRecord record : page) {
       // A dead letter only waits for its turn to move. It belongs to the other queue.
       // An outcome is no longer a message.
-      if (!record.isDeadLetter() && record.whenDue() != WhenDue.FORGET) {
-        found.add(MessageView.of(flow.key, record.place(), record.position(), record.message()));
+      if (!record.isDeadLetter() && record.kind() != RowKind.RESULT) {
+        found.add(MessageView.of(flow.tenant, record.place(), record.position(), record.message()));
       }
     }
     return page.size() < max
         ? null
-        : new MessageCursor(flow.key, page.getLast().dueMicros(), page.getLast().position().next());
+        : new MessageCursor(
+            flow.tenant, page.getLast().dueMicros(), page.getLast().position().next());
   }
 
   /**
@@ -416,7 +422,11 @@ public final class MessageBrowser {
    * returned again or left out.
    */
   private static MessagePage leased(
-      MessageQueue queue, @Nullable String onlyKey, MessageCursor from, long untilIndex, int max) {
+      MessageQueue queue,
+      @Nullable String onlyTenant,
+      MessageCursor from,
+      long untilIndex,
+      int max) {
     LeaseId first = new LeaseId(from.position().index(), from.position().ordinal());
     List<MessageView> found = new ArrayList<>();
     int inspected = 0;
@@ -426,7 +436,7 @@ public final class MessageBrowser {
       }
       inspected++;
       if (lease.position.index() < untilIndex
-          && (onlyKey == null || onlyKey.equals(lease.flow.key))) {
+          && (onlyTenant == null || onlyTenant.equals(lease.flow.tenant))) {
         found.add(viewOf(lease));
       }
     }
@@ -440,10 +450,10 @@ public final class MessageBrowser {
             null,
             lease.deadlineMicros(),
             new MessagePosition(lease.id.index(), lease.id.ordinal())),
-        lease.flow.key,
+        lease.flow.tenant,
         lease.position,
         lease.message,
         lease.deadlineMicros(),
-        WhenDue.DELIVER);
+        RowKind.MESSAGE);
   }
 }

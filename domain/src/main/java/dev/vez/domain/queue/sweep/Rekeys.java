@@ -41,11 +41,11 @@ public final class Rekeys {
       return new CommandOutcome.Applied();
     }
     int changed = 0;
-    for (RekeyMessages.Rekeyed verdict : command.messages()) {
+    for (RekeyMessages.Rekeyed proposed : command.messages()) {
       RekeyMessages.Rekeyed each =
-          group.fairLimits.allowsKey(queue, verdict.fairnessKey(), command.fairnessKeyBytesMax())
-              ? verdict
-              : verdict.withEarlierKey();
+          group.fairLimits.allowsTenant(queue, proposed.tenant(), command.tenantBytesMax())
+              ? proposed
+              : proposed.withEarlierTenant();
       if (move(queue, each)) {
         changed++;
       }
@@ -65,19 +65,21 @@ public final class Rekeys {
     boolean isPending = rekeyed.state() != MessageState.DELAYED;
     Place place = isPending ? Place.PENDING : Place.UNKEYED;
     WaitingMessage found =
-        waiting.find(queue.flow(rekeyed.earlierKey()), place, rekeyed.position());
+        waiting.find(queue.flow(rekeyed.earlierTenant()), place, rekeyed.position());
     if (found == null || !found.message().id().equals(rekeyed.message())) {
       return false;
     }
     MessageMetadata message =
-        found.message().withKeys(rekeyed.weight(), rekeyed.throttleKeys(), rekeyed.amounts());
-    boolean hasNewKey = !rekeyed.fairnessKey().equals(rekeyed.earlierKey());
-    if (isPending && !hasNewKey && message.equals(found.message())) {
+        found
+            .message()
+            .withWeightAndLimits(rekeyed.weight(), rekeyed.sharedLimits(), rekeyed.amounts());
+    boolean hasNewTenant = !rekeyed.tenant().equals(rekeyed.earlierTenant());
+    if (isPending && !hasNewTenant && message.equals(found.message())) {
       return false;
     }
-    Flow target = queue.flowFor(rekeyed.fairnessKey());
+    Flow target = queue.flowFor(rekeyed.tenant());
     waiting.move(found, target, message);
     target.setWeight(rekeyed.weight());
-    return isPending || hasNewKey;
+    return isPending || hasNewTenant;
   }
 }

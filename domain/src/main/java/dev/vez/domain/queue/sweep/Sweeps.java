@@ -3,13 +3,13 @@ package dev.vez.domain.queue.sweep;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PauseRedrive;
 import dev.vez.domain.command.StartSweep;
-import dev.vez.domain.effect.KeysNeeded;
+import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.WhenDue;
+import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
@@ -93,7 +93,7 @@ public final class Sweeps {
           return new StartSweep.AlreadyRunning();
         }
       }
-      case SweepTask.Rekey _ -> group.entry.effect(new KeysNeeded(queue.id));
+      case SweepTask.Rekey _ -> group.entry.effect(new RekeyNeeded(queue.id));
     }
     Sweep sweep =
         new Sweep(command.task(), group.entry.nextSweepId(), first, group.logTimeMicros());
@@ -220,8 +220,8 @@ public final class Sweeps {
     return sweep.isAfter(message.position())
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
-              message.message().enqueuedAtMillis() < purge.enqueuedBeforeMillis()
-                  && (message.whenDue() != WhenDue.REPEAT
+              message.message().publishedAtMillis() < purge.publishedBeforeMillis()
+                  && (message.kind() != RowKind.SCHEDULE
                       || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive ->
               (redrive.error() == null || hasError(queue, message.message(), redrive.error()))
@@ -234,7 +234,7 @@ public final class Sweeps {
   private boolean hasError(MessageQueue queue, MessageMetadata message, String text) {
     return group
         .reader
-        .readFailures(queue.id, message.enqueued())
+        .readFailures(queue.id, message.published())
         .map(history -> history.attempts().getLast())
         .map(
             last ->
@@ -271,7 +271,7 @@ public final class Sweeps {
 
   /** Returns a message that is not leased. */
   private static WaitingMessage locate(MessageQueue queue, MessageView view) {
-    Flow flow = Objects.requireNonNull(queue.flow(view.fairnessKey()));
+    Flow flow = Objects.requireNonNull(queue.flow(view.tenant()));
     return new WaitingMessage(flow, view.place(), view.position(), view.message());
   }
 
@@ -282,7 +282,7 @@ public final class Sweeps {
     if (!sweep.isRunning()) {
       group.entry.effect(new SweepFinished(queue.id, sweep));
       if (queue.lastRekey() != null) {
-        group.entry.effect(new KeysNeeded(queue.id)); // Rekeys wait for the end of a purge.
+        group.entry.effect(new RekeyNeeded(queue.id)); // Rekeys wait for the end of a purge.
       }
     }
   }

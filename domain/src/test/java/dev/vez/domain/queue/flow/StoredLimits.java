@@ -2,7 +2,7 @@ package dev.vez.domain.queue.flow;
 
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.queue.MapStore;
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 
 /** Evaluates the records of limits, for tests of other packages. */
 public final class StoredLimits {
@@ -12,8 +12,9 @@ public final class StoredLimits {
   /**
    * Whether a limit allows another delivery at a log time, if its leases occupy that many slots.
    */
-  public static boolean hasCapacity(TokenBucketRecord record, long nowMicros, long occupied) {
-    Limit limit = new Limit(new GroupState(new MapStore()).limitMonitor, record, Digest.ZERO);
+  public static boolean hasCapacity(SharedLimitRecord record, long nowMicros, long occupied) {
+    SharedLimit limit =
+        new SharedLimit(new GroupState(new MapStore()).limitMonitor, record, Digest.ZERO);
     limit.advance(nowMicros);
     limit.occupied = occupied;
     return limit.hasCapacity();

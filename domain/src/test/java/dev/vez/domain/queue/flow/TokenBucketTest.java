@@ -2,7 +2,7 @@ package dev.vez.domain.queue.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.domain.record.TokenBucketRecord;
+import dev.vez.domain.record.SharedLimitRecord;
 import java.math.BigInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TokenBucketTest {
 
   private static final long SECOND = 1_000_000;
-  private static final long TOKEN = TokenBucketRecord.MICROS;
+  private static final long TOKEN = SharedLimitRecord.MICROS;
 
   @Test
   void shouldBeFullAtFirst() {
@@ -48,8 +48,8 @@ class TokenBucketTest {
   /** The contents are exactly floor(rate * time), up to the burst. */
   @Property
   void shouldGainWhatTheRateSays(
-      @ForAll @LongRange(max = TokenBucketRecord.RATE_MICROS_MAX) long rate,
-      @ForAll @LongRange(max = TokenBucketRecord.BURST_MICROS_MAX) long burst,
+      @ForAll @LongRange(max = SharedLimitRecord.RATE_MICROS_MAX) long rate,
+      @ForAll @LongRange(max = SharedLimitRecord.BURST_MICROS_MAX) long burst,
       @ForAll @LongRange(min = 0) long elapsed) {
     TokenBucket bucket = empty(rate, burst);
 

@@ -12,17 +12,17 @@ import static org.assertj.core.api.Assertions.entry;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
-import dev.vez.domain.config.KeySettings;
 import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
@@ -72,7 +72,7 @@ class FailedDeliveriesTest {
     GroupFixture running = GroupFixture.withDeadLetters(GroupSettings.DEFAULT, false);
     Bytes payload = Bytes.wrap(new byte[1 << 20]);
     running.apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             IntStream.range(0, 20)
                 .mapToObj(i -> new NewMessage(new MessageId(8, i), "a", 1, List.of(), 1, payload))
@@ -93,7 +93,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldBringADelayedMessageBackWhenItsTimeHasCome() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver first = group.takeDelivered().getFirst();
 
     ApplyResult nacked = group.apply(nack(first, new NackVerdict.Retry(5_000)));
@@ -121,7 +121,7 @@ class FailedDeliveriesTest {
   void shouldReadNoMoreDelayedMessagesThanAreDue() {
     group.attach(40);
     for (int i = 1; i <= 20; i++) {
-      group.apply(group.enqueue("a"));
+      group.apply(group.publish("a"));
       group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(i * 5_000L)));
     }
     group.advance(5 * SECOND);
@@ -137,7 +137,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldBringDelayedMessagesBackInTheOrderInWhichTheyAreDueBehindWhatWaits() {
     ConsumerId consumer = group.attach(3);
-    group.apply(group.enqueue("a", "a", "a", "a"));
+    group.apply(group.publish("a", "a", "a", "a"));
     List<Deliver> first = group.takeDelivered();
     group.apply(
         nack(first.get(0), new NackVerdict.Retry(3_000)),
@@ -158,7 +158,7 @@ class FailedDeliveriesTest {
     GroupFixture slow =
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 100, 3, 0));
     slow.attach(7);
-    slow.apply(slow.enqueueMany("a", 1, 7));
+    slow.apply(slow.publishMany("a", 1, 7));
     slow.applyAll(
         slow.takeDelivered().stream().map(d -> nack(d, new NackVerdict.Retry(1_000))).toList());
     slow.advance(2 * SECOND);
@@ -178,7 +178,7 @@ class FailedDeliveriesTest {
     GroupFixture many =
         GroupFixture.withDeadLetters(new GroupSettings(1, 4_000, 4_000, 4_000, 4_000, 1_000, 0));
     many.attach(200);
-    many.apply(many.enqueueMany("a", 1, 200));
+    many.apply(many.publishMany("a", 1, 200));
     many.applyAll(
         many.takeDelivered().stream().map(d -> nack(d, new NackVerdict.Retry(1_000))).toList());
     many.advance(2 * SECOND);
@@ -195,7 +195,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldKeepTheFlowOfADelayedMessageAndForgetBothWithTheQueue() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Retry(1_000)));
 
     group.applyChange(new CatalogueChange.DeleteQueue(QUEUE));
@@ -212,15 +212,15 @@ class FailedDeliveriesTest {
   void shouldWaitLongerAfterEachFailureUpToTheLimitOfTheQueue() {
     group.attach(10);
     group.set(QUEUE, Setting.MAX_RETRY_DELAY, 3_000);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     for (long delay : new long[] {0, 1, 2, 3, 3}) {
       group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.Backoff()));
       group.advance(delay * SECOND * 3 / 4 - 1);
       group.apply(new Tick());
-      assertThat(group.counts().inFlight()).isEqualTo(delay == 0 ? 1 : 0);
+      assertThat(group.counts().leased()).isEqualTo(delay == 0 ? 1 : 0);
       group.advance(delay * SECOND / 4 + 1);
       group.apply(new Tick());
-      assertThat(group.counts().inFlight()).isEqualTo(1);
+      assertThat(group.counts().leased()).isEqualTo(1);
     }
   }
 
@@ -303,7 +303,7 @@ class FailedDeliveriesTest {
     group.set(QUEUE, Setting.KEEP_ORDER, true);
     Deliver first = start(20, "a", "a");
 
-    group.apply(nack(first, verdict), group.enqueue("b"));
+    group.apply(nack(first, verdict), group.publish("b"));
 
     assertThat(group.takeDeliveredKeys()).containsExactly("b");
     assertThat(deliveredAfter(5 * SECOND - 1)).isEmpty();
@@ -338,7 +338,7 @@ class FailedDeliveriesTest {
     Deliver job = group.takeDelivered().getFirst();
     group.advance(2 * SECOND);
 
-    group.apply(nack(job, new NackVerdict.Retry(5_000)), group.enqueue("a"));
+    group.apply(nack(job, new NackVerdict.Retry(5_000)), group.publish("a"));
 
     assertThat(group.takeDelivered()).hasSize(1);
     assertThat(group.counts().pending()).isZero();
@@ -348,16 +348,18 @@ class FailedDeliveriesTest {
   private Deliver start(long maxAttempts, String... tenants) {
     group.set(QUEUE, Setting.MAX_ATTEMPTS, maxAttempts);
     group.applyChange(
-        new CatalogueChange.SetKeySettings(
+        new CatalogueChange.SetTenantSettings(
             QUEUE,
-            List.of(new CatalogueChange.KeyValue(KeySettings.EACH_KEY, Setting.CONCURRENCY, 1))));
+            List.of(
+                new CatalogueChange.TenantValue(
+                    TenantSettings.EACH_TENANT, Setting.CONCURRENCY, 1))));
     group.attach(100);
-    group.apply(group.enqueue(tenants));
+    group.apply(group.publish(tenants));
     return group.takeDelivered().getFirst();
   }
 
-  private EnqueueMessages timed(Timing timing) {
-    return new EnqueueMessages(QUEUE, List.of(group.message("a", 1).with(timing)));
+  private PublishMessages timed(Timing timing) {
+    return new PublishMessages(QUEUE, List.of(group.message("a", 1).with(timing)));
   }
 
   private List<Deliver> deliveredAfter(long micros) {
@@ -377,7 +379,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldKeepAMessageUntilItsConsumerReturnsOrTheTimeIsOver() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver job = group.takeDelivered().getFirst();
     LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
     group.apply(new KeepLeases(QUEUE, List.of(leased), 10_000, true));
@@ -395,7 +397,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldKeepALeaseThatWasExtendedBeforeTheLeaderHadDecided() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver job = group.takeDelivered().getFirst();
     LeasedMessage leased = new LeasedMessage(job.message().id(), job.lease());
     group.apply(disconnected(job));
@@ -410,13 +412,13 @@ class FailedDeliveriesTest {
     assertThat(group.outcome(new ReleaseLeases(QUEUE, List.of(leased), true)))
         .isEqualTo(new ReleaseLeases.Released(0));
 
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
   }
 
   @Test
   void shouldRemoveAReturnedMessageOnlyFromWhereItIs() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     Deliver job = group.takeDelivered().getFirst();
     group.apply(nack(job, new NackVerdict.Retry(5_000)));
     DelayedMessageRecord delayed = group.store.all(DelayedMessageRecord.class).getFirst();
@@ -458,14 +460,14 @@ class FailedDeliveriesTest {
     assertThat(group.counts(DEAD_LETTERS))
         .isEqualTo(new QueueCounts(DEAD_LETTERS, 1, 0, 0, 0, 1, DelayedCounts.NONE));
     MessageRecord dead = group.waiting(DEAD_LETTERS).getFirst();
-    assertThat(dead.fairnessKey()).isEqualTo("a");
+    assertThat(dead.tenant()).isEqualTo("a");
     assertThat(dead.message().id()).isEqualTo(deliver.message().id());
     assertThat(dead.message().weight()).isEqualTo(3);
-    assertThat(dead.message().throttleKeys()).containsExactly("x", "y");
+    assertThat(dead.message().sharedLimits()).containsExactly("x", "y");
     assertThat(dead.message().attempts()).isEqualTo(1);
-    assertThat(dead.message().enqueuedAtMillis()).isEqualTo(1_000);
+    assertThat(dead.message().publishedAtMillis()).isEqualTo(1_000);
     assertThat(group.store.all(PayloadRecord.class))
-        .containsExactly(new PayloadRecord(DEAD_LETTERS, deliver.message().enqueued(), payload));
+        .containsExactly(new PayloadRecord(DEAD_LETTERS, deliver.message().published(), payload));
     assertThat(group.outcome(ack(deliver))).isEqualTo(each(new CommandOutcome.LeaseNotFound()));
   }
 
@@ -473,7 +475,7 @@ class FailedDeliveriesTest {
   void shouldDeliverADeadLetterFromItsQueueInTheEntryThatMovesIt() {
     group.attach(10);
     group.attach(DEAD_LETTERS, 10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
 
     group.apply(nack(group.takeDelivered().getFirst(), DEAD));
 
@@ -488,7 +490,7 @@ class FailedDeliveriesTest {
   void shouldRetryADeadLetterOfADeadLetterQueueAndSayHowMany() {
     group.attach(10);
     group.attach(DEAD_LETTERS, 10);
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     group.applyAll(group.takeDelivered().stream().map(d -> nack(d, DEAD)).toList());
 
     ApplyResult again =
@@ -504,7 +506,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldRetryOnceTheDeadLetterQueueIsDeletedUntilThereIsAnother() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.applyChange(new CatalogueChange.DeleteQueue(DEAD_LETTERS));
     assertThat(group.outcome(nack(group.takeDelivered().getFirst(), DEAD)))
         .isEqualTo(new NackMessage.Retried(1, true));
@@ -523,7 +525,7 @@ class FailedDeliveriesTest {
     Bytes big = Bytes.wrap(new byte[3 << 20]);
     for (int i = 1; i <= 5; i++) {
       group.apply(
-          new EnqueueMessages(
+          new PublishMessages(
               QUEUE, List.of(new NewMessage(new MessageId(8, i), "a", 1, List.of(), 0, big))));
     }
 
@@ -548,7 +550,7 @@ class FailedDeliveriesTest {
   void shouldMakeADeadLetterOfWhatFailsTooOftenWhateverTheVerdict() {
     group.attach(10);
     group.set(QUEUE, Setting.MAX_ATTEMPTS, 2);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     assertThat(group.outcome(nack(group.takeDelivered().getFirst())))
         .isEqualTo(new NackMessage.Retried(1, false));
 
@@ -561,7 +563,7 @@ class FailedDeliveriesTest {
     GroupFixture strict =
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 100, 100, 1));
     strict.attach(10);
-    strict.apply(strict.enqueue("a"));
+    strict.apply(strict.publish("a"));
     strict.advance(30 * SECOND);
 
     strict.expire();
@@ -575,7 +577,7 @@ class FailedDeliveriesTest {
         GroupFixture.withDeadLetters(new GroupSettings(1, 100, 100, 100, 100, 100, 1));
     strict.set(QUEUE, Setting.MAX_ATTEMPTS, 0);
     strict.attach(10);
-    strict.apply(strict.enqueue("a"));
+    strict.apply(strict.publish("a"));
 
     assertThat(strict.outcome(nack(strict.takeDelivered().getFirst())))
         .isEqualTo(new NackMessage.Retried(1, false));
@@ -585,7 +587,7 @@ class FailedDeliveriesTest {
   void shouldRetryWithTheDelayOfTheVerdictWhereAttemptsRunOutWithoutADeadLetterQueue() {
     group.attach(DEAD_LETTERS, 10);
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst(), DEAD));
     group.set(DEAD_LETTERS, Setting.MAX_ATTEMPTS, 1);
 
@@ -605,7 +607,7 @@ class FailedDeliveriesTest {
     group.createQueue(other);
     group.attach(8_000);
     group.attach(other, 1);
-    group.apply(group.enqueueMany("a", 1, 8_000), group.throttled(other, "a", 1, 1));
+    group.apply(group.publishMany("a", 1, 8_000), group.throttled(other, "a", 1, 1));
     while (group.counts().pending() > 0) {
       group.apply(new Tick());
     }
@@ -647,7 +649,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldRememberHowEachAttemptFailed() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst()));
     group.takeDelivered();
     group.advance(30 * SECOND);
@@ -663,7 +665,7 @@ class FailedDeliveriesTest {
         .containsExactly(
             new FailureHistoryRecord(
                 DEAD_LETTERS,
-                third.message().enqueued(),
+                third.message().published(),
                 new FailureHistory(
                     List.of(
                         new FailedAttempt(1, FailedAttempt.Kind.NACKED, 2_000, "it broke"),
@@ -675,7 +677,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldForgetTheHistoryWithTheMessage() {
     group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst()));
     assertThat(group.store.all(FailureHistoryRecord.class)).hasSize(1);
 
@@ -687,7 +689,7 @@ class FailedDeliveriesTest {
   @Test
   void shouldCountNoFailureForWhatWasNeverSent() {
     ConsumerId consumer = group.attach(10);
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     List<Effect> effects = group.apply(group.detach(consumer, LeaseId.NONE)).effects();
 
     assertThat(effects).doesNotHaveAnyElementsOfTypes(DeadLetterQueueMissing.class);

@@ -22,8 +22,8 @@ class MessageBrowserTest {
   private final GroupFixture group = GroupFixture.withQueue();
 
   @Test
-  void shouldReadReadyMessagesByKeyAndPosition() {
-    group.apply(group.enqueue("b", "a", "b", "c", "a", "b"));
+  void shouldReadReadyMessagesByTenantAndPosition() {
+    group.apply(group.publish("b", "a", "b", "c", "a", "b"));
 
     for (int max = 1; max < 9; max++) {
       assertThat(read(MessageState.PENDING, null, max))
@@ -36,11 +36,11 @@ class MessageBrowserTest {
 
   @Test
   void shouldReadLeasedMessagesByLease() {
-    group.apply(group.enqueue("a", "b", "a", "b", "a"));
+    group.apply(group.publish("a", "b", "a", "b", "a"));
     group.attach(4);
     List<String> leased =
         group.takeDelivered().stream()
-            .map(each -> each.fairnessKey() + each.message().id().low())
+            .map(each -> each.tenant() + each.message().id().low())
             .toList();
 
     for (int max = 1; max < 6; max++) {
@@ -52,7 +52,7 @@ class MessageBrowserTest {
 
   @Test
   void shouldReadDelayedMessagesOfTheSameTime() {
-    group.apply(group.enqueue("a", "b", "a", "b", "a"));
+    group.apply(group.publish("a", "b", "a", "b", "a"));
     group.attach(5);
     List<Deliver> delivered = group.takeDelivered();
     group.applyAll(
@@ -67,10 +67,10 @@ class MessageBrowserTest {
   @Test
   void shouldReadABoundedNumberOfFlows() {
     for (int i = 0; i < 100; i++) {
-      group.apply(group.enqueue("key" + i));
+      group.apply(group.publish("key" + i));
     }
     group.attach(100);
-    group.apply(group.enqueue("last"));
+    group.apply(group.publish("last"));
 
     MessagePage page = page(MessageState.PENDING, null, MessageCursor.START, 10);
 
@@ -81,7 +81,7 @@ class MessageBrowserTest {
 
   @Test
   void shouldStartAtAnyMessage() {
-    group.apply(group.enqueue("a", "a", "b", "b"));
+    group.apply(group.publish("a", "a", "b", "b"));
     group.attach(1);
 
     for (MessageState state : MessageState.values()) {
@@ -107,7 +107,7 @@ class MessageBrowserTest {
     while (next != null) {
       MessagePage page = page(state, key, next, max);
       assertThat(page.messages().size()).isLessThanOrEqualTo(max);
-      page.messages().forEach(each -> read.add(each.fairnessKey() + each.message().id().low()));
+      page.messages().forEach(each -> read.add(each.tenant() + each.message().id().low()));
       next = page.next();
     }
     return read;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
@@ -47,7 +47,7 @@ class PurgesTest {
 
   @Test
   void shouldRemoveAllReadyAndDelayedMessages() {
-    group.apply(group.enqueue("a", "b", "a", "b", "c"));
+    group.apply(group.publish("a", "b", "a", "b", "c"));
     group.attach(2);
     Deliver failed = group.takeDelivered().getFirst();
     group.apply(nack(failed, new NackVerdict.Retry(60_000)));
@@ -58,7 +58,7 @@ class PurgesTest {
 
     assertThat(group.counts().pending()).isZero();
     assertThat(group.counts().delayed()).isZero();
-    assertThat(group.counts().inFlight()).as("leased messages remain").isEqualTo(1);
+    assertThat(group.counts().leased()).as("leased messages remain").isEqualTo(1);
     assertThat(group.store.all(PayloadRecord.class)).hasSize(1);
     assertThat(group.store.all(FailureHistoryRecord.class)).isEmpty();
     group.advance(100 * SECOND);
@@ -67,8 +67,8 @@ class PurgesTest {
 
   @Test
   void shouldEndLeasesAndDeliverNothingDuringAReset() {
-    group.apply(group.enqueue(times(50, "a")));
-    group.apply(group.enqueue("b", "b"));
+    group.apply(group.publish(times(50, "a")));
+    group.apply(group.publish("b", "b"));
     group.attach(3);
     Deliver running = group.takeDelivered().getFirst();
 
@@ -77,7 +77,7 @@ class PurgesTest {
 
     assertThat(runToTheEnd().changed()).isEqualTo(52);
     assertThat(group.takeDelivered()).isEmpty();
-    assertThat(group.counts().inFlight()).isZero();
+    assertThat(group.counts().leased()).isZero();
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
     assertThat(group.outcome(nack(running, new NackVerdict.Retry(0))))
         .isEqualTo(new CommandOutcome.LeaseNotFound());
@@ -92,14 +92,14 @@ class PurgesTest {
     group.apply(ALL); // Replaces the record of the reset.
     runToTheEnd();
 
-    assertThat(group.outcome(keyed(2))).isEqualTo(new EnqueueMessages.Enqueued());
+    assertThat(group.outcome(keyed(2))).isEqualTo(new PublishMessages.Published());
     group.apply(keyed(3));
 
     assertThat(left()).containsExactly(2L);
   }
 
-  private static EnqueueMessages keyed(int id) {
-    return new EnqueueMessages(
+  private static PublishMessages keyed(int id) {
+    return new PublishMessages(
         QUEUE,
         List.of(
             new NewMessage(
@@ -118,15 +118,15 @@ class PurgesTest {
 
   /** The record of the queue contains the last purge for ever. */
   @Test
-  void shouldNotKeepTheKeyOfAFinishedPurge() {
+  void shouldNotKeepTheTenantOfAFinishedPurge() {
     group.apply(purge(QUEUE, "b", Long.MAX_VALUE));
 
-    assertThat(runToTheEnd().fairnessKey()).isNull();
+    assertThat(runToTheEnd().tenant()).isNull();
   }
 
   @Test
-  void shouldRemoveOnlyMessagesOfAKey() {
-    group.apply(group.enqueue("a", "b", "a", "c", "b"));
+  void shouldRemoveOnlyMessagesOfATenant() {
+    group.apply(group.publish("a", "b", "a", "c", "b"));
     group.apply(purge(QUEUE, "b", Long.MAX_VALUE));
 
     assertThat(runToTheEnd().changed()).isEqualTo(2);
@@ -135,8 +135,8 @@ class PurgesTest {
   }
 
   @Test
-  void shouldRemoveOnlyDelayedMessagesOfAKey() {
-    group.apply(group.enqueue("a", "b", "b"));
+  void shouldRemoveOnlyDelayedMessagesOfATenant() {
+    group.apply(group.publish("a", "b", "b"));
     group.attach(3);
     group.applyAll(
         group.takeDelivered().stream()
@@ -154,7 +154,7 @@ class PurgesTest {
   void shouldKeepDeadLettersThatHaveNotMovedYet() {
     Bytes payload = Bytes.wrap(new byte[1 << 20]);
     group.apply(
-        new EnqueueMessages(
+        new PublishMessages(
             QUEUE,
             IntStream.range(0, 30)
                 .mapToObj(i -> new NewMessage(new MessageId(8, i), "a", 1, List.of(), 1, payload))
@@ -174,13 +174,13 @@ class PurgesTest {
 
   /** One entry removes the message of "a" and returns the first message of "b". */
   @Test
-  void shouldKeepTheRetriesOfOtherKeys() {
+  void shouldKeepTheRetriesOfOtherTenants() {
     GroupFixture running =
         GroupFixture.withQueue(); // Not recovered, which would hide a lost retry.
-    running.apply(running.enqueue("b", "a", "b"));
+    running.apply(running.publish("b", "a", "b"));
     running.attach(3);
     List<Deliver> failed = running.takeDelivered();
-    assertThat(failed).extracting(Deliver::fairnessKey).containsExactly("b", "a", "b");
+    assertThat(failed).extracting(Deliver::tenant).containsExactly("b", "a", "b");
     for (int i = 0; i < 3; i++) {
       running.apply(nack(failed.get(i), new NackVerdict.Retry((i + 1) * 100_000L)));
     }
@@ -197,7 +197,7 @@ class PurgesTest {
 
   @Test
   void shouldRemoveOldMessagesFromTheMiddleOfAFlow() {
-    group.apply(enqueue("a", 100, 200, 100, 300, 100, 100, 300));
+    group.apply(publish("a", 100, 200, 100, 300, 100, 100, 300));
     group.apply(purge(QUEUE, null, 200));
 
     assertThat(runToTheEnd().changed()).isEqualTo(4);
@@ -210,10 +210,10 @@ class PurgesTest {
   }
 
   @Test
-  void shouldKeepMessagesThatAreEnqueuedLater() {
-    group.apply(group.enqueue(times(25, "a")));
-    group.apply(ALL, group.enqueue("a", "b"));
-    group.apply(group.enqueue("a"));
+  void shouldKeepMessagesThatArePublishedLater() {
+    group.apply(group.publish(times(25, "a")));
+    group.apply(ALL, group.publish("a", "b"));
+    group.apply(group.publish("a"));
 
     assertThat(runToTheEnd().changed()).isEqualTo(25);
 
@@ -222,8 +222,8 @@ class PurgesTest {
 
   @Test
   void shouldDoABoundedAmountOfWorkInEachEntry() {
-    group.apply(group.enqueue(times(95, "a")));
-    group.apply(group.enqueue(times(5, "b")));
+    group.apply(group.publish(times(95, "a")));
+    group.apply(group.publish(times(5, "b")));
     ApplyResult start = group.apply(ALL);
     assertThat(start.effects()).contains(new ScheduleTick(group.nowMicros));
 
@@ -239,8 +239,8 @@ class PurgesTest {
 
   @Test
   void shouldDeliverOtherMessagesMeanwhile() {
-    group.apply(group.enqueue(times(50, "a")));
-    group.apply(group.enqueue(times(5, "b")));
+    group.apply(group.publish(times(50, "a")));
+    group.apply(group.publish(times(5, "b")));
     group.apply(purge(QUEUE, "a", Long.MAX_VALUE));
 
     group.attach(10);
@@ -253,7 +253,7 @@ class PurgesTest {
 
   @Test
   void shouldFindAMessageWhoseDelayEndsMeanwhile() {
-    group.apply(group.enqueue(times(30, "a")));
+    group.apply(group.publish(times(30, "a")));
     group.attach(30);
     group.applyAll(
         group.takeDelivered().stream()
@@ -270,7 +270,7 @@ class PurgesTest {
   /** They keep their enqueue positions, which are older than the purge. */
   @Test
   void shouldKeepDeadLettersThatArriveLater() {
-    group.apply(group.enqueue(times(80, "a")));
+    group.apply(group.publish(times(80, "a")));
     group.attach(80);
     List<Deliver> failed = group.takeDelivered();
     group.applyAll(deadLetters(failed.subList(0, 75)));
@@ -299,7 +299,7 @@ class PurgesTest {
 
   @Test
   void shouldRunOnceAtATimeForEachQueue() {
-    group.apply(group.enqueue(times(20, "a")));
+    group.apply(group.publish(times(20, "a")));
     group.apply(ALL);
 
     assertThat(group.outcome(ALL)).isEqualTo(new StartSweep.AlreadyRunning());
@@ -310,7 +310,7 @@ class PurgesTest {
 
   @Test
   void shouldEndWithItsQueue() {
-    group.apply(group.enqueue(times(20, "a")));
+    group.apply(group.publish(times(20, "a")));
     StartSweep.Started started = (StartSweep.Started) group.outcome(ALL);
     apply();
 
@@ -324,7 +324,7 @@ class PurgesTest {
 
   @Test
   void shouldKeepLeasedMessagesEvenIfTheyReturnLater() {
-    group.apply(group.enqueue("a", "a", "a"));
+    group.apply(group.publish("a", "a", "a"));
     group.attach(1);
     Deliver leased = group.takeDelivered().getFirst();
     group.apply(ALL);
@@ -332,7 +332,7 @@ class PurgesTest {
 
     group.apply(nack(leased));
 
-    assertThat(group.counts().pending() + group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().pending() + group.counts().leased()).isEqualTo(1);
   }
 
   private static List<NackMessage> deadLetters(List<Deliver> failed) {
@@ -344,10 +344,10 @@ class PurgesTest {
   }
 
   /** Enqueues messages of one key with these wall-clock times. */
-  private EnqueueMessages enqueue(String key, int... enqueuedAtMillis) {
-    return new EnqueueMessages(
+  private PublishMessages publish(String key, int... publishedAtMillis) {
+    return new PublishMessages(
         QUEUE,
-        Arrays.stream(enqueuedAtMillis)
+        Arrays.stream(publishedAtMillis)
             .mapToObj(
                 millis -> {
                   NewMessage plain = group.message(key, 1);
@@ -380,8 +380,8 @@ class PurgesTest {
   }
 
   private static StartSweep purge(
-      QueueId queue, @Nullable String fairnessKey, long enqueuedBeforeMillis) {
-    return new StartSweep(queue, new SweepTask.Purge(fairnessKey, enqueuedBeforeMillis));
+      QueueId queue, @Nullable String tenant, long publishedBeforeMillis) {
+    return new StartSweep(queue, new SweepTask.Purge(tenant, publishedBeforeMillis));
   }
 
   private static String[] times(int count, String key) {

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.PauseRedrive;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
@@ -62,7 +62,7 @@ class RedrivesTest {
         .containsExactly(tuple(started.id(), 3L));
     assertThat(group.counts(DEAD_LETTERS).pending()).isZero();
     assertThat(group.waiting(QUEUE))
-        .extracting(message -> message.fairnessKey() + message.message().id().low())
+        .extracting(message -> message.tenant() + message.message().id().low())
         .containsExactly("a1", "a3", "b2");
     assertThat(group.waiting(QUEUE)).allMatch(message -> message.message().attempts() == 0);
     assertThat(group.store.all(FailureHistoryRecord.class)).isEmpty();
@@ -72,7 +72,7 @@ class RedrivesTest {
   }
 
   @Test
-  void shouldKeepWeightAndThrottleKeysOfWhatItMoves() {
+  void shouldKeepWeightAndSharedLimitsOfWhatItMoves() {
     group.attach(1);
     group.apply(group.throttled(QUEUE, "a", 3, 1, "x", "y"));
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
@@ -82,7 +82,7 @@ class RedrivesTest {
 
     MessageMetadata message = group.waiting(QUEUE).getFirst().message();
     assertThat(message.weight()).isEqualTo(3);
-    assertThat(message.throttleKeys()).containsExactly("x", "y");
+    assertThat(message.sharedLimits()).containsExactly("x", "y");
     assertThat(group.machine.queries().flows(QUEUE, 1))
         .containsExactly(new FlowCounts("a", 1, 0, 3));
   }
@@ -94,7 +94,7 @@ class RedrivesTest {
     assertThat(group.waiting(QUEUE)).as("no moves in the entry that starts the redrive").isEmpty();
     assertThat(start.effects()).contains(new ScheduleTick(group.nowMicros));
 
-    ApplyResult one = group.apply(group.enqueue("other"));
+    ApplyResult one = group.apply(group.publish("other"));
 
     assertThat(group.waiting(QUEUE)).hasSize(11);
     assertThat(one.effects()).contains(new ScheduleTick(group.nowMicros));
@@ -121,7 +121,7 @@ class RedrivesTest {
   void shouldMoveOnlyWhatWasThereAtItsStart() {
     die(times(15, "a"));
     group.attach(10);
-    group.apply(ALL, group.enqueue("a"));
+    group.apply(ALL, group.publish("a"));
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
 
     runToTheEnd();
@@ -144,7 +144,7 @@ class RedrivesTest {
 
     assertThat(redriven).isEqualTo(1);
     assertThat(group.counts(DEAD_LETTERS).delayed()).isEqualTo(1);
-    assertThat(group.counts(DEAD_LETTERS).inFlight()).isEqualTo(1);
+    assertThat(group.counts(DEAD_LETTERS).leased()).isEqualTo(1);
   }
 
   @Test
@@ -160,7 +160,7 @@ class RedrivesTest {
   }
 
   @Test
-  void shouldMoveOneKeyOnly() {
+  void shouldMoveOneTenantOnly() {
     die("a", "b", "b", "c");
     assertThat(group.machine.queries().redrivable(DEAD_LETTERS, "b")).isEqualTo(2);
     assertThat(group.machine.queries().redrivable(DEAD_LETTERS, null)).isEqualTo(4);
@@ -254,7 +254,7 @@ class RedrivesTest {
   @Test
   void shouldLoseNothingInAPurge() {
     die(times(5, "dead"));
-    group.apply(group.enqueue(times(30, "a")));
+    group.apply(group.publish(times(30, "a")));
     group.attach(30);
     group.applyAll(
         group.takeDelivered().stream()
@@ -299,9 +299,9 @@ class RedrivesTest {
     assertThat(group.counts(QUEUE).delayed()).isZero();
   }
 
-  private static EnqueueMessages largeMessages(QueueId queue, int count) {
+  private static PublishMessages largeMessages(QueueId queue, int count) {
     Bytes payload = Bytes.wrap(new byte[1 << 20]);
-    return new EnqueueMessages(
+    return new PublishMessages(
         queue,
         IntStream.range(0, count)
             .mapToObj(
@@ -371,7 +371,7 @@ class RedrivesTest {
     for (int i = 0; i < 15; i++) {
       QueueId source = new QueueId(500, i);
       group.createQueue(source);
-      group.apply(new EnqueueMessages(source, group.enqueueMany("a", 1, 40).messages()));
+      group.apply(new PublishMessages(source, group.publishMany("a", 1, 40).messages()));
       sources.add(source);
     }
     List<StartSweep> starts =
@@ -399,7 +399,7 @@ class RedrivesTest {
   private void die(String... keys) {
     var consumer = group.attach(1_000);
     group.takeDelivered();
-    group.apply(group.enqueue(keys));
+    group.apply(group.publish(keys));
     group.applyAll(
         group.takeDelivered().stream()
             .map(deliver -> nack(deliver, new NackVerdict.DeadLetter()))

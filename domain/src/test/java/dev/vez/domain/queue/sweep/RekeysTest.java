@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.command.EnqueueMessages;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StartSweep;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.effect.Deliver;
-import dev.vez.domain.effect.KeysNeeded;
+import dev.vez.domain.effect.RekeyNeeded;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
@@ -24,7 +24,7 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.stats.MessageView;
-import dev.vez.domain.queue.stats.RekeyBatch;
+import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
@@ -45,8 +45,8 @@ class RekeysTest {
 
   @Test
   void shouldSortMessagesOfAllKeysByTheirNewKeyAndAge() {
-    group.apply(group.enqueue("b", "a", "b", "c", "a", "b", "a"));
-    assertThat(group.apply(START).effects()).contains(new KeysNeeded(QUEUE));
+    group.apply(group.publish("b", "a", "b", "c", "a", "b", "a"));
+    assertThat(group.apply(START).effects()).contains(new RekeyNeeded(QUEUE));
 
     Sweep done = runToTheEnd(3);
 
@@ -56,8 +56,8 @@ class RekeysTest {
   }
 
   @Test
-  void shouldKeepTheFairnessKeyIfThereIsNoMemoryForAnother() {
-    group.apply(group.enqueue("a", "a"));
+  void shouldKeepTheTenantIfThereIsNoMemoryForAnother() {
+    group.apply(group.publish("a", "a"));
     group.apply(START);
 
     group.apply(verdicts(group.machine.queries().nextToRekey(QUEUE, 10).orElseThrow(), 1));
@@ -67,8 +67,8 @@ class RekeysTest {
   }
 
   @Test
-  void shouldKeepAttemptsAndSetWeightAndThrottleKeys() {
-    group.apply(group.enqueue("a"));
+  void shouldKeepAttemptsAndSetWeightAndSharedLimits() {
+    group.apply(group.publish("a"));
     group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst()));
     group.apply(START);
@@ -82,16 +82,16 @@ class RekeysTest {
             each -> {
               assertThat(each.message().attempts()).isEqualTo(1);
               assertThat(each.message().weight()).isEqualTo(7);
-              assertThat(each.message().throttleKeys()).containsExactly("api");
+              assertThat(each.message().sharedLimits()).containsExactly("api");
               assertThat(each.message().amounts()).containsExactly(3);
             });
   }
 
   @Test
   void shouldLeaveNewMessagesAlone() {
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     group.apply(START);
-    group.apply(group.enqueue("new", "new"));
+    group.apply(group.publish("new", "new"));
 
     assertThat(runToTheEnd(1).changed()).isEqualTo(2);
 
@@ -100,7 +100,7 @@ class RekeysTest {
 
   @Test
   void shouldRekeyLeasedMessagesWhenTheyReturn() {
-    group.apply(group.enqueue("a", "a", "a", "a"));
+    group.apply(group.publish("a", "a", "a", "a"));
     group.attach(3);
     List<Deliver> leased = group.takeDelivered();
     group.apply(START);
@@ -121,7 +121,7 @@ class RekeysTest {
     group.apply(nack(leased.get(2), new NackVerdict.Retry(1_000)));
     assertThat(group.machine.queries().queuesToRekey()).isEmpty();
     group.advance(2 * SECOND);
-    assertThat(group.apply(new Tick()).effects()).contains(new KeysNeeded(QUEUE));
+    assertThat(group.apply(new Tick()).effects()).contains(new RekeyNeeded(QUEUE));
     runToTheEnd(1);
 
     assertThat(keys()).containsExactlyInAnyOrder("even4", "odd1", "even2", "odd3");
@@ -131,7 +131,7 @@ class RekeysTest {
   /** A message that replaces a pending one gets its position, so a position is not enough. */
   @Test
   void shouldNotMistakeAnotherMessageAtTheSamePosition() {
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.attach(1);
     Deliver leased = group.takeDelivered().getFirst();
     group.apply(START);
@@ -149,19 +149,19 @@ class RekeysTest {
 
     CommandOutcome lateAck =
         group.outcome(new AckReturnedMessage(QUEUE, replaced, "a", position, Place.UNKEYED));
-    RekeyBatch batch = group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow();
-    var verdict =
+    RekeyPage page = group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow();
+    var proposed =
         new RekeyMessages.Rekeyed(
             MessageState.DELAYED, "a", position, replaced, "b", 1, List.of(), List.of());
     group.apply(
         new RekeyMessages(
             QUEUE,
-            batch.sweep(),
-            List.of(verdict),
-            batch.next(),
+            page.sweep(),
+            List.of(proposed),
+            page.next(),
             true,
             0,
-            EnqueueMessages.UNLIMITED));
+            PublishMessages.UNLIMITED));
 
     assertThat(lateAck).isEqualTo(new CommandOutcome.LeaseNotFound());
     assertThat(group.counts().delayed()).as("still waits for its own verdict").isEqualTo(1);
@@ -169,7 +169,7 @@ class RekeysTest {
 
   @Test
   void shouldNotTouchAMessageThatWasLeasedInTheMeantime() {
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     group.apply(START);
     RekeyMessages verdicts = verdicts(group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow());
     group.attach(1);
@@ -177,13 +177,13 @@ class RekeysTest {
     group.apply(verdicts);
 
     assertThat(group.takeDeliveredKeys()).containsExactly("a");
-    assertThat(group.counts().inFlight()).isEqualTo(1);
+    assertThat(group.counts().leased()).isEqualTo(1);
     assertThat(keys()).containsExactly("even2");
   }
 
   @Test
   void shouldIgnoreVerdictsOfAReplacedRekey() {
-    group.apply(group.enqueue("a", "a"));
+    group.apply(group.publish("a", "a"));
     group.apply(START);
     RekeyMessages late = verdicts(group.machine.queries().nextToRekey(QUEUE, 9).orElseThrow());
     group.apply(START);
@@ -202,17 +202,16 @@ class RekeysTest {
   void shouldReadNoMovedMessageAgain() {
     String[] keys = new String[30];
     Arrays.fill(keys, "a");
-    group.apply(group.enqueue(keys));
+    group.apply(group.publish(keys));
     group.apply(START);
 
     while (!group.machine.queries().queuesToRekey().isEmpty()) {
-      RekeyBatch batch = group.machine.queries().nextToRekey(QUEUE, 5).orElseThrow();
-      group.apply(verdicts(batch));
+      RekeyPage page = group.machine.queries().nextToRekey(QUEUE, 5).orElseThrow();
+      group.apply(verdicts(page));
       assertThat(group.store.all(FlowRecord.class))
-          .filteredOn(flow -> flow.fairnessKey().equals("a"))
+          .filteredOn(flow -> flow.tenant().equals("a"))
           .allSatisfy(
-              flow ->
-                  assertThat(flow.first()).isGreaterThan(batch.messages().getLast().position()));
+              flow -> assertThat(flow.first()).isGreaterThan(page.messages().getLast().position()));
     }
     assertThat(keys()).hasSize(30);
   }
@@ -220,7 +219,7 @@ class RekeysTest {
   /** It would get a key that the purge does not concern. */
   @Test
   void shouldNotReleaseAMessageThatIsBeingPurged() {
-    group.apply(group.enqueue("a"));
+    group.apply(group.publish("a"));
     group.attach(1);
     Deliver leased = group.takeDelivered().getFirst();
     group.apply(START);
@@ -239,7 +238,7 @@ class RekeysTest {
   void shouldMoveNoMessagePastAPurge() {
     String[] keys = new String[40];
     Arrays.fill(keys, "z");
-    group.apply(group.enqueue(keys));
+    group.apply(group.publish(keys));
     group.apply(START);
     RekeyMessages late = verdicts(group.machine.queries().nextToRekey(QUEUE, 5).orElseThrow());
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(null, Long.MAX_VALUE)));
@@ -249,17 +248,17 @@ class RekeysTest {
     assertThat(group.machine.queries().queuesToRekey()).isEmpty();
     boolean isAskedAgain = false;
     while (group.counts().pending() > 0) {
-      isAskedAgain |= group.apply(new Tick()).effects().contains(new KeysNeeded(QUEUE));
+      isAskedAgain |= group.apply(new Tick()).effects().contains(new RekeyNeeded(QUEUE));
     }
 
-    isAskedAgain |= group.apply(new Tick()).effects().contains(new KeysNeeded(QUEUE));
+    isAskedAgain |= group.apply(new Tick()).effects().contains(new RekeyNeeded(QUEUE));
     assertThat(isAskedAgain).isTrue();
     assertThat(runToTheEnd(5).isRunning()).isFalse();
   }
 
   private List<String> keys() {
     return group.waiting(QUEUE).stream()
-        .map(each -> each.fairnessKey() + each.message().id().low())
+        .map(each -> each.tenant() + each.message().id().low())
         .toList();
   }
 
@@ -272,17 +271,17 @@ class RekeysTest {
     return group.machine.queries().rekey(QUEUE).orElseThrow();
   }
 
-  private static RekeyMessages verdicts(RekeyBatch batch) {
-    return verdicts(batch, EnqueueMessages.UNLIMITED);
+  private static RekeyMessages verdicts(RekeyPage page) {
+    return verdicts(page, PublishMessages.UNLIMITED);
   }
 
-  private static RekeyMessages verdicts(RekeyBatch batch, long keyBytesMax) {
+  private static RekeyMessages verdicts(RekeyPage page, long keyBytesMax) {
     return new RekeyMessages(
         QUEUE,
-        batch.sweep(),
-        batch.messages().stream().map(RekeysTest::rekeyed).toList(),
-        batch.next(),
-        batch.isLast(),
+        page.sweep(),
+        page.messages().stream().map(RekeysTest::rekeyed).toList(),
+        page.next(),
+        page.isLast(),
         0,
         keyBytesMax);
   }
@@ -290,7 +289,7 @@ class RekeysTest {
   private static RekeyMessages.Rekeyed rekeyed(MessageView view) {
     return new RekeyMessages.Rekeyed(
         view.state(),
-        view.fairnessKey(),
+        view.tenant(),
         view.position(),
         view.message().id(),
         view.message().id().low() % 2 == 0 ? "even" : "odd",

@@ -14,7 +14,7 @@ public final class WrongFlows {
   private WrongFlows() {}
 
   /** Returns all flows of a queue, ordered by key. */
-  public static List<Flow> byKey(MessageQueue queue) {
+  public static List<Flow> byTenant(MessageQueue queue) {
     return List.copyOf(new TreeMap<>(queue.flows).values());
   }
 

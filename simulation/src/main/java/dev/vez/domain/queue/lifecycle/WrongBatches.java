@@ -1,6 +1,6 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.command.EnqueueMessages;
+import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
@@ -21,7 +21,7 @@ public final class WrongBatches {
   private WrongBatches() {}
 
   /** Releases the complete batches in the middle of an entry. */
-  public static EnqueueMessages releaseNow(Object acks, EnqueueMessages next) {
+  public static PublishMessages releaseNow(Object acks, PublishMessages next) {
     Object settlements = field(acks, "settlements");
     BatchMembers members = (BatchMembers) field(acks, "members");
     var _ =
@@ -90,6 +90,6 @@ public final class WrongBatches {
   }
 
   private static MessageMetadata in(MessageMetadata message, @Nullable BatchRef batch) {
-    return message.with(message.lifetime().withBatch(batch), message.enqueuedAtMillis());
+    return message.with(message.lifetime().withBatch(batch), message.publishedAtMillis());
   }
 }

@@ -1,0 +1,105 @@
+package dev.vez.domain.command;
+
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.RetryKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends messages to the tails of their flows. A message is skipped if an earlier attempt was
+ * accepted, if its idempotency key is a duplicate, if its batch is not open, if the backlog of its
+ * tenant is full, or if there is no memory for another tenant.
+ *
+ * @param queue the queue
+ * @param messages one or more, in order
+ * @param tenantBytesMax memory for the tenants of the group, in bytes. Part of the command, because
+ *     a state machine cannot read a node's configuration file.
+ * @param retry identifies the messages if they are sent again; null for none
+ */
+public record PublishMessages(
+    QueueId queue, List<NewMessage> messages, long tenantBytesMax, @Nullable RetryKey retry)
+    implements MessageCommand {
+
+  /** No limit on the memory for tenants. */
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  public PublishMessages {
+    messages = List.copyOf(messages);
+  }
+
+  /** Creates a command without a retry key. */
+  public PublishMessages(QueueId queue, List<NewMessage> messages, long tenantBytesMax) {
+    this(queue, messages, tenantBytesMax, null);
+  }
+
+  /** Creates a command without a limit on the memory for tenants. */
+  public PublishMessages(QueueId queue, List<NewMessage> messages) {
+    this(queue, messages, UNLIMITED);
+  }
+
+  /** Returns the same command with other messages. */
+  public PublishMessages with(List<NewMessage> others) {
+    return new PublishMessages(queue, others, tenantBytesMax, retry);
+  }
+
+  /** The outcome for one message. */
+  public sealed interface MessageOutcome {
+
+    /** The message is in the queue under its own ID. */
+    record Accepted() implements MessageOutcome {
+      public static final Accepted INSTANCE = new Accepted();
+    }
+
+    /**
+     * Duplicate: the idempotency key was used before. Nothing was done.
+     *
+     * @param first the message that was accepted with this key
+     */
+    record DuplicateKey(MessageId first) implements MessageOutcome {}
+
+    /**
+     * An earlier attempt with the same retry key and position was accepted. Nothing was done.
+     *
+     * @param first the ID that the message got then
+     */
+    record RetriedRequest(MessageId first) implements MessageOutcome {}
+
+    /**
+     * Rejected: the tenant has reached its backlog limit.
+     *
+     * @param max maximum number of pending messages
+     */
+    record BacklogFull(long max) implements MessageOutcome {}
+
+    /** Rejected: no message has its tenant, and there is no memory for another one. */
+    record TooManyTenants() implements MessageOutcome {}
+
+    /** Rejected: its batch is closed, or the follow-up no longer waits. */
+    record BatchClosed() implements MessageOutcome {}
+  }
+
+  /** The possible outcomes. */
+  public sealed interface Outcome extends CommandOutcome
+      permits Published, PerMessage, CommandOutcome.QueueNotFound {}
+
+  /** All messages are in the queue under their own IDs. */
+  public record Published() implements Outcome {}
+
+  /**
+   * At least one message is not in the queue under its own ID.
+   *
+   * @param judgements one for each message, in order
+   */
+  public record PerMessage(List<MessageOutcome> judgements) implements Outcome {
+    public PerMessage {
+      judgements = List.copyOf(judgements);
+    }
+
+    /** Number of messages that were added to the queue. */
+    public int accepted() {
+      return (int) judgements.stream().filter(MessageOutcome.Accepted.class::isInstance).count();
+    }
+  }
+}

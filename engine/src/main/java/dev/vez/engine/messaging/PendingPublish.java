@@ -1,0 +1,336 @@
+package dev.vez.engine.messaging;
+
+import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.RetryKey;
+import dev.vez.domain.message.Timing;
+import dev.vez.engine.admission.RequestLimits;
+import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.Utf8;
+import dev.vez.engine.catalogue.QueueDescriptor;
+import dev.vez.engine.group.CommandRequest;
+import dev.vez.engine.group.PendingRequest;
+import dev.vez.ports.api.PublishInput;
+import dev.vez.ports.api.PublishSequence;
+import dev.vez.ports.api.PublishedMessage;
+import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.hooks.EnqueueHookOutput;
+import dev.vez.ports.limit.Client;
+import dev.vez.ports.limit.FairQuota;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to enqueue a batch with one command. Its messages are resolved or rejected one after
+ * the other, never concurrently, and the resolved ones are then submitted.
+ */
+final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>> {
+
+  /** Bytes reserved for what the log adds to payloads: ids, times and keys. */
+  private static final int LOG_ROOM_BYTES = 256 << 10;
+
+  /** Approximate size of a shared limit without its text, but with its amount. */
+  private static final int LIMIT_NAME_BYTES = 8;
+
+  /**
+   * Added to the window of a retry key: an attempt that the client sends just in time may wait for
+   * a leader or a script, and the clock of a new leader may be ahead.
+   */
+  private static final long RETRY_MARGIN_MILLIS = 30_000;
+
+  /** Backlogs shrink only as fast as consumers work. */
+  private static final long BACKLOG_RETRY_AFTER_MILLIS = 1_000;
+
+  private final QueueDescriptor queue;
+  private final PublishInput input;
+  private final int bytesMax;
+  private final long tenantBytesMax;
+  private final FairQuota<Client> scriptKeys;
+  private final BatchResolver batches;
+
+  /** The resolved messages. */
+  private final List<NewMessage> messages;
+
+  /**
+   * Result of each message so far. The ID of a resolved message is valid once the command is
+   * durable.
+   */
+  private final List<Result<PublishedMessage>> results;
+
+  private int bytes = COMMAND_BYTES;
+
+  /** Memory for keys that the script has chosen, and for shared limits. */
+  private long keyBytes;
+
+  PendingPublish(
+      QueueDescriptor queue,
+      PublishInput input,
+      RequestLimits limits,
+      FairQuota<Client> scriptKeys,
+      BatchResolver batches) {
+    this.queue = queue;
+    this.input = input;
+    this.scriptKeys = scriptKeys;
+    this.batches = batches;
+    bytesMax = bytesMax(limits);
+    tenantBytesMax = limits.tenantBytesMax();
+    messages = new ArrayList<>(input.messages().size());
+    results = new ArrayList<>(input.messages().size());
+  }
+
+  QueueDescriptor queue() {
+    return queue;
+  }
+
+  long origin() {
+    return input.origin();
+  }
+
+  /** Whether the batch has only one message. */
+  boolean isSingle() {
+    return input.messages().size() == 1;
+  }
+
+  /** Whether there is a message that is neither resolved nor rejected. */
+  boolean hasNext() {
+    return results.size() < input.messages().size();
+  }
+
+  /** The first such message. */
+  PublishInput.Message next() {
+    return input.messages().get(results.size());
+  }
+
+  String boundTenant() {
+    return input.boundTenant();
+  }
+
+  /**
+   * Sets all values of the next message that are written to the log. Rejects the message if the
+   * keys that scripts and settings have added to this batch, or to all waiting messages of the
+   * client, need too much memory. The message itself is valid, so the client may send it again.
+   *
+   * @param output with all shared limits of the message
+   */
+  void resolveNext(
+      MessageId id, EnqueueHookOutput output, Timing timing, PublishRules rules, long nowMillis) {
+    int keys = sizeOf(output);
+    String tenant = next().content().requestedTenant();
+    // The memory for the tenant is part of the request.
+    if (!output.equals(EnqueueHookOutput.withoutScript(tenant))) {
+      if (!scriptKeys.take(queue.client(), keys)) {
+        rejectNext(scriptKeys.exceeded());
+        return;
+      }
+      keyBytes += keys;
+    }
+    BatchName joined = next().timing().batch();
+    if (joined != null) {
+      switch (batches.resolve(tenant, joined)) {
+        case Result.Accepted<BatchRef>(var ref) -> {
+          if (replacesFollowUp(timing, ref)) {
+            rejectNext(
+                new Rejection.InvalidArgument(
+                    "name",
+                    "Expected another name than the follow-up of the batch has, because the member would replace the follow-up"));
+            return;
+          }
+          timing = timing.withBatch(ref, timing.batchTimeoutMillis());
+        }
+        case Result.Rejected<BatchRef>(var reason) -> {
+          rejectNext(reason);
+          return;
+        }
+      }
+    }
+
+    String lane = output.laneOr(next().content().lane());
+    NewMessage message =
+        new NewMessage(
+                id,
+                output.tenant(),
+                output.weight(),
+                output.sharedLimits(),
+                output.amounts(),
+                nowMillis,
+                next().content().encoded(),
+                rules.idempotencyKey(tenant, next().idempotencyKey()))
+            .with(timing)
+            .inLane(lane);
+    int size =
+        COMMAND_BYTES
+            + message.payload().size()
+            + (int) Utf8.sizeOf(message.idempotencyKey())
+            + (int) Utf8.sizeOf(timing.name())
+            + (timing.recurrence() == null ? 0 : timing.recurrence().cron().length())
+            + (int) Utf8.sizeOf(lane)
+            + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.name()))
+            + keys;
+    if (bytes + size > bytesMax && !messages.isEmpty()) {
+      rejectNext(
+          new Rejection.ResourceExhausted(
+              "server.max_message_bytes",
+              "with its tenants and shared limits, the batch would exceed " + bytesMax + " bytes",
+              1));
+      return;
+    }
+    messages.add(message);
+    results.add(Result.accepted(new PublishedMessage(id)));
+    bytes += size;
+  }
+
+  /** A new follow-up with the same name is allowed, because it starts the batch again. */
+  private boolean replacesFollowUp(Timing member, BatchRef batch) {
+    return !member.opensBatch()
+        && batch.queue().equals(queue.id())
+        && batch.name().equals(member.name());
+  }
+
+  /** Approximate size of the keys of a message in a log entry. */
+  static int sizeOf(EnqueueHookOutput keys) {
+    long size = Utf8.sizeOf(keys.tenant());
+    for (String key : keys.sharedLimits()) {
+      size += LIMIT_NAME_BYTES + Utf8.sizeOf(key);
+    }
+    return (int) size;
+  }
+
+  /** Rejects the next message. */
+  void rejectNext(Rejection reason) {
+    results.add(Result.rejected(reason));
+  }
+
+  /** Returns the result of the message that was last resolved or rejected. */
+  Result<PublishedMessage> lastResult() {
+    return results.getLast();
+  }
+
+  /** Returns the maximum size of a command, which may be slightly larger than one message. */
+  static int bytesMax(RequestLimits limits) {
+    return limits.messageBytesMax() + LOG_ROOM_BYTES;
+  }
+
+  /** Submits the command. Must be called when no message is left. */
+  void submit(Consumer<CommandRequest> group) {
+    PublishSequence stream = input.stream();
+    if (stream != null && stream.isBroken()) {
+      refused(new Rejection.LeaderUnknown());
+    } else if (messages.isEmpty()) {
+      accept(results);
+    } else {
+      group.accept(this);
+    }
+  }
+
+  @Override
+  public PublishMessages command() {
+    return new PublishMessages(queue.id(), messages, tenantBytesMax, retryKey());
+  }
+
+  /**
+   * Returns the retry key for the log, with the positions of the resolved messages. A bound API key
+   * has keys of its own, so that it cannot suppress the messages of other tenants.
+   */
+  private @Nullable RetryKey retryKey() {
+    RetryKey sent = input.retry();
+    if (sent == null) {
+      return null;
+    }
+    return new RetryKey(
+        ScopedName.of(input.boundTenant(), sent.key()),
+        sent.windowMillis() + RETRY_MARGIN_MILLIS,
+        messages.size() == results.size()
+            ? sent.positions()
+            : IntStream.range(0, results.size())
+                .filter(index -> results.get(index) instanceof Result.Accepted)
+                .mapToObj(sent::position)
+                .toList());
+  }
+
+  @Override
+  public Client client() {
+    return queue.client();
+  }
+
+  @Override
+  public int bytes() {
+    return bytes;
+  }
+
+  @Override
+  public int messages() {
+    return messages.size();
+  }
+
+  @Override
+  public void answered(CommandOutcome outcome) {
+    switch ((PublishMessages.Outcome) outcome) {
+      case PublishMessages.Published() -> {
+        releaseKeys();
+        accept(results);
+      }
+      case PublishMessages.PerMessage(var judgements) -> {
+        Iterator<PublishMessages.MessageOutcome> next = judgements.iterator();
+        results.replaceAll(
+            each ->
+                each instanceof Result.Accepted<PublishedMessage>
+                    ? judged(each, next.next())
+                    : each);
+        releaseKeys();
+        accept(results);
+      }
+      case CommandOutcome.QueueNotFound() -> refused(new Rejection.QueueNotFound(queue.name()));
+    }
+  }
+
+  @Override
+  public void refused(Rejection reason) {
+    PublishSequence stream = input.stream();
+    if (stream != null && reason instanceof Rejection.NotLeader) {
+      stream.breakOff();
+    }
+    releaseKeys();
+    super.refused(reason);
+  }
+
+  /** Returns the memory for keys. Idempotent. */
+  void releaseKeys() {
+    if (keyBytes > 0) {
+      scriptKeys.release(queue.client(), keyBytes);
+      keyBytes = 0;
+    }
+  }
+
+  private Result<PublishedMessage> judged(
+      Result<PublishedMessage> resolved, PublishMessages.MessageOutcome judgement) {
+    return switch (judgement) {
+      case PublishMessages.MessageOutcome.Accepted() -> resolved;
+      case PublishMessages.MessageOutcome.DuplicateKey(var first) ->
+          Result.accepted(new PublishedMessage(first, /* isDuplicate= */ true));
+      case PublishMessages.MessageOutcome.RetriedRequest(var first) ->
+          Result.accepted(new PublishedMessage(first));
+      case PublishMessages.MessageOutcome.BacklogFull(var max) ->
+          Result.rejected(new Rejection.TenantBacklogFull(max, BACKLOG_RETRY_AFTER_MILLIS));
+      case PublishMessages.MessageOutcome.BatchClosed() ->
+          Result.rejected(new Rejection.BatchClosed());
+      case PublishMessages.MessageOutcome.TooManyTenants() -> Result.rejected(tooManyTenants());
+    };
+  }
+
+  Rejection tooManyTenants() {
+    return new Rejection.ResourceExhausted(
+        "fairness_key_bytes",
+        "the messages in queue \"%s\" and its dead-letter queue have too many different tenants for another one: all queues together may use %d bytes of memory for them"
+            .formatted(queue.name(), tenantBytesMax),
+        BACKLOG_RETRY_AFTER_MILLIS);
+  }
+}

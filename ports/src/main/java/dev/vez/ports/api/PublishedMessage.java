@@ -1,0 +1,18 @@
+package dev.vez.ports.api;
+
+import dev.vez.domain.id.MessageId;
+
+/**
+ * A message that is in its queue, or was.
+ *
+ * @param id its ID
+ * @param isDuplicate whether this is an earlier message with the same idempotency key, so that the
+ *     new one was not enqueued
+ */
+public record PublishedMessage(MessageId id, boolean isDuplicate) {
+
+  /** A new message. */
+  public PublishedMessage(MessageId id) {
+    this(id, false);
+  }
+}

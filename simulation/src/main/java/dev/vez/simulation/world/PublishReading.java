@@ -1,0 +1,103 @@
+package dev.vez.simulation.world;
+
+import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.PublishMessages;
+import dev.vez.domain.command.RunSchedules;
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.record.LaneMessageRecord;
+import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.Mutation;
+import dev.vez.domain.record.PayloadRecord;
+import dev.vez.simulation.world.CatalogueReading.Executed;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Extracts from an entry which messages it has accepted, and which names it has cancelled. */
+final class PublishReading {
+
+  /** A name of messages in a queue. */
+  record NameOf(QueueId queue, String name) {}
+
+  /** The messages that the entry has added to their queues, in order. */
+  final Map<MessageId, NewMessage> accepted = new LinkedHashMap<>();
+
+  /**
+   * The names that it has published or cancelled. The value is the newest message with that name,
+   * or null if it was cancelled.
+   */
+  final Map<NameOf, @Nullable MessageId> names = new HashMap<>();
+
+  /** The names that it has cancelled, maybe before it published them again. */
+  final Set<NameOf> cancelled = new HashSet<>();
+
+  private final Set<Bytes> payloads = new HashSet<>();
+  private final Set<NameOf> published = new HashSet<>();
+
+  PublishReading(long index, List<Executed> commands, List<Mutation> mutations) {
+    Set<MessageId> placed = new HashSet<>();
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Mutation.Put(PayloadRecord record, _)
+          && record.published().index() == index) {
+        payloads.add(record.payload());
+      } else if (mutation instanceof Mutation.Put(MessageRecord row, _)) {
+        placed.add(row.message().id());
+      } else if (mutation instanceof Mutation.Put(LaneMessageRecord row, _)) {
+        placed.add(row.message().id());
+      } else if (mutation instanceof Mutation.Put(LeaseRecord row, _)) {
+        placed.add(row.message().id());
+      }
+    }
+    for (Executed each : commands) {
+      if (each.command() instanceof PublishMessages publish) {
+        for (NewMessage message : publish.messages()) {
+          // Each payload contains the number of its message.
+          if (hasWritten(message)) {
+            if (message.timing().recurrence() == null) {
+              accepted.put(message.id(), message);
+            }
+            if (!message.timing().name().isEmpty()) {
+              names.put(new NameOf(publish.queue(), message.timing().name()), message.id());
+              published.add(new NameOf(publish.queue(), message.timing().name()));
+            }
+          }
+        }
+      } else if (each.command() instanceof RunSchedules runs) {
+        for (RunSchedules.Answer answer : runs.answers()) {
+          NewMessage run = answer.run();
+          if (run != null && placed.contains(run.id())) {
+            accepted.put(run.id(), run);
+          }
+        }
+      } else if (each.command() instanceof CancelMessages(var queue, var cancelledNames)) {
+        for (String name : cancelledNames) {
+          names.put(new NameOf(queue, name), null);
+          cancelled.add(new NameOf(queue, name));
+        }
+      }
+    }
+  }
+
+  /** Whether the entry has replaced or cancelled a message that it has accepted. */
+  boolean isOver(NewMessage message) {
+    return !message.timing().name().isEmpty() && !names.containsValue(message.id());
+  }
+
+  /** Whether the entry has accepted a message or a schedule. */
+  boolean hasWritten(NewMessage message) {
+    return payloads.contains(message.payload());
+  }
+
+  /** Whether the entry has accepted a message or a schedule with this name. */
+  boolean hasPublished(QueueId queue, String name) {
+    return published.contains(new NameOf(queue, name));
+  }
+}
