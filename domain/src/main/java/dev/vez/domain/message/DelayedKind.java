@@ -9,11 +9,11 @@ public enum DelayedKind {
 
   /** Whether a listed row is of this kind. */
   public boolean includes(RowKind kind, MessageMetadata message) {
-    return switch (this) {
-      case SCHEDULED -> kind == RowKind.MESSAGE && message.attempts() == 0;
-      case RETRYING -> kind == RowKind.MESSAGE && message.attempts() > 0;
-      case FOLLOW_UP -> kind == RowKind.FOLLOW_UP;
-      case SCHEDULE -> kind == RowKind.SCHEDULE;
+    return switch (kind) {
+      case MESSAGE -> this == (message.attempts() == 0 ? SCHEDULED : RETRYING);
+      case FOLLOW_UP -> this == FOLLOW_UP;
+      case SCHEDULE -> this == SCHEDULE;
+      case DEAD_LETTER, RESULT -> false;
     };
   }
 

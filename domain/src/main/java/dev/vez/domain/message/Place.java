@@ -10,7 +10,9 @@ public sealed interface Place {
   long micros();
 
   /** Returns the kind of a delayed row; {@link RowKind#MESSAGE} for the other places. */
-  RowKind kind();
+  default RowKind kind() {
+    return RowKind.MESSAGE;
+  }
 
   /** Decodes {@link #micros} of an ordinary message. */
   static Place of(long micros) {
@@ -50,11 +52,6 @@ public sealed interface Place {
    */
   record InLane(String lane) implements Place {
     @Override
-    public RowKind kind() {
-      return RowKind.MESSAGE;
-    }
-
-    @Override
     public long micros() {
       return 0;
     }
@@ -66,18 +63,13 @@ public sealed interface Place {
     public long micros() {
       return 0;
     }
-
-    @Override
-    public RowKind kind() {
-      return RowKind.MESSAGE;
-    }
   }
 
   /**
    * Outside its flow, until a delay ends.
    *
    * @param micros log time at which the delay ends, in microseconds
-   * @param kind what happens then
+   * @param kind what the row is
    */
   record Delayed(long micros, RowKind kind) implements Place {}
 
@@ -86,11 +78,6 @@ public sealed interface Place {
     @Override
     public long micros() {
       return Long.MAX_VALUE;
-    }
-
-    @Override
-    public RowKind kind() {
-      return RowKind.MESSAGE;
     }
   }
 }

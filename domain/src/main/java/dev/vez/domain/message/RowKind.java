@@ -1,22 +1,67 @@
 package dev.vez.domain.message;
 
-/** What happens to a delayed row when its delay ends. This is also the kind of the row. */
+/**
+ * What a delayed row is. Follow-ups, schedules and results are stored like delayed messages, so
+ * that they share their timers. The rules for each kind are exhaustive switches: a new kind does
+ * not compile until it has all of them.
+ */
 public enum RowKind {
-  /** A scheduled or retrying message becomes pending. */
+  /** A scheduled or retrying message. When due, it becomes pending. */
   MESSAGE,
-
-  /**
-   * A message moves to the dead-letter queue. The entry that made it a dead letter had already
-   * moved its maximum number of bytes.
-   */
+  /** A dead letter that its entry had no room to move. When due, it moves. */
   DEAD_LETTER,
-
-  /** The follow-up of an incomplete batch becomes a dead letter. */
+  /** The follow-up of an incomplete batch. When due, the batch times out. */
   FOLLOW_UP,
-
-  /** A recurring schedule starts a run. */
+  /** A recurring schedule. When due, it starts a run. */
   SCHEDULE,
+  /** The kept outcome of a message that has ended. When due, it is removed. */
+  RESULT;
 
-  /** The kept outcome of a message is removed. */
-  RESULT
+  /** Whether the row will be delivered, so that a replacement inherits from it. */
+  public boolean isJob() {
+    return switch (this) {
+      case MESSAGE, DEAD_LETTER, FOLLOW_UP -> true;
+      case SCHEDULE, RESULT -> false;
+    };
+  }
+
+  /** Whether nothing is left to run, cancel or replace. */
+  public boolean hasEnded() {
+    return switch (this) {
+      case RESULT -> true;
+      case MESSAGE, DEAD_LETTER, FOLLOW_UP, SCHEDULE -> false;
+    };
+  }
+
+  /** Whether operators can list and delete the row. */
+  public boolean isVisible() {
+    return switch (this) {
+      case MESSAGE, FOLLOW_UP, SCHEDULE -> true;
+      case DEAD_LETTER, RESULT -> false;
+    };
+  }
+
+  /** Whether only time keeps the row from being pending. */
+  public boolean becomesPending() {
+    return switch (this) {
+      case MESSAGE -> true;
+      case DEAD_LETTER, FOLLOW_UP, SCHEDULE, RESULT -> false;
+    };
+  }
+
+  /** Whether the row moves to the dead-letter queue when it is due. */
+  public boolean becomesDeadLetter() {
+    return switch (this) {
+      case DEAD_LETTER, FOLLOW_UP -> true;
+      case MESSAGE, SCHEDULE, RESULT -> false;
+    };
+  }
+
+  /** Whether the row remains after a purge. Cancelling its tenant removes every row. */
+  public boolean survivesPurge() {
+    return switch (this) {
+      case SCHEDULE -> true;
+      case MESSAGE, DEAD_LETTER, FOLLOW_UP, RESULT -> false;
+    };
+  }
 }

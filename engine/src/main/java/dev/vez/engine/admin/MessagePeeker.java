@@ -227,7 +227,7 @@ final class MessagePeeker {
       Map<MessageId, JobStatus> statuses = new HashMap<>();
       for (MessageView each : page.messages()) {
         Lifetime lifetime = each.message().lifetime();
-        if (each.kind() != RowKind.MESSAGE || lifetime.keepMillis() > 0) {
+        if (!each.kind().becomesPending() || lifetime.keepMillis() > 0) {
           JobStatus status =
               queries.status(queue, lifetime.name(), group.logTimeMicros()).orElseThrow();
           // A newer message may have the name.

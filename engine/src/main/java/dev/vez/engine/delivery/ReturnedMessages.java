@@ -8,7 +8,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -60,7 +59,7 @@ final class ReturnedMessages {
           put(entry, new AckReturnedMessage(queue, message.id(), key, position, Place.UNKEYED));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
-            && delayed.kind() == RowKind.MESSAGE) {
+            && delayed.kind().becomesPending()) {
           put(
               entry,
               new AckReturnedMessage(

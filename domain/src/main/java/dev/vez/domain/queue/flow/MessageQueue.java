@@ -9,7 +9,6 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedCounts;
-import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.QueueRecord;
@@ -407,7 +406,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    * although a redriven message with the same ID may be running.
    */
   public @Nullable Lease leaseOf(NameRecord name) {
-    return name.place().kind() == RowKind.RESULT ? null : lease(name.message());
+    return name.place().kind().hasEnded() ? null : lease(name.message());
   }
 
   /** Returns the lease that began first, or null if there is none. */

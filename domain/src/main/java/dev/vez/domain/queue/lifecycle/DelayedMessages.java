@@ -2,7 +2,6 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Backlog;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
@@ -127,8 +126,7 @@ public final class DelayedMessages {
       }
       if (returned == max
           || record.dueMicros() > group.logTimeMicros()
-          || ((record.isDeadLetter() || record.kind() == RowKind.FOLLOW_UP)
-              && !deadLetters.hasRoom())) {
+          || (record.kind().becomesDeadLetter() && !deadLetters.hasRoom())) {
         flow.setDelayedFromMicros(record.dueMicros());
         break;
       }

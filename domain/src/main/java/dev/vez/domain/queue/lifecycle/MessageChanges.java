@@ -4,7 +4,6 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
@@ -30,8 +29,7 @@ public final class MessageChanges {
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
     if (found == null
         || !found.message().id().equals(command.message())
-        || found.place().kind() == RowKind.DEAD_LETTER
-        || found.place().kind() == RowKind.RESULT) {
+        || !found.place().kind().isVisible()) {
       return new ChangeMessage.NotFound();
     }
     return switch (command.action()) {
@@ -45,7 +43,7 @@ public final class MessageChanges {
   }
 
   private ChangeMessage.Outcome retry(WaitingMessage found) {
-    if (!(found.place() instanceof Place.Delayed) || found.place().kind() != RowKind.MESSAGE) {
+    if (!(found.place() instanceof Place.Delayed) || !found.place().kind().becomesPending()) {
       return new ChangeMessage.NotApplicable();
     }
     MessageMetadata message = found.message();

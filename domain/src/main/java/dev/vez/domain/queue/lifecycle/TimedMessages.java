@@ -49,7 +49,7 @@ public final class TimedMessages {
     MessageQueue queue = flow.queue;
     WaitingMessage earlier =
         timing.name().isEmpty() ? null : supersede(queue, timing.name(), /* isCancelled= */ false);
-    if (earlier != null && !isMessage(earlier)) {
+    if (earlier != null && !earlier.place().kind().isJob()) {
       endReplaced(earlier);
       earlier = null;
     }
@@ -112,20 +112,14 @@ public final class TimedMessages {
   }
 
   private void endReplaced(WaitingMessage earlier) {
-    waiting.end(
-        earlier, earlier.place().kind() == RowKind.RESULT ? Ending.FORGOTTEN : Ending.REPLACED);
-  }
-
-  /** False for schedules and kept outcomes: a message that replaces one inherits nothing. */
-  private static boolean isMessage(WaitingMessage row) {
-    return row.place().kind() != RowKind.SCHEDULE && row.place().kind() != RowKind.RESULT;
+    waiting.end(earlier, earlier.place().kind().hasEnded() ? Ending.FORGOTTEN : Ending.REPLACED);
   }
 
   /** Whether a message with this name waits in the flow, so that a new one would replace it. */
   public boolean isWaiting(MessageQueue queue, String name, String tenant) {
     MessageNames.Named named = name.isEmpty() ? null : names.find(queue, name);
     return named != null
-        && named.record().place().kind() != RowKind.RESULT
+        && !named.record().place().kind().hasEnded()
         && named.record().tenant().equals(tenant)
         && queue.leaseOf(named.record()) == null;
   }
@@ -144,7 +138,7 @@ public final class TimedMessages {
 
   private CancelMessages.Result cancel(MessageQueue queue, String name) {
     MessageNames.Named named = names.find(queue, name);
-    if (named == null || named.record().place().kind() == RowKind.RESULT) {
+    if (named == null || named.record().place().kind().hasEnded()) {
       return CancelMessages.Result.NOT_FOUND;
     }
     WaitingMessage found = supersede(queue, name, /* isCancelled= */ true);

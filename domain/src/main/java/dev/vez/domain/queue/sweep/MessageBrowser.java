@@ -192,7 +192,7 @@ public final class MessageBrowser {
   /** Returns the message with a name, or an empty page. */
   public MessagePage named(MessageQueue queue, String name) {
     NameRecord at = group.reader.readName(queue.id, name).orElse(null);
-    if (at == null || at.place().kind() == RowKind.RESULT) {
+    if (at == null || at.place().kind().hasEnded()) {
       return NO_MESSAGES;
     }
     Lease lease = queue.leaseOf(at);
@@ -407,7 +407,7 @@ public final class MessageBrowser {
     for (DelayedMessageRecord record : page) {
       // A dead letter only waits for its turn to move. It belongs to the other queue.
       // An outcome is no longer a message.
-      if (!record.isDeadLetter() && record.kind() != RowKind.RESULT) {
+      if (record.kind().isVisible()) {
         found.add(MessageView.of(flow.tenant, record.place(), record.position(), record.message()));
       }
     }

@@ -9,7 +9,6 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.flow.Flow;
 import dev.vez.domain.queue.flow.GroupState;
@@ -221,7 +220,7 @@ public final class Sweeps {
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
               message.message().publishedAtMillis() < purge.publishedBeforeMillis()
-                  && (message.kind() != RowKind.SCHEDULE
+                  && (!message.kind().survivesPurge()
                       || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive ->
               (redrive.error() == null || hasError(queue, message.message(), redrive.error()))
