@@ -16,6 +16,7 @@ import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.EntryContext;
+import dev.vez.domain.statemachine.EntryTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +24,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplication of messages that a producer sends again: their idempotency keys. They are kept in
- * the store, not in memory. So only the disk limits their number. Memory contains the time of the
- * next check of each queue, and the changes of the current entry, which are not in the store yet.
+ * Deduplicates messages by their idempotency keys. The keys are only in the store, so only the disk
+ * limits their number. The heap holds the time of each queue's next check.
  */
 final class IdempotencyKeys {
 
@@ -36,11 +36,6 @@ final class IdempotencyKeys {
 
   /** Pages of retry keys expire in steps, so that not every entry has to search the store. */
   private static final long PAGE_STEP_MICROS = 10_000;
-
-  /** A key that the current entry has read or changed. Null means absent or removed. */
-  private record Touched(@Nullable IdempotencyKeyRecord record) {}
-
-  private record KeyOf(QueueId queue, String key) {}
 
   /** The state of a queue's {@link IdempotencyKeyDeadlineRecord}. */
   static final class Stored {
@@ -57,8 +52,7 @@ final class IdempotencyKeys {
   private final QueueDeadlines deadlines =
       new QueueDeadlines(QueueDeadlines.Kind.IDEMPOTENCY_KEY_CHECK);
 
-  /** For look-up by key. Never iterated, because the order is undefined. */
-  private final Map<KeyOf, Touched> touched = new HashMap<>();
+  private final EntryTable<RecordKey.OfIdempotencyKey, IdempotencyKeyRecord> keys;
 
   /** For look-up by queue. Never iterated, because the order is undefined. */
   private final Map<QueueId, Stored> ofQueues = new HashMap<>();
@@ -67,6 +61,10 @@ final class IdempotencyKeys {
 
   IdempotencyKeys(GroupState group) {
     this.group = group;
+    keys =
+        group.entry.table(
+            key -> group.reader.readIdempotencyKey(key.queue(), key.idempotencyKey()).orElse(null),
+            (key, stored, current) -> group.write(key.queue(), stored, current));
   }
 
   /**
@@ -147,17 +145,14 @@ final class IdempotencyKeys {
 
   private void put(
       MessageQueue queue, @Nullable IdempotencyKeyRecord earlier, IdempotencyKeyRecord used) {
-    if (earlier == null) {
-      group.changes.put(queue.sum, used);
-    } else {
-      group.changes.replace(queue.sum, group.changes.hashOf(earlier), used);
+    keys.replace(keyOf(used), earlier, used);
+    if (earlier != null) {
       group.changes.replace(
           queue.sum,
           group.changes.hashOf(new IdempotencyKeyCheckRecord(earlier, false)),
           new IdempotencyKeyCheckRecord(earlier, true));
     }
     group.changes.put(queue.sum, new IdempotencyKeyCheckRecord(used, false));
-    touched.put(new KeyOf(queue.id, used.idempotencyKey()), new Touched(used));
     touch(queue);
     deadlines.note(queue, used.checkMicros());
   }
@@ -231,19 +226,16 @@ final class IdempotencyKeys {
     if (due.isSuperseded()) {
       return Long.MAX_VALUE;
     }
-    KeyOf key = new KeyOf(queue.id, used.idempotencyKey());
     if (!outlastsWindow(queue, used)) {
-      group.changes.remove(queue.sum, used);
-      touched.put(key, new Touched(null));
+      keys.replace(keyOf(used), used, null);
       return Long.MAX_VALUE;
     }
     IdempotencyKeyRecord kept =
         used.checked(
             group.logTimeMicros()
                 + (windowMicros(queue) << Math.min(used.checks() + 1, DOUBLINGS_MAX)));
-    group.changes.replace(queue.sum, group.changes.hashOf(used), kept);
+    keys.replace(keyOf(used), used, kept);
     group.changes.put(queue.sum, new IdempotencyKeyCheckRecord(kept, false));
-    touched.put(key, new Touched(kept));
     return kept.checkMicros();
   }
 
@@ -295,19 +287,15 @@ final class IdempotencyKeys {
       }
     }
     dirty.clear();
-    touched.clear();
   }
 
-  /**
-   * Returns the record of a key, also if it is no longer valid; null if there is none. Reads each
-   * key once per entry.
-   */
+  /** Returns the record of a key, even if it is no longer valid; null if there is none. */
   @Nullable IdempotencyKeyRecord find(MessageQueue queue, String key) {
-    return touched
-        .computeIfAbsent(
-            new KeyOf(queue.id, key),
-            _ -> new Touched(group.reader.readIdempotencyKey(queue.id, key).orElse(null)))
-        .record();
+    return keys.get(new RecordKey.OfIdempotencyKey(queue.id, key));
+  }
+
+  private static RecordKey.OfIdempotencyKey keyOf(IdempotencyKeyRecord record) {
+    return new RecordKey.OfIdempotencyKey(record.queue(), record.idempotencyKey());
   }
 
   private void touch(MessageQueue queue) {

@@ -50,10 +50,8 @@ import org.jspecify.annotations.Nullable;
  * The state machine of the broker: its catalogue, and the queues with their flows, leases and
  * consumers.
  *
- * <p>Applying an entry has three steps. It advances log time, which expires leases among other
- * things. Then it executes the commands in order. Finally, it delivers pending messages. The work
- * of each step is limited. If a limit is reached, a later entry continues the work, which {@link
- * ScheduleTick} requests.
+ * <p>{@link #apply} lists the phases of an entry. The work of each phase is bounded. If work is
+ * left, {@link ScheduleTick} requests another entry.
  */
 public class QueueStateMachine implements StateMachine {
 
@@ -91,6 +89,24 @@ public class QueueStateMachine implements StateMachine {
     return recover(reader, cacheBytes, MachineVersion.NEWEST);
   }
 
+  /**
+   * Applies an entry in phases. Only this method knows their order.
+   *
+   * <ol>
+   *   <li>{@code scanStore} runs the steps that scan ranges of the store. Scans do not see the
+   *       entry's own writes, so they come before timers and commands add rows.
+   *   <li>{@code fireTimers}: afterwards, overdue leases have expired and limits are refilled.
+   *   <li>{@code runCommands}: afterwards, every command has its outcome. Nothing is delivered yet,
+   *       and no follow-up is released, because a later command may add members to its batch.
+   *   <li>{@code spreadSettings}: afterwards, changed settings have reached flows and limits.
+   *   <li>{@code promoteReady}: afterwards, every message that could be delivered is in its flow.
+   *   <li>{@code dispatch}: afterwards, no consumer has credit that a flow could use.
+   *   <li>{@code promoteReady} again, because dispatching drops expired messages, which can
+   *       complete batches. The next entry delivers their follow-ups.
+   *   <li>{@code commit}: afterwards, the mutations and effects are complete, and memory holds
+   *       nothing that the store will not hold.
+   * </ol>
+   */
   @Override
   public ApplyResult apply(LogEntry entry) {
     if (entry.index() <= lastIndex) {
@@ -103,34 +119,17 @@ public class QueueStateMachine implements StateMachine {
     }
     EntryContext.Start start = group.entry.begin(entry.index());
     List<Command> commands = entry.proposal().commands();
-    if (!commands.isEmpty()
-        && commands.getFirst() instanceof BecomeLeader first
-        && !group.isInitialized()) {
-      group.setSettings(first.initialSettings());
-      raiseMachineVersion(first.initialMachineVersion());
-    }
-    boolean isWorkLeft = advanceTime(start, entry.proposal().logTimeMicros());
-    List<CommandOutcome> outcomes = new ArrayList<>(commands.size());
-    for (Command command : commands) {
-      outcomes.add(run(command));
-    }
-    isWorkLeft |= parts.parkedFlows.releaseNext();
-    isWorkLeft |= parts.workerTime.mergeRounds();
-    isWorkLeft |= parts.limitTable.adoptPatterns();
-    parts.followUps.finish();
-    parts.lanes.advance();
+    initializeIfNew(commands);
+    group.advanceTo(entry.proposal().logTimeMicros());
+
+    boolean isWorkLeft = scanStore(start);
+    isWorkLeft |= fireTimers();
+    List<CommandOutcome> outcomes = runCommands(commands);
+    isWorkLeft |= spreadSettings();
+    promoteReady();
     isWorkLeft |= parts.roundRobin.dispatch();
-    isWorkLeft |= parts.followUps.finish(); // Dispatching can end members that have expired.
-    // A message that ends during dispatching can add another one to a lane.
-    isWorkLeft |= parts.lanes.advance();
-    parts.deadLetters.finish();
-    parts.endedMessages.finish();
-    parts.roundRobin.report();
-    parts.throttler.report();
-    isWorkLeft |= group.starvationGuard.endEntry();
-    parts.flush();
-    askToWake(isWorkLeft);
-    return new ApplyResult(outcomes, group.changes.finish(), group.entry.effects(), false);
+    isWorkLeft |= promoteReady();
+    return commit(outcomes, isWorkLeft);
   }
 
   @Override
@@ -163,28 +162,71 @@ public class QueueStateMachine implements StateMachine {
     group.setListener(listener);
   }
 
-  private boolean advanceTime(EntryContext.Start start, long nowMicros) {
-    group.advanceTo(nowMicros);
+  /** The first leader of a group brings its settings. */
+  private void initializeIfNew(List<Command> commands) {
+    if (!group.isInitialized()
+        && !commands.isEmpty()
+        && commands.getFirst() instanceof BecomeLeader first) {
+      group.setSettings(first.initialSettings());
+      raiseMachineVersion(first.initialMachineVersion());
+    }
+  }
+
+  // Each phase that returns a boolean says whether it has left work to the next entry.
+
+  private boolean scanStore(EntryContext.Start start) {
     parts.deadLetters.resetLimit();
-    // First of all: sweeps read the store, which does not contain the changes of this entry.
     boolean isWorkLeft = parts.sweeps.step(start);
-    // Dead letters have a limit of their own, so that they need not wait for redrives.
-    parts.deadLetters.resetLimit();
-    // Before leases: the messages that an expired lease delays are not in the store yet.
+    parts.deadLetters.resetLimit(); // Redrives must not use up the budget for new dead letters.
     isWorkLeft |= parts.delayedMessages.wakeFlows(start);
-    isWorkLeft |= parts.leaseExpiry.expire();
-    isWorkLeft |= parts.workerTime.chargeRunning();
     isWorkLeft |= parts.idempotencyKeys.check(start);
-    isWorkLeft |= group.limitMonitor.refillDue(group.settings().expiriesPerEntryMax());
-    isWorkLeft |= parts.parkedFlows.check(group.settings().expiriesPerEntryMax());
     return isWorkLeft;
   }
 
-  private void askToWake(boolean isWorkLeft) {
-    long next = isWorkLeft ? group.logTimeMicros() : parts.nextMicros();
-    if (next != Long.MAX_VALUE) {
-      group.entry.effect(new ScheduleTick(next));
+  private boolean fireTimers() {
+    int max = group.settings().expiriesPerEntryMax();
+    boolean isWorkLeft = parts.leaseExpiry.expire();
+    isWorkLeft |= parts.workerTime.chargeRunning();
+
+    isWorkLeft |= group.limitMonitor.refillDue(max);
+    isWorkLeft |= parts.parkedFlows.check(max);
+    return isWorkLeft;
+  }
+
+  private List<CommandOutcome> runCommands(List<Command> commands) {
+    List<CommandOutcome> outcomes = new ArrayList<>(commands.size());
+    for (Command command : commands) {
+      outcomes.add(run(command));
     }
+    return outcomes;
+  }
+
+  private boolean spreadSettings() {
+    boolean isWorkLeft = parts.parkedFlows.releaseNext();
+    isWorkLeft |= parts.workerTime.mergeRounds();
+    isWorkLeft |= parts.limitTable.adoptPatterns();
+    return isWorkLeft;
+  }
+
+  /** Returns whether a message has become ready for dispatch. */
+  private boolean promoteReady() {
+    boolean isAny = parts.followUps.releaseComplete();
+    isAny |= parts.lanes.advance();
+    return isAny;
+  }
+
+  private ApplyResult commit(List<CommandOutcome> outcomes, boolean isWorkLeft) {
+    parts.deadLetters.report();
+    parts.endedMessages.report();
+    parts.roundRobin.report();
+    parts.throttler.report();
+    boolean isCapacityFreed = group.starvationGuard.endEntry();
+    parts.flush();
+    long tickMicros = isWorkLeft || isCapacityFreed ? group.logTimeMicros() : parts.nextMicros();
+    if (tickMicros != Long.MAX_VALUE) {
+      group.entry.effect(new ScheduleTick(tickMicros));
+    }
+    return new ApplyResult(outcomes, group.changes.finish(), group.entry.effects(), false);
   }
 
   /** Executes a command. Tests override this method to change queues directly. */

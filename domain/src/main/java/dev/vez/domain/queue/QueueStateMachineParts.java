@@ -177,20 +177,20 @@ final class QueueStateMachineParts {
     parkedFlows.forget(queue);
     workerTime.forget(queue);
     leases.forget(queue);
-    lanes.forget(queue);
+
     idempotencyKeys.forget(queue);
     sweeps.forget(queue);
     messageCache.forget(queue);
     group.delete(queue);
   }
 
-  /** Writes the changes of the entry. */
+  /** Writes the changes of the entry. Flows follow the tables, because lanes change their flows. */
   void flush() {
     workerTime.flush();
-    lanes.flush();
+    group.entry.flushTables();
     group.flush();
     limitTable.flush();
     idempotencyKeys.flush();
-    waiting.flush();
+    waiting.endEntry();
   }
 }

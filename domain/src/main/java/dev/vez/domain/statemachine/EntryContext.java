@@ -8,14 +8,16 @@ import dev.vez.domain.id.RingPosition;
 import dev.vez.domain.id.SweepId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Context of the entry that is being applied: its index, the next ordinal, and the effects so far.
- */
+/** The entry that is being applied: its index, the next ordinal, its tables and its effects. */
 public final class EntryContext {
 
   private long index;
   private int nextOrdinal;
+  private boolean isOpen;
+  private final List<EntryTable<?, ?>> tables = new ArrayList<>();
   private List<Effect> effects = new ArrayList<>();
 
   /** Begins an entry. */
@@ -23,7 +25,30 @@ public final class EntryContext {
     index = entryIndex;
     nextOrdinal = 0;
     effects = new ArrayList<>();
+    isOpen = true;
     return Start.INSTANCE;
+  }
+
+  /**
+   * Creates a table that overlays the store in every entry.
+   *
+   * @param reader reads a key from the store; returns null if it is absent
+   */
+  public <K, V> EntryTable<K, V> table(
+      Function<K, @Nullable V> reader, EntryTable.Writer<K, V> writer) {
+    EntryTable<K, V> table = new EntryTable<>(this, reader, writer);
+    tables.add(table);
+    return table;
+  }
+
+  /** Writes the changes of all tables, in the order of their creation. */
+  public void flushTables() {
+    tables.forEach(EntryTable::flush);
+    isOpen = false;
+  }
+
+  boolean isOpen() {
+    return isOpen;
   }
 
   public long index() {

@@ -176,7 +176,7 @@ final class FailureMutants {
                 "redrive-takes-leased",
                 "A redrive also moves leased messages.",
                 "",
-                new PatchedBroker(PatchedBroker.ruleBefore("advanceTime", "redriveLeased")))
+                new PatchedBroker(PatchedBroker.ruleBefore("scanStore", "redriveLeased")))
             .foundBy(Invariant.NO_LEASE_TAKEN_BEFORE_DEADLINE));
   }
 

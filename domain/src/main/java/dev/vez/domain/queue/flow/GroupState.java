@@ -8,6 +8,7 @@ import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.StateReader;
+import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.statemachine.ChangeSet;
 import dev.vez.domain.statemachine.DigestSum;
 import dev.vez.domain.statemachine.EntryContext;
@@ -218,6 +219,16 @@ public final class GroupState {
           queue.allPending() + queue.kinds().retrying(),
           flow.allPending() + flow.kinds().retrying(),
           error);
+    }
+  }
+
+  /** Writes the net change of a record, unless the entry has deleted its queue. */
+  public void write(QueueId id, @Nullable StateRecord stored, @Nullable StateRecord current) {
+    MessageQueue queue = queues.get(id);
+    if (queue != null && current != null) {
+      changes.replace(queue.sum, stored == null ? Digest.ZERO : changes.hashOf(stored), current);
+    } else if (queue != null && stored != null) {
+      changes.remove(queue.sum, stored);
     }
   }
 

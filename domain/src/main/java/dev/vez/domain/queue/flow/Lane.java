@@ -222,7 +222,7 @@ final class Lane {
     return Math.max(pausedUntilMicros, bucket == null ? 0 : bucket.fullMicros());
   }
 
-  /** Writes its records, or deletes them if no state remains. Call {@link Lanes#advance} first. */
+  /** Writes its records, or deletes them if no state remains. */
   void flush() {
     MessageQueue queue = flow.queue;
     waiting.flush();

@@ -9,8 +9,9 @@ import dev.vez.domain.queue.stats.LanePage;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.MessageRecord;
-import java.util.LinkedHashMap;
+import dev.vez.domain.statemachine.EntryTable;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +31,13 @@ public final class Lanes {
   private final GroupState group;
   private final Backlog backlog;
 
-  /** The lanes that the current entry has changed. The store does not contain the changes yet. */
-  private final LinkedHashMap<LaneOf, Lane> changed = new LinkedHashMap<>();
+  private final EntryTable<LaneOf, Lane> lanes;
 
   public Lanes(GroupState group, Backlog backlog) {
     this.group = group;
     this.backlog = backlog;
+    lanes =
+        group.entry.table(key -> Lane.read(key.flow(), key.name()), (_, _, lane) -> write(lane));
   }
 
   /** Adds a message at its position in its lane. */
@@ -45,8 +47,7 @@ public final class Lanes {
 
   /** Returns the pending message at a position of a lane, or null. Changes nothing. */
   public @Nullable MessageMetadata find(Flow flow, String name, MessagePosition position) {
-    Lane known = changed.get(new LaneOf(flow, name));
-    Lane lane = known == null ? Lane.read(flow, name) : known;
+    Lane lane = Objects.requireNonNull(lanes.get(new LaneOf(flow, name)));
     MessageRecord front = lane.frontAt(position);
     return front == null ? lane.waiting.find(position) : front.message();
   }
@@ -121,7 +122,7 @@ public final class Lanes {
     }
   }
 
-  /** Frees the slot of a lease. Its lane advances later, after the message may have returned. */
+  /** Frees the slot of a lease in its lane. */
   void release(Lease lease) {
     if (lease.message.lane().isActive()) {
       change(lease.flow, lease.message.lane().name()).removeLease();
@@ -188,8 +189,8 @@ public final class Lanes {
    */
   public boolean advance() {
     boolean hasAdvanced = false;
-    for (Lane lane : changed.values()) {
-      hasAdvanced |= advance(lane);
+    for (Lane lane : lanes.changedValues()) {
+      hasAdvanced |= !isDeleted(lane) && advance(lane);
     }
     return hasAdvanced;
   }
@@ -213,13 +214,9 @@ public final class Lanes {
 
   private Lane change(Flow flow, String name) {
     LaneOf key = new LaneOf(flow, name);
-    Lane lane = changed.get(key);
-    if (lane == null) {
-      lane = Lane.read(flow, name);
-      changed.put(key, lane);
-      if (!lane.isStored()) {
-        flow.setLanes(flow.lanes().plus(1, 0));
-      }
+    Lane lane = Objects.requireNonNull(lanes.get(key));
+    if (lanes.replace(key, lane, lane) && !lane.isStored()) {
+      flow.setLanes(flow.lanes().plus(1, 0));
     }
     return lane;
   }
@@ -250,16 +247,13 @@ public final class Lanes {
         List.of(Lane.read(flow, name).status(nowMicros, wallMillis)), "", flow.lanes().lanes());
   }
 
-  /** Discards the entry's changes to a deleted queue. */
-  public void forget(MessageQueue queue) {
-    changed.values().removeIf(lane -> lane.flow.queue == queue);
+  private void write(@Nullable Lane lane) {
+    if (lane != null && !isDeleted(lane)) {
+      lane.flush();
+    }
   }
 
-  /** Writes the changed lanes, which must have advanced. This changes their flows. */
-  public void flush() {
-    if (!changed.isEmpty()) {
-      changed.values().forEach(Lane::flush);
-      changed.clear();
-    }
+  private boolean isDeleted(Lane lane) {
+    return group.queue(lane.flow.queue.id) == null;
   }
 }

@@ -9,13 +9,13 @@ import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.NameState;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the members of batches. The counts are in the name record of the follow-up, so nothing
- * remains in memory between two entries. {@link FollowUps} writes the changes at the end of the
- * entry, once for each batch.
+ * Counts the members of batches. The counts are in the name record of the follow-up, so a batch
+ * uses no heap between entries.
  */
 public final class BatchMembers {
   private static final BatchCounts JOINED = new BatchCounts(1, 0, 0, 0);
@@ -26,8 +26,8 @@ public final class BatchMembers {
   private final GroupState group;
   private final MessageNames names;
 
-  /** The batches that the current entry has changed, in the order of their first change. */
-  final LinkedHashMap<BatchRef, NameState.Batch> changed = new LinkedHashMap<>();
+  /** The batches that may have become complete, in the order of their first change. */
+  final SequencedSet<BatchRef> changed = new LinkedHashSet<>();
 
   public BatchMembers(GroupState group, MessageNames names) {
     this.group = group;
@@ -43,7 +43,7 @@ public final class BatchMembers {
   public CommandOutcome.Applied close(BatchRef ref) {
     NameState.Batch batch = find(ref);
     if (batch != null) {
-      changed.put(ref, new NameState.Batch(batch.counts(), /* isClosed= */ true));
+      set(ref, new NameState.Batch(batch.counts(), /* isClosed= */ true));
     }
     return new CommandOutcome.Applied();
   }
@@ -64,16 +64,21 @@ public final class BatchMembers {
     BatchRef ref = message.lifetime().batch();
     NameState.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
-      changed.put(ref, new NameState.Batch(batch.counts().plus(change), batch.isClosed()));
+      set(ref, new NameState.Batch(batch.counts().plus(change), batch.isClosed()));
     }
+  }
+
+  private void set(BatchRef ref, NameState.Batch batch) {
+    names.setState(group.existingQueue(ref.queue()), ref.name(), batch);
+    changed.add(ref);
   }
 
   /** Returns a batch as it is now, or null if its follow-up no longer waits. */
   NameState.@Nullable Batch find(BatchRef ref) {
     MessageQueue queue = group.queue(ref.queue());
-    MessageNames.Named named = queue == null ? null : names.findAndCache(queue, ref.name());
+    MessageNames.Named named = queue == null ? null : names.find(queue, ref.name());
     return named != null && isWaiting(named.record(), ref)
-        ? changed.getOrDefault(ref, NameState.Batch.of(named.record().state()))
+        ? NameState.Batch.of(named.record().state())
         : null;
   }
 

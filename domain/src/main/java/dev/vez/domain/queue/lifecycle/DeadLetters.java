@@ -201,8 +201,8 @@ public final class DeadLetters {
     missing.merge(queue.id, 1, Integer::sum);
   }
 
-  /** Ends the entry and reports the counted messages. */
-  public void finish() {
+  /** Reports the dead letters of this entry that had no dead-letter queue. */
+  public void report() {
     missing.forEach((queue, count) -> group.entry.effect(new DeadLetterQueueMissing(queue, count)));
     missing.clear();
   }

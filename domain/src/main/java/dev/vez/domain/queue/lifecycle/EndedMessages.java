@@ -71,8 +71,8 @@ public final class EndedMessages {
     end(lease.flow.queue, message, isReplaced ? Ending.REPLACED : Ending.CANCELLED);
   }
 
-  /** Ends the entry and reports the dropped messages. */
-  public void finish() {
+  /** Reports the messages that the entry has dropped. */
+  public void report() {
     dropped.forEach(
         (queue, reasons) ->
             reasons.forEach(

@@ -37,28 +37,21 @@ public final class FollowUps {
   }
 
   /**
-   * Writes the batches that the entry has changed, and releases the follow-ups of the complete
-   * ones. This must wait until all commands of the entry have run: before, a sweep may still have
-   * the follow-up's row in its page, and an ack may not have added its members yet.
+   * Releases the follow-ups of the batches that have become complete.
    *
    * @return whether a follow-up was released
    */
-  public boolean finish() {
+  public boolean releaseComplete() {
     boolean hasReleased = false;
-    for (BatchRef ref : members.changed.keySet()) {
+    for (BatchRef ref : members.changed) {
       NameState.Batch batch = members.find(ref);
-      if (batch == null) {
-        continue;
-      }
-      MessageQueue queue = Objects.requireNonNull(group.queue(ref.queue()));
-      if (batch.isComplete()) {
+      if (batch != null && batch.isComplete()) {
+        MessageQueue queue = group.existingQueue(ref.queue());
         WaitingMessage row =
             waiting.find(queue, Objects.requireNonNull(names.find(queue, ref.name())));
         waiting.remove(row);
         release(row, batch);
         hasReleased = true;
-      } else {
-        names.setState(queue, ref.name(), batch);
       }
     }
     members.changed.clear();

@@ -1,8 +1,6 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.flow.Flow;
@@ -10,8 +8,8 @@ import dev.vez.domain.queue.flow.GroupState;
 import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.NameState;
-import java.util.HashMap;
-import java.util.Map;
+import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.statemachine.EntryTable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * that was published with it, until this message ends. Names are kept in the store, not in memory.
  */
 public final class MessageNames {
-
-  private record NameOf(QueueId queue, String name) {}
 
   /**
    * A message with a name.
@@ -32,35 +28,24 @@ public final class MessageNames {
    */
   public record Named(NameRecord record, @Nullable MessageMetadata message) {}
 
-  private final GroupState group;
-
-  /**
-   * Names that the current entry has read or changed; the store does not contain the changes yet.
-   * The value is null if the name does not exist. Never iterated, because the order is undefined.
-   */
-  private final Map<NameOf, @Nullable Named> changed = new HashMap<>();
+  private final EntryTable<RecordKey.OfName, Named> names;
 
   public MessageNames(GroupState group) {
-    this.group = group;
+    names =
+        group.entry.table(
+            key ->
+                group
+                    .reader
+                    .readName(key.queue(), key.name())
+                    .map(record -> new Named(record, /* message= */ null))
+                    .orElse(null),
+            (key, stored, current) ->
+                group.write(key.queue(), recordOf(stored), recordOf(current)));
   }
 
   /** Returns the message with a name, or null if there is none. */
   public @Nullable Named find(MessageQueue queue, String name) {
-    NameOf key = new NameOf(queue.id, name);
-    return changed.containsKey(key)
-        ? changed.get(key)
-        : group
-            .reader
-            .readName(queue.id, name)
-            .map(record -> new Named(record, /* message= */ null))
-            .orElse(null);
-  }
-
-  /** Like {@link #find}, but reads the store only once for each entry. */
-  @Nullable Named findAndCache(MessageQueue queue, String name) {
-    Named named = find(queue, name);
-    changed.put(new NameOf(queue.id, name), named);
-    return named;
+    return names.get(new RecordKey.OfName(queue.id, name));
   }
 
   /** Notes where a message waits from now on. If it has a name, the name belongs to it. */
@@ -75,17 +60,14 @@ public final class MessageNames {
     NameState state = earlier != null && isSame ? earlier.record().state() : NameState.NONE;
     NameRecord record =
         new NameRecord(queue.id, name, message.id(), flow.tenant, place, position, state);
-    group.changes.replace(
-        queue.sum, earlier == null ? Digest.ZERO : group.changes.hashOf(earlier.record()), record);
-    changed.put(new NameOf(queue.id, name), new Named(record, message));
+    names.replace(new RecordKey.OfName(queue.id, name), earlier, new Named(record, message));
   }
 
   /** Sets the state of an existing name. The state is reset when another message takes the name. */
   void setState(MessageQueue queue, String name, NameState state) {
     Named earlier = Objects.requireNonNull(find(queue, name));
-    NameRecord record = earlier.record().with(state);
-    group.changes.replace(queue.sum, group.changes.hashOf(earlier.record()), record);
-    changed.put(new NameOf(queue.id, name), new Named(record, earlier.message()));
+    Named next = new Named(earlier.record().with(state), earlier.message());
+    names.replace(new RecordKey.OfName(queue.id, name), earlier, next);
   }
 
   /** Removes the name of a message that has ended, unless a newer message has the name. */
@@ -93,13 +75,11 @@ public final class MessageNames {
     String name = message.lifetime().name();
     Named named = name.isEmpty() ? null : find(queue, name);
     if (named != null && named.record().message().equals(message.id())) {
-      group.changes.remove(queue.sum, named.record());
-      changed.put(new NameOf(queue.id, name), null);
+      names.replace(new RecordKey.OfName(queue.id, name), named, null);
     }
   }
 
-  /** Ends the entry. */
-  void flush() {
-    changed.clear();
+  private static @Nullable NameRecord recordOf(@Nullable Named named) {
+    return named == null ? null : named.record();
   }
 }

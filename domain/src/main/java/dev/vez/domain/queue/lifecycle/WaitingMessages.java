@@ -240,9 +240,8 @@ public final class WaitingMessages {
     }
   }
 
-  /** Ends the entry. */
-  public void flush() {
+  /** Lets the next entry request rekeys again. */
+  public void endEntry() {
     needingRekey.clear();
-    names.flush();
   }
 }

@@ -31,7 +31,7 @@ public final class WrongBatches {
                 members,
                 (WaitingMessages) field(settlements, "waiting"),
                 (DeadLetters) field(field(settlements, "failedDeliveries"), "deadLetters"))
-            .finish();
+            .releaseComplete();
     return next;
   }
 
