@@ -7,12 +7,15 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.vez.domain.queue.flow.Backlog;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.Lanes;
-import dev.vez.domain.queue.flow.WrongLanes;
+import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.backlog.WrongLanes;
 import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.FlowTurns;
+import dev.vez.domain.queue.state.SharedLimit;
+import dev.vez.domain.queue.state.TenantLimits;
 import dev.vez.domain.statemachine.ChangeSet;
 import java.util.Collection;
 import java.util.Map;
@@ -41,12 +44,15 @@ final class StateMachineRules {
             .as("No field of the state machine is both public and mutable"),
         fields()
             .that()
-            .areDeclaredIn(Flow.class)
+            .areDeclaredInClassesThat(
+                JavaClass.Predicates.belongToAnyOf(
+                    Flow.class, FlowTurns.class, TenantLimits.class, SharedLimit.class))
             .and()
             .areNotFinal()
             .should()
             .bePrivate()
-            .as("Only a flow changes its fields, because it must mark itself as dirty"),
+            .as(
+                "Flows and limits change their own fields, because they must mark themselves as dirty"),
         // A mutant of the simulation replaces a method of Lanes by one of WrongLanes.
         onlyCalledBy(
             WaitingMessages.class,

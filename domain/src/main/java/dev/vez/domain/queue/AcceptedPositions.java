@@ -2,7 +2,7 @@ package dev.vez.domain.queue;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,13 +12,13 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.PayloadRecord;
 import java.util.ArrayList;
@@ -133,7 +133,7 @@ final class Publisher {
         queue.sum, new PayloadRecord(queue.id, position, message.payload()), info.payloadHash());
 
     if (message.timing().equals(Timing.NONE)) {
-      flow.setWeight(info.weight());
+      flow.turns.setWeight(info.weight());
       waiting.put(flow, Place.PENDING, position, info);
     } else if (message.timing().recurrence() != null) {
       schedules.publish(flow, info, message.timing(), message.timing().recurrence());

@@ -8,14 +8,14 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lanes;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.LoadEstimator;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.scheduling.DeliveryStatusReader;
-import dev.vez.domain.queue.scheduling.WaitSampler;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.query.DeliveryStatusReader;
+import dev.vez.domain.queue.query.LoadEstimator;
+import dev.vez.domain.queue.query.WaitSampler;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.FlowCounts;
 import dev.vez.domain.queue.stats.FlowWait;
@@ -274,7 +274,7 @@ public final class QueueQueries {
 
   /** Returns the progress or result of the last rekey of a queue. */
   public Optional<Sweep> rekey(QueueId id) {
-    return queue(id).map(MessageQueue::lastRekey);
+    return queue(id).map(queue -> queue.sweeps.lastRekey());
   }
 
   /**
@@ -288,7 +288,7 @@ public final class QueueQueries {
   /** Returns the dead-letter queues with a redrive in progress. */
   public List<QueueId> redrivesUnderWay() {
     return group.queues().stream()
-        .filter(MessageQueue::isRedriving)
+        .filter(queue -> queue.sweeps.isRedriving())
         .map(queue -> queue.id)
         .toList();
   }

@@ -4,17 +4,10 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.effect.CloseConsumer;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.queue.flow.Backlog;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lanes;
-import dev.vez.domain.queue.flow.LeaseRegistry;
-import dev.vez.domain.queue.flow.LimitTable;
-import dev.vez.domain.queue.flow.MessageCache;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.ParkedFlows;
-import dev.vez.domain.queue.flow.QueueStateRecovery;
-import dev.vez.domain.queue.flow.Throttler;
-import dev.vez.domain.queue.flow.WorkerTime;
+import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.lease.LeaseRegistry;
+import dev.vez.domain.queue.lease.WorkerTime;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.DelayedMessages;
@@ -30,8 +23,14 @@ import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.limit.LimitTable;
+import dev.vez.domain.queue.limit.ParkedFlows;
+import dev.vez.domain.queue.limit.Throttler;
 import dev.vez.domain.queue.scheduling.ConsumerRegistry;
 import dev.vez.domain.queue.scheduling.DeficitRoundRobin;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageCache;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.sweep.MessageBrowser;
 import dev.vez.domain.queue.sweep.Rekeys;
 import dev.vez.domain.queue.sweep.Sweeps;
@@ -85,7 +84,7 @@ final class QueueStateMachineParts {
     limitTable = new LimitTable(group);
     throttler = new Throttler(group, limitTable);
     workerTime = new WorkerTime(group);
-    parkedFlows = new ParkedFlows(group, workerTime);
+    parkedFlows = new ParkedFlows(group);
     Backlog backlog = new Backlog(group, messageCache, throttler);
     lanes = new Lanes(group, backlog);
     MessageNames names = new MessageNames(group);
@@ -124,8 +123,7 @@ final class QueueStateMachineParts {
     catalogue =
         new Catalogue(group.entry, group.changes, group::rest, group.queueNames, this::apply);
 
-    new QueueStateRecovery(group, limitTable, throttler, parkedFlows, leases)
-        .recover(newestVersion);
+    new QueueStateRecovery(this).recover(newestVersion);
     if (group.isInitialized()) {
       catalogue.restore(reader);
       idempotencyKeys.restore();
@@ -158,8 +156,10 @@ final class QueueStateMachineParts {
           group.existingQueue(id).setSettings(settings);
       case CatalogueChange.SetGroupSetting(var setting, var value) ->
           group.setSettings(group.settings().with(setting, value));
-      case CatalogueChange.SetTenantSettings(var id, var values) ->
-          parkedFlows.set(group.existingQueue(id), values);
+      case CatalogueChange.SetTenantSettings(var id, var values) -> {
+        parkedFlows.set(group.existingQueue(id), values);
+        workerTime.applySetting(group.existingQueue(id));
+      }
     }
   }
 

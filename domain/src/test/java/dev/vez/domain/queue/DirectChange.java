@@ -4,7 +4,7 @@ import dev.vez.domain.catalogue.CatalogueChange;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.Tick;
-import dev.vez.domain.queue.flow.MessageCache;
+import dev.vez.domain.queue.state.MessageCache;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.statemachine.MachineVersion;
 import java.util.Collections;

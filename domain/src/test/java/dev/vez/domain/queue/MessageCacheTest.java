@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.flow.MessageCache;
+import dev.vez.domain.queue.state.MessageCache;
 import dev.vez.domain.record.StateReader;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

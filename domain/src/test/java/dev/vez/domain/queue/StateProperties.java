@@ -8,7 +8,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
-import dev.vez.domain.queue.flow.MessageCache;
+import dev.vez.domain.queue.state.MessageCache;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;

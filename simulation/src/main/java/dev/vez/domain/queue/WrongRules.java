@@ -5,15 +5,15 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.FlowState;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.WrongFlows;
 import dev.vez.domain.queue.lifecycle.MessageNames;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.FlowState;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.queue.state.WrongFlows;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
@@ -42,8 +42,8 @@ public final class WrongRules {
   /** Resets the deficits, so that each key starts a new visit. */
   static void forgetDeficits(QueueStateMachineParts parts) {
     for (Flow flow : flows(parts, FlowState.ACTIVE, FlowState.IN_DEBT)) {
-      WrongFlows.overwrite(flow, "deficit", 0L);
-      WrongFlows.overwrite(flow, "isInTurn", false);
+      WrongFlows.overwrite(flow, flow.turns, "deficit", 0L);
+      WrongFlows.overwrite(flow, flow.turns, "isInTurn", false);
     }
   }
 
@@ -130,7 +130,7 @@ public final class WrongRules {
   static void redriveLeased(QueueStateMachineParts parts) {
     GroupState group = parts.group;
     for (MessageQueue queue : group.queues()) {
-      Sweep sweep = queue.nextSweep();
+      Sweep sweep = queue.sweeps.next();
       MessageQueue parent =
           sweep != null && sweep.task() instanceof SweepTask.Redrive redrive
               ? group.queue(redrive.parent())

@@ -24,7 +24,7 @@ final class BatchMutants {
   private static final String MEMBERS = "queue.lifecycle.BatchMembers";
   private static final String SETTLEMENTS = "queue.lifecycle.Settlements";
   private static final String MESSAGE = "message.MessageMetadata";
-  private static final String LEASE = "queue.flow.Lease";
+  private static final String LEASE = "queue.state.Lease";
   private static final ClassDesc WRONG = ClassPatch.domain("queue.lifecycle.WrongBatches");
   private static final ClassDesc LIFETIME = ClassPatch.domain("message.Lifetime");
 
@@ -92,7 +92,7 @@ final class BatchMutants {
                             MethodTypeDesc.of(
                                 CD_void,
                                 CD_Object,
-                                ClassPatch.domain("queue.flow.MessageQueue"),
+                                ClassPatch.domain("queue.state.MessageQueue"),
                                 CD_String,
                                 CD_boolean)))),
         ofBatches(

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /** Defects in limits on messages in flight. */
 final class ConcurrencyMutants {
 
-  private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
+  private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
+  private static final ClassDesc LIMITS = ClassPatch.domain("queue.state.TenantLimits");
 
   private ConcurrencyMutants() {}
 
@@ -27,7 +28,7 @@ final class ConcurrencyMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.Flow",
+                        "queue.state.TenantLimits",
                         "isAtConcurrencyLimit",
                         ConcurrencyMutants::isAboveLimit)))
             .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
@@ -52,7 +53,7 @@ final class ConcurrencyMutants {
                 "A tenant at its concurrency limit is never served again.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.body("queue.flow.Flow", "release", code -> code.return_())))
+                    ClassPatch.body("queue.state.Flow", "unpark", code -> code.return_())))
             .foundBy(Invariant.WORK_CONSERVING),
         new Mutant(
                 "raised-limit-without-effect",
@@ -60,16 +61,17 @@ final class ConcurrencyMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.ParkedFlows", "releaseLater", code -> code.return_())))
+                        "queue.limit.ParkedFlows", "releaseLater", code -> code.return_())))
             .foundBy(Invariant.WORK_CONSERVING));
   }
 
-  /** {@code return leased > concurrencyMax();} */
+  /** {@code return flow.leased() > concurrencyMax();} */
   private static void isAboveLimit(CodeBuilder code) {
     code.aload(0)
-        .getfield(FLOW, "leased", CD_long)
+        .getfield(LIMITS, "flow", FLOW)
+        .invokevirtual(FLOW, "leased", MethodTypeDesc.of(CD_long))
         .aload(0)
-        .invokevirtual(FLOW, "concurrencyMax", MethodTypeDesc.of(CD_long))
+        .invokevirtual(LIMITS, "concurrencyMax", MethodTypeDesc.of(CD_long))
         .lcmp()
         .ifThenElse(
             Opcode.IFGT, above -> above.iconst_1().ireturn(), below -> below.iconst_0().ireturn());

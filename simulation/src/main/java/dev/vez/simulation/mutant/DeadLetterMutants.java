@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 final class DeadLetterMutants {
 
   private static final String DEAD_LETTERS = "queue.lifecycle.DeadLetters";
-  private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
-  private static final ClassDesc GROUP = ClassPatch.domain("queue.flow.GroupState");
-  private static final ClassDesc WRONG = ClassPatch.domain("queue.flow.WrongDeadLetters");
+  private static final ClassDesc QUEUE = ClassPatch.domain("queue.state.MessageQueue");
+  private static final ClassDesc GROUP = ClassPatch.domain("queue.state.GroupState");
+  private static final ClassDesc WRONG = ClassPatch.domain("queue.state.WrongDeadLetters");
 
   private DeadLetterMutants() {}
 
@@ -84,7 +84,7 @@ final class DeadLetterMutants {
 
   private static ClassPatch deadLetterQueue(String rule) {
     return ClassPatch.body(
-        "queue.flow.MessageQueue",
+        "queue.state.MessageQueue",
         "deadLetterQueue",
         code -> code.aload(0).invokestatic(WRONG, rule, MethodTypeDesc.of(QUEUE, QUEUE)).areturn());
   }

@@ -21,8 +21,8 @@ import java.util.List;
 final class FailureMutants {
 
   private static final ClassDesc WAITING = ClassPatch.domain("queue.lifecycle.WaitingMessages");
-  private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
-  private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
+  private static final ClassDesc QUEUE = ClassPatch.domain("queue.state.MessageQueue");
+  private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
   private static final ClassDesc DEAD_LETTERS = ClassPatch.domain("queue.lifecycle.DeadLetters");
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
   private static final ClassDesc WRONG = ClassPatch.domain("queue.WrongRules");
@@ -125,7 +125,7 @@ final class FailureMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.Lease", "hasFailed", code -> code.iconst_0().ireturn())))
+                        "queue.state.Lease", "hasFailed", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.ATTEMPTS_ONLY_GROW),
         new Mutant(
                 "attempts-reset-by-failure",

@@ -12,14 +12,14 @@ import java.util.List;
 
 /** Defects in lanes. */
 final class LaneMutants {
-  private static final String LANES = "queue.flow.Lanes";
-  private static final String LANE = "queue.flow.Lane";
-  private static final String MESSAGES = "queue.flow.LaneMessages";
-  private static final String CACHED = "queue.flow.CachedMessage";
-  private static final String QUEUE = "queue.flow.MessageQueue";
+  private static final String LANES = "queue.backlog.Lanes";
+  private static final String LANE = "queue.backlog.Lane";
+  private static final String MESSAGES = "queue.backlog.LaneMessages";
+  private static final String CACHED = "queue.state.CachedMessage";
+  private static final String QUEUE = "queue.state.MessageQueue";
   private static final String POSITION = "id.MessagePosition";
-  private static final ClassDesc WRONG = ClassPatch.domain("queue.flow.WrongLanes");
-  private static final ClassDesc BACKLOG = ClassPatch.domain("queue.flow.Backlog");
+  private static final ClassDesc WRONG = ClassPatch.domain("queue.backlog.WrongLanes");
+  private static final ClassDesc BACKLOG = ClassPatch.domain("queue.backlog.Backlog");
 
   private LaneMutants() {}
 
@@ -66,7 +66,7 @@ final class LaneMutants {
                                 "atEnd",
                                 MethodTypeDesc.of(
                                     ClassPatch.domain(POSITION),
-                                    ClassPatch.domain("queue.flow.Flow"),
+                                    ClassPatch.domain("queue.state.Flow"),
                                     ClassPatch.domain(POSITION),
                                     ClassPatch.domain("message.MessageMetadata")))
                             .astore(3)))
@@ -82,7 +82,8 @@ final class LaneMutants {
                             .invokestatic(
                                 WRONG,
                                 "refund",
-                                MethodTypeDesc.of(CD_void, ClassPatch.domain("queue.flow.Lease")))))
+                                MethodTypeDesc.of(
+                                    CD_void, ClassPatch.domain("queue.state.Lease")))))
             .foundBy(Invariant.FAIRNESS_BOUND),
         lanes(
                 "lane-pause-too-long",
@@ -183,7 +184,7 @@ final class LaneMutants {
         lanes(
                 "lane-timer-lost",
                 "The flow is not woken for the timer of a lane.",
-                ClassPatch.body("queue.flow.Flow", "noteLaneTimer", CodeBuilder::return_))
+                ClassPatch.body("queue.state.Flow", "noteLaneTimer", CodeBuilder::return_))
             .foundBy(Invariant.LANES_ADVANCE),
         lanes(
                 "retry-frees-lane",

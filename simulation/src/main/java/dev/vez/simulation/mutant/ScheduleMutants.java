@@ -12,7 +12,7 @@ final class ScheduleMutants {
 
   private static final String SCHEDULES = "queue.lifecycle.Schedules";
   private static final ClassDesc RUNS = ClassPatch.domain("record.NameState$Schedule$Runs");
-  private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
+  private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
 
   private ScheduleMutants() {}
 
@@ -53,7 +53,7 @@ final class ScheduleMutants {
             "timer-misses-new-rows",
             "The timer of a tenant ignores the rows that the current log entry has written.",
             ClassPatch.body(
-                "queue.flow.Flow",
+                "queue.state.Flow",
                 "setDelayedFromMicros",
                 code ->
                     code.aload(0).lload(1).putfield(FLOW, "delayedFromMicros", CD_long).return_())),

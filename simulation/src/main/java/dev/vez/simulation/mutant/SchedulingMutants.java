@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  */
 final class SchedulingMutants {
 
-  private static final ClassDesc FLOW = ClassPatch.domain("queue.flow.Flow");
+  private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
+  private static final ClassDesc TURNS = ClassPatch.domain("queue.state.FlowTurns");
   private static final ClassDesc REASON =
       ClassPatch.domain("queue.stats.DeliveryStatus$WaitReason");
 
@@ -30,34 +31,34 @@ final class SchedulingMutants {
                 "turn-never-ends",
                 "A tenant keeps its turn while it has messages.",
                 "",
-                patched("queue.flow.Flow", "endTurn", onlyCalls("closeTurn")))
+                patched("queue.state.FlowTurns", "end", onlyCalls(TURNS, "close")))
             .foundBy(Invariant.FAIRNESS_BOUND),
         new Mutant(
                 "turns-too-long",
                 "Each turn delivers one message more than the weight allows.",
                 "",
-                patched("queue.flow.Flow", "turn", SchedulingMutants::oneMore))
+                patched("queue.state.FlowTurns", "quantum", SchedulingMutants::oneMore))
             .foundBy(Invariant.FAIRNESS_BOUND),
         new Mutant(
                 "no-token-kept",
                 "Limits keep no tokens for messages that need several of them.",
                 "",
                 patched(
-                    "queue.flow.SharedLimit", "gainsTokenBy", code -> code.iconst_0().ireturn()))
+                    "queue.state.SharedLimit", "gainsTokenBy", code -> code.iconst_0().ireturn()))
             .foundBy(Invariant.NO_TENANT_STARVES),
         new Mutant(
                 "blocked-keys-take-turns",
                 "Tenants at their concurrency limit stay in the ring, and each entry visits"
                     + " them.",
                 "",
-                patched("queue.flow.Flow", "park", onlyCalls("activate")))
+                patched("queue.state.Flow", "park", onlyCalls(FLOW, "activate")))
             .foundBy(Invariant.BLOCKED_TENANTS_COST_NOTHING),
         new Mutant(
                 "limits-not-explained",
                 "The broker says that a blocked tenant waits for its turn.",
                 "",
                 patched(
-                    "queue.flow.Flow",
+                    "queue.query.FlowReader",
                     "waitReason",
                     code -> code.getstatic(REASON, "TURN", REASON).areturn()))
             .foundBy(Invariant.WAITING_EXPLAINED),
@@ -66,13 +67,13 @@ final class SchedulingMutants {
                 "A message that runs longer than expected is only charged at its end.",
                 "",
                 patched(
-                    "queue.flow.WorkerTime", "chargeRunning", code -> code.iconst_0().ireturn()))
+                    "queue.lease.WorkerTime", "chargeRunning", code -> code.iconst_0().ireturn()))
             .foundBy(Invariant.WORKER_TIME_CHARGED),
         new Mutant(
                 "debts-without-effect",
                 "A tenant that has used too much worker time takes its next turn as usual.",
                 "",
-                patched("queue.flow.Flow", "balance", CodeBuilder::return_))
+                patched("queue.state.FlowTurns", "balance", CodeBuilder::return_))
             .foundBy(Invariant.WORKER_TIME_CHARGED),
         new Mutant(
                 "worker-time-forgotten-by-restart",
@@ -86,19 +87,19 @@ final class SchedulingMutants {
     return new PatchedBroker(ClassPatch.body(domainClass, method, body));
   }
 
-  /** {@code return turnWeight() + 1;} */
+  /** {@code return effectiveWeight() + 1;} */
   private static void oneMore(CodeBuilder code) {
     code.aload(0)
-        .invokevirtual(FLOW, "turnWeight", MethodTypeDesc.ofDescriptor("()I"))
+        .invokevirtual(TURNS, "effectiveWeight", MethodTypeDesc.ofDescriptor("()I"))
         .i2l()
         .lconst_1()
         .ladd()
         .lreturn();
   }
 
-  /** Returns a body that only calls another method of the flow. */
-  private static Consumer<CodeBuilder> onlyCalls(String method) {
-    return code -> code.aload(0).invokevirtual(FLOW, method, MethodTypeDesc.of(CD_void)).return_();
+  /** Returns a body that only calls another method of its class. */
+  private static Consumer<CodeBuilder> onlyCalls(ClassDesc owner, String method) {
+    return code -> code.aload(0).invokevirtual(owner, method, MethodTypeDesc.of(CD_void)).return_();
   }
 
   /** Makes a lease look as if it had been charged far in advance. */

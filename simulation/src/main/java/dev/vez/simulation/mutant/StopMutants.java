@@ -12,7 +12,7 @@ import java.util.List;
 /** Defects in stopping and cancelling running jobs. */
 final class StopMutants {
 
-  private static final String LEASE = "queue.flow.Lease";
+  private static final String LEASE = "queue.state.Lease";
   private static final String SWEEP = "record.Sweep";
   private static final String BROWSER = "queue.sweep.MessageBrowser";
 
@@ -76,7 +76,7 @@ final class StopMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.Backlog",
+                        "queue.backlog.Backlog",
                         "cancellationOfFirst",
                         code -> code.aconst_null().areturn())))
             .foundBy(Invariant.STOPPED_JOB_ENDS),

@@ -45,7 +45,7 @@ final class ThrottleMutants {
                 "A token bucket charges only half a token per message.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.constant("queue.flow.TokenBucket", "give", 1_000_000, 500_000)))
+                    ClassPatch.constant("queue.state.TokenBucket", "give", 1_000_000, 500_000)))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "amounts-ignored",
@@ -53,14 +53,14 @@ final class ThrottleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.CachedMessage", "amount", code -> code.iconst_1().ireturn())))
+                        "queue.state.CachedMessage", "amount", code -> code.iconst_1().ireturn())))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "reports-ignored",
                 "What a message has used in addition to its amounts is not charged.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.body("queue.flow.Throttler", "correct", code -> code.return_())))
+                    ClassPatch.body("queue.limit.Throttler", "correct", code -> code.return_())))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "patterns-without-effect",
@@ -68,7 +68,7 @@ final class ThrottleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.LimitTable", "inherit", code -> code.iconst_0().ireturn())))
+                        "queue.limit.LimitTable", "inherit", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "pauses-ended-by-new-leader",
@@ -106,7 +106,7 @@ final class ThrottleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.Throttler", "restoreSlots", code -> code.return_())))
+                        "queue.limit.Throttler", "restoreSlots", code -> code.return_())))
             .foundBy(Invariant.CONCURRENCY_NEVER_EXCEEDED),
         new Mutant(
                 "rate-change-fills-bucket",
@@ -114,7 +114,7 @@ final class ThrottleMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.TokenBucket",
+                        "queue.state.TokenBucket",
                         "change",
                         code ->
                             code.aload(0)
@@ -122,7 +122,7 @@ final class ThrottleMutants {
                                 .lload(3)
                                 .lload(5)
                                 .invokevirtual(
-                                    ClassPatch.domain("queue.flow.TokenBucket"),
+                                    ClassPatch.domain("queue.state.TokenBucket"),
                                     "renew",
                                     MethodTypeDesc.of(CD_void, CD_long, CD_long, CD_long))
                                 .return_())))
@@ -144,7 +144,7 @@ final class ThrottleMutants {
                 "A shared limit at its concurrency limit stays there when messages are settled.",
                 "",
                 new PatchedBroker(
-                    ClassPatch.body("queue.flow.Throttler", "release", code -> code.return_())))
+                    ClassPatch.body("queue.limit.Throttler", "release", code -> code.return_())))
             .foundBy(Invariant.WORK_CONSERVING),
         new Mutant(
             "rate-not-carried-out",
@@ -175,7 +175,7 @@ final class ThrottleMutants {
             "pulsar#8703",
             new PatchedBroker(
                 ClassPatch.body(
-                    "queue.flow.LimitMonitor", "refillDue", code -> code.iconst_0().ireturn()))));
+                    "queue.state.LimitMonitor", "refillDue", code -> code.iconst_0().ireturn()))));
   }
 
   private static StateRecord filled(StateRecord record) {

@@ -17,7 +17,7 @@ final class TimingMutants {
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
   private static final ClassDesc NAMES = ClassPatch.domain("queue.lifecycle.MessageNames");
   private static final ClassDesc POSITION = ClassPatch.domain("id.MessagePosition");
-  private static final ClassDesc QUEUE = ClassPatch.domain("queue.flow.MessageQueue");
+  private static final ClassDesc QUEUE = ClassPatch.domain("queue.state.MessageQueue");
 
   private TimingMutants() {}
 
@@ -28,7 +28,7 @@ final class TimingMutants {
                 "A message that was replaced while a consumer had it is retried.",
                 "oban#635",
                 new PatchedBroker(
-                    ClassPatch.body("queue.flow.Lease", "supersede", code -> code.return_())))
+                    ClassPatch.body("queue.state.Lease", "supersede", code -> code.return_())))
             .foundBy(Invariant.NAME_OF_NEWEST),
         new Mutant(
             "name-keeps-old-place",
@@ -73,7 +73,7 @@ final class TimingMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.MessageQueue", "isPurged", code -> code.iconst_0().ireturn())))
+                        "queue.state.QueueSweeps", "isPurged", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.NO_ACCEPTED_MESSAGE_LOST),
         new Mutant(
                 "expiry-ignored",
@@ -81,7 +81,7 @@ final class TimingMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.Backlog", "hasExpired", code -> code.iconst_0().ireturn())))
+                        "queue.backlog.Backlog", "hasExpired", code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.EXPIRED_NOT_DELIVERED),
         new Mutant(
                 "max-delay-ignored",

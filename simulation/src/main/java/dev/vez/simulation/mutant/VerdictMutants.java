@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 final class VerdictMutants {
 
   private static final String VERDICTS = "dev.vez.engine.messaging.Verdicts";
-  private static final String LEASES = "queue.flow.LeaseRegistry";
+  private static final String LEASES = "queue.lease.LeaseRegistry";
   private static final int WEEK_MILLIS = 604_800_000;
 
   private VerdictMutants() {}
@@ -144,7 +144,7 @@ final class VerdictMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.MessageQueue",
+                        "queue.state.MessageQueue",
                         "keepsOrder",
                         code -> code.iconst_0().ireturn())))
             .foundBy(Invariant.ORDER_KEPT),
@@ -162,7 +162,7 @@ final class VerdictMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
-                        "queue.flow.LoadEstimator$Sample",
+                        "queue.query.LoadEstimator$Sample",
                         "startable",
                         code -> code.loadConstant(Long.MAX_VALUE).lreturn())))
             .foundBy(Invariant.WAITING_EXPLAINED));

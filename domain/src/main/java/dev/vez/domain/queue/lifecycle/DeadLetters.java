@@ -13,9 +13,9 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.PayloadRecord;
@@ -191,7 +191,7 @@ public final class DeadLetters {
         to.sum, new PayloadRecord(to.id, message.published(), payload), message.payloadHash());
     Flow flow = to.flowFor(from.tenant);
     if (flow.isGone()) {
-      flow.setWeight(message.weight());
+      flow.turns.setWeight(message.weight());
     }
     waiting.put(flow, Place.PENDING, group.entry.nextPosition(), message);
   }

@@ -2,10 +2,10 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.queue.flow.Backlog;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.statemachine.EntryContext;
 import java.util.List;

@@ -4,9 +4,9 @@ import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.LeaseRecord;
 import java.util.TreeMap;
 

@@ -15,11 +15,11 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.LeaseRegistry;
-import dev.vez.domain.queue.flow.LimitTable;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.lease.LeaseRegistry;
+import dev.vez.domain.queue.limit.LimitTable;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.LeaseRecord;
@@ -215,7 +215,7 @@ public final class FailedDeliveries {
       return false;
     } else {
       // Like the paused limit, this holds back all lanes: the others may need the same limit.
-      lease.flow.pauseUntil(untilMicros);
+      lease.flow.limits.pauseUntil(untilMicros);
     }
     // It is not the fault of a worker's message if the queue has paused too many shared limits.
     return sharedLimit == null || !verdict.isFromWorker();
@@ -270,7 +270,7 @@ public final class FailedDeliveries {
 
   /** The old position shows that the message still has old keys when its delay ends. */
   private MessagePosition positionOfDelay(Lease lease) {
-    return lease.flow.queue.needsRekey(lease.id.index())
+    return lease.flow.queue.sweeps.needsRekey(lease.id.index())
         ? lease.position
         : group.entry.nextPosition();
   }

@@ -7,8 +7,8 @@ import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.NameState;
 import java.util.Objects;
 

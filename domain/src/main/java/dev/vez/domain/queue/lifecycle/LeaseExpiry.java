@@ -1,9 +1,9 @@
 package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.message.FailedAttempt;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.LeaseRegistry;
+import dev.vez.domain.queue.lease.LeaseRegistry;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.record.LeaseRecord;
 
 /**

@@ -4,9 +4,9 @@ import dev.vez.domain.command.ChangeMessage;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.SweepTask;
 

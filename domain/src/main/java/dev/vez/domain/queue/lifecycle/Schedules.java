@@ -12,9 +12,9 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.NameState.Schedule;
@@ -149,7 +149,7 @@ public final class Schedules {
 
   /** Whether a cancellation of its tenant has begun, and has not reached the schedule yet. */
   private static boolean isCancelled(WaitingMessage row) {
-    Sweep cancellation = row.flow().queue.cancellationOf(row.flow(), row.position());
+    Sweep cancellation = row.flow().queue.sweeps.cancellationOf(row.flow(), row.position());
     return cancellation != null && !cancellation.task().isReset();
   }
 

@@ -7,11 +7,11 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.message.Timing;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.LeaseRegistry;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.lease.LeaseRegistry;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,13 +84,13 @@ public final class TimedMessages {
     if (earlier != null && earlier.flow() != flow) {
       waiting.remove(earlier);
     }
-    flow.setWeight(message.weight());
+    flow.turns.setWeight(message.weight());
     if (earlier == null || earlier.flow() != flow) {
       waiting.put(flow, place, message.published(), scheduled);
     } else if (isUpdate
         && Place.isPending(place)
         && place.equals(earlier.place())
-        && !queue.isPurged(earlier.position())) {
+        && !queue.sweeps.isPurged(earlier.position())) {
       // Otherwise, a message that is updated often would never be delivered. A purge must not find
       // the new message, so it cannot have a position before the start of the purge.
       waiting.replaceInPlace(earlier, scheduled);

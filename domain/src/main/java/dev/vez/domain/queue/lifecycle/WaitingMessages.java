@@ -5,12 +5,12 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.flow.Backlog;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lanes;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.NameRecord;
@@ -89,9 +89,7 @@ public final class WaitingMessages {
     }
     if (flow == null
         || flow.hasRemoved(position)
-        || (place instanceof Place.Pending
-            ? !backlog.mayContainStored(flow, position)
-            : flow.delayed() == 0)) {
+        || (place instanceof Place.Pending ? !flow.mayHaveStored(position) : flow.delayed() == 0)) {
       return null;
     }
     StateReader reader = group.reader;
@@ -178,7 +176,7 @@ public final class WaitingMessages {
    */
   boolean endIfCancelled(WaitingMessage removed) {
     MessageQueue queue = removed.flow().queue;
-    Sweep cancellation = queue.cancellationOf(removed.flow(), removed.position());
+    Sweep cancellation = queue.sweeps.cancellationOf(removed.flow(), removed.position());
     if (cancellation != null) {
       queue.setSweep(cancellation.advanced(cancellation.next(), 1, 0));
       ended.end(queue, removed.message(), Ending.CANCELLED);
@@ -212,7 +210,7 @@ public final class WaitingMessages {
     } else {
       put(
           flow,
-          flow.queue.needsRekey(sinceIndex) && !message.lane().isActive()
+          flow.queue.sweeps.needsRekey(sinceIndex) && !message.lane().isActive()
               ? Place.UNKEYED
               : Place.PENDING,
           position == null ? group.entry.nextPosition() : position,
@@ -225,7 +223,8 @@ public final class WaitingMessages {
     Flow flow = removed.flow();
     // A purge recognizes by its position that the message is older than itself.
     MessagePosition position = removed.position();
-    putBack(flow, position.index(), flow.queue.isPurged(position) ? position : null, message);
+    putBack(
+        flow, position.index(), flow.queue.sweeps.isPurged(position) ? position : null, message);
   }
 
   /**

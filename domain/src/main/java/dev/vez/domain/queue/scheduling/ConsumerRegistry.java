@@ -5,11 +5,11 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.GrantCredit;
 import dev.vez.domain.effect.CloseConsumer;
-import dev.vez.domain.queue.flow.AttachedConsumer;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.lifecycle.Settlements;
+import dev.vez.domain.queue.state.AttachedConsumer;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import java.util.List;
 
 /** Attaches and detaches consumers, and adds to their credit. */

@@ -2,17 +2,17 @@ package dev.vez.domain.queue.scheduling;
 
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.queue.flow.Backlog;
-import dev.vez.domain.queue.flow.CachedMessage;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.FlowState;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lanes;
-import dev.vez.domain.queue.flow.LeaseRegistry;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.Throttler;
-import dev.vez.domain.queue.flow.WorkerTime;
+import dev.vez.domain.queue.backlog.Backlog;
+import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.lease.LeaseRegistry;
+import dev.vez.domain.queue.lease.WorkerTime;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.limit.Throttler;
+import dev.vez.domain.queue.state.CachedMessage;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.FlowState;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -149,16 +149,16 @@ public final class DeficitRoundRobin {
       flow.restIfEmpty(); // Its round has come, so its debt is paid.
       return;
     }
-    if (flow.beginTurn()) {
+    if (flow.turns.begin()) {
       if (queue.ring.countTurn()) {
         visited.add(queue);
       }
-      if (!flow.hasBalance()) {
+      if (!flow.turns.hasBalance()) {
         left--; // Its weight was lowered while it was in debt. This visit only moves it.
       }
     }
-    while (flow.hasBalance() && flow.pending() > 0 && queue.isDeliverable() && canGoOn()) {
-      if (flow.isBlocked()) {
+    while (flow.turns.hasBalance() && flow.pending() > 0 && queue.isDeliverable() && canGoOn()) {
+      if (flow.limits.isBlocked()) {
         park(flow);
         return;
       }
@@ -177,11 +177,11 @@ public final class DeficitRoundRobin {
     }
     if (flow.pending() == 0) {
       queue.ring.countEndOfTurn(flow);
-    } else if (flow.hasBalance()) {
+    } else if (flow.turns.hasBalance()) {
       backlog.leaveWrongWaitList(flow);
     } else {
       queue.ring.countEndOfTurn(flow);
-      flow.endTurn();
+      flow.turns.end();
     }
   }
 
@@ -196,7 +196,7 @@ public final class DeficitRoundRobin {
     }
     if (throttler.lacksRoomFor(flow, head)) {
       int parked = Math.clamp(flow.queue.parked.size(), PAUSE_FLOWS_MIN, PAUSE_FLOWS_MAX);
-      flow.pauseUntil(group.logTimeMicros() + parked * PAUSE_PER_FLOW_MICROS);
+      flow.limits.pauseUntil(group.logTimeMicros() + parked * PAUSE_PER_FLOW_MICROS);
       park(flow);
       return false;
     }

@@ -1,4 +1,4 @@
-/** From pending to leased: deficit round robin, consumer credit, and why messages wait. */
+/** Taking turns: deficit round robin between tenants, and the credit of consumers. */
 @NullMarked
 package dev.vez.domain.queue.scheduling;
 

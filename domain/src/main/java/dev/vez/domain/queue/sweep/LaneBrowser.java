@@ -5,7 +5,7 @@ import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.flow.Flow;
+import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.LaneRecord;

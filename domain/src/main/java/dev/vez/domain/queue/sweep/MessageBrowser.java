@@ -8,10 +8,10 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.MessageQueue;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyPage;
@@ -186,7 +186,7 @@ public final class MessageBrowser {
 
   /** Messages that wait for their keys come last. */
   private static @Nullable MessageCursor afterDelayed(MessageQueue queue) {
-    return queue.lastRekey() == null ? null : unkeyedFrom(MessagePosition.NONE);
+    return queue.sweeps.lastRekey() == null ? null : unkeyedFrom(MessagePosition.NONE);
   }
 
   /** Returns the message with a name, or an empty page. */
@@ -234,8 +234,8 @@ public final class MessageBrowser {
    * @param max maximum number of messages of each state, 1 or greater
    */
   public @Nullable RekeyPage nextToRekey(MessageQueue queue, long catalogueIndex, int max) {
-    Sweep rekey = queue.lastRekey();
-    if (rekey == null || queue.isPurging()) {
+    Sweep rekey = queue.sweeps.lastRekey();
+    if (rekey == null || queue.sweeps.isPurging()) {
       return null;
     }
     List<MessageView> messages =

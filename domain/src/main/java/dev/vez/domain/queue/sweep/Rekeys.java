@@ -5,11 +5,11 @@ import dev.vez.domain.command.RekeyMessages;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.MessageQueue;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.Sweep;
 
 /**
@@ -32,12 +32,12 @@ public final class Rekeys {
 
   public CommandOutcome.Applied apply(RekeyMessages command) {
     MessageQueue queue = group.queue(command.queue());
-    Sweep rekey = queue == null ? null : queue.lastRekey();
+    Sweep rekey = queue == null ? null : queue.sweeps.lastRekey();
     if (queue == null
         || rekey == null
         || !rekey.id().equals(command.sweep())
         // A purge could miss messages that move. It asks for keys again when it has finished.
-        || queue.isPurging()) {
+        || queue.sweeps.isPurging()) {
       return new CommandOutcome.Applied();
     }
     int changed = 0;
@@ -79,7 +79,7 @@ public final class Rekeys {
     }
     Flow target = queue.flowFor(rekeyed.tenant());
     waiting.move(found, target, message);
-    target.setWeight(rekeyed.weight());
+    target.turns.setWeight(rekeyed.weight());
     return isPending || hasNewTenant;
   }
 }

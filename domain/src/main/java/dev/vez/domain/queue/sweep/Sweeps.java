@@ -10,17 +10,18 @@ import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.queue.flow.Flow;
-import dev.vez.domain.queue.flow.GroupState;
-import dev.vez.domain.queue.flow.Lease;
-import dev.vez.domain.queue.flow.LeaseRegistry;
-import dev.vez.domain.queue.flow.MessageQueue;
-import dev.vez.domain.queue.flow.QueueDeadlines;
+import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.lifecycle.DeadLetters;
 import dev.vez.domain.queue.lifecycle.Ending;
 import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
+import dev.vez.domain.queue.state.Flow;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.queue.state.QueueDeadlines;
+import dev.vez.domain.queue.state.QueueSweeps;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.record.Sweep;
@@ -41,8 +42,7 @@ import java.util.function.Predicate;
  * keeps its position, so that the purge finds it among the pending ones.
  *
  * <p>A cancellation is a purge that first goes through the leases. It takes effect at once: until
- * it has ended, {@link MessageQueue#cancellationOf} identifies the messages that it has not
- * reached.
+ * it has ended, {@link QueueSweeps#cancellationOf} identifies the messages that it has not reached.
  */
 public final class Sweeps {
 
@@ -82,13 +82,13 @@ public final class Sweeps {
     MessageState first = MessageState.PENDING;
     switch (command.task()) {
       case SweepTask.Purge purge -> {
-        if (queue.isPurging()) {
+        if (queue.sweeps.isPurging()) {
           return new StartSweep.AlreadyRunning();
         }
         first = purge.isCancellation() ? MessageState.LEASED : MessageState.DELAYED;
       }
       case SweepTask.Redrive _ -> {
-        if (queue.isRedriving()) {
+        if (queue.sweeps.isRedriving()) {
           return new StartSweep.AlreadyRunning();
         }
       }
@@ -102,7 +102,7 @@ public final class Sweeps {
 
   public CommandOutcome.Applied pause(PauseRedrive command) {
     MessageQueue queue = group.queue(command.queue());
-    Sweep redrive = queue == null ? null : queue.lastRedrive();
+    Sweep redrive = queue == null ? null : queue.sweeps.lastRedrive();
     long untilMicros = group.logTimeMicros() + command.millis() * 1_000L;
     if (queue != null
         && redrive != null
@@ -115,14 +115,14 @@ public final class Sweeps {
 
   /** Finds out when the next sweep of a queue continues. */
   public void schedule(MessageQueue queue) {
-    Sweep next = queue.nextSweep();
+    Sweep next = queue.sweeps.next();
     deadlines.replace(queue, next == null ? Long.MAX_VALUE : next.nextMicros());
   }
 
   /** Ends the sweeps of a deleted queue. */
   public void forget(MessageQueue queue) {
     deadlines.forget(queue);
-    queue.sweeps().stream()
+    queue.sweeps.all().stream()
         .filter(sweep -> sweep.isRunning() && !(sweep.task() instanceof SweepTask.Rekey))
         .map(sweep -> new SweepFinished(queue.id, sweep.finished(group.entry.index())))
         .forEach(group.entry::effect);
@@ -143,7 +143,7 @@ public final class Sweeps {
     int moves = group.settings().movesPerEntryMax();
     List<MessageQueue> due = deadlines.due(group.logTimeMicros(), Math.min(moves, PER_ENTRY_MAX));
     for (MessageQueue queue : due) {
-      Sweep sweep = Objects.requireNonNull(queue.nextSweep());
+      Sweep sweep = Objects.requireNonNull(queue.sweeps.next());
       int max = moves / due.size();
       switch (sweep.task()) {
         case SweepTask.Purge purge ->
@@ -280,7 +280,7 @@ public final class Sweeps {
     schedule(queue);
     if (!sweep.isRunning()) {
       group.entry.effect(new SweepFinished(queue.id, sweep));
-      if (queue.lastRekey() != null) {
+      if (queue.sweeps.lastRekey() != null) {
         group.entry.effect(new RekeyNeeded(queue.id)); // Rekeys wait for the end of a purge.
       }
     }

@@ -1,0 +1,129 @@
+package dev.vez.domain.queue.state;
+
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.LaneRef;
+import dev.vez.domain.message.Lifetime;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.record.MessageRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pending message in memory. There may be millions of them, and every long-lived object costs the
+ * garbage collector time. A message is therefore a single object with primitive fields, which
+ * creates a {@link MessageRecord} on demand.
+ */
+public final class CachedMessage {
+
+  /** Approximate heap size of a message without its keys, in bytes. */
+  private static final int BYTES = 120;
+
+  /** The following message in the cache of its flow. */
+  @Nullable CachedMessage next;
+
+  /** Log index of the entry that put it at its position, 0 if it was read from the store. */
+  public final long putIndex;
+
+  /** Slot of the message in that entry's {@code ChangeSet}. */
+  public final int slot;
+
+  /** Wall clock of the enqueue in epoch milliseconds. */
+  public final long publishedAtMillis;
+
+  private final long idHigh;
+  private final long idLow;
+  private final long positionIndex;
+  private final int positionOrdinal;
+  private final int publishedOrdinal;
+  private final long publishedIndex;
+  private final long payloadHash;
+  private final long failuresHash;
+  private final int weight;
+  private final int attempts;
+  private final List<String> sharedLimits;
+  private final List<Integer> amounts;
+  private final Lifetime lifetime;
+  private final LaneRef lane;
+
+  public CachedMessage(MessagePosition position, MessageMetadata message, long putIndex, int slot) {
+    this.putIndex = putIndex;
+    this.slot = slot;
+    idHigh = message.id().high();
+    idLow = message.id().low();
+    positionIndex = position.index();
+    positionOrdinal = position.ordinal();
+    publishedIndex = message.published().index();
+    publishedOrdinal = message.published().ordinal();
+    publishedAtMillis = message.publishedAtMillis();
+    payloadHash = message.payloadHash();
+    failuresHash = message.failuresHash();
+    weight = message.weight();
+    attempts = message.attempts();
+    sharedLimits = message.sharedLimits();
+    amounts = message.amounts();
+    lifetime = message.lifetime();
+    lane = message.lane();
+  }
+
+  static CachedMessage ofStore(MessageRecord record) {
+    return new CachedMessage(record.position(), record.message(), 0, -1);
+  }
+
+  MessagePosition position() {
+    return new MessagePosition(positionIndex, positionOrdinal);
+  }
+
+  public LaneRef lane() {
+    return lane;
+  }
+
+  /** Returns the position that determines its age: its position in its lane, if it has one. */
+  public MessagePosition pendingSince() {
+    return lane.isActive() ? lane.position() : position();
+  }
+
+  /** Returns its name and when it expires. */
+  public Lifetime lifetime() {
+    return lifetime;
+  }
+
+  /** Returns the names of the limits that apply to it. */
+  public List<String> sharedLimits() {
+    return sharedLimits;
+  }
+
+  /** Returns how much it takes from the limit with this position in {@link #sharedLimits}. */
+  public int amount(int sharedLimit) {
+    return amounts.isEmpty() ? 1 : amounts.get(sharedLimit);
+  }
+
+  /** Returns its record as a message of {@code flow}. */
+  public MessageRecord toRecord(Flow flow) {
+    MessageMetadata message =
+        new MessageMetadata(
+            new MessageId(idHigh, idLow),
+            new MessagePosition(publishedIndex, publishedOrdinal),
+            weight,
+            sharedLimits,
+            amounts,
+            attempts,
+            publishedAtMillis,
+            payloadHash,
+            failuresHash,
+            lifetime,
+            lane);
+    return new MessageRecord(flow.queue.id, flow.tenant, position(), message);
+  }
+
+  long bytes() {
+    long bytes = (long) BYTES + lifetime.bytes() + lane.bytes();
+    for (String name : sharedLimits) {
+      bytes += 40 + name.length();
+    }
+    if (!amounts.isEmpty()) {
+      bytes += 24 + 20L * amounts.size();
+    }
+    return bytes;
+  }
+}

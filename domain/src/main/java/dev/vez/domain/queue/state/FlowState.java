@@ -1,0 +1,30 @@
+package dev.vez.domain.queue.state;
+
+/**
+ * Where a {@link Flow} waits. Only the flow changes its state, and it joins and leaves the matching
+ * ring at the same time.
+ *
+ * <p>A flow with pending messages can be in the middle of its turn in any of the three states that
+ * allow them: a turn that a limit interrupts is continued later.
+ */
+public enum FlowState {
+  /** It has no pending message, no balance and no ring position. */
+  INACTIVE,
+
+  /** It has pending messages, and is in {@link MessageQueue#ring}. */
+  ACTIVE,
+
+  /**
+   * It has no pending message, but stays in {@link MessageQueue#ring} until other flows have used
+   * as much worker time.
+   */
+  IN_DEBT,
+
+  /**
+   * It has pending messages, and is in {@link MessageQueue#parked} because of a limit of its own.
+   */
+  PARKED,
+
+  /** It has pending messages, and is in a {@link WaitList} because of a shared limit. */
+  THROTTLED
+}

@@ -1,0 +1,258 @@
+package dev.vez.domain.queue.state;
+
+import dev.vez.domain.hash.Digest;
+import dev.vez.domain.id.ConsumerId;
+import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.record.LeaseRecord;
+import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.Sweep;
+import java.util.Comparator;
+
+/**
+ * A lease in memory. It refers to the flow and position of its message, so that settling it needs
+ * no search.
+ */
+public final class Lease {
+
+  /** Memory for shared limits and a name that counts as another lease, in bytes. */
+  private static final int KEY_BYTES_PER_UNIT = 512;
+
+  /** Approximate heap size of a shared limit without its characters. */
+  private static final int KEY_OVERHEAD_BYTES = 56;
+
+  /** Orders leases by deadline, then by ID. */
+  static final Comparator<Lease> BY_DEADLINE =
+      Comparator.<Lease>comparingLong(lease -> lease.deadlineMicros)
+          .thenComparing(lease -> lease.id);
+
+  /** Orders leases by their next charge, then by ID. */
+  static final Comparator<Lease> BY_NEXT_CHARGE =
+      Comparator.<Lease>comparingLong(lease -> lease.nextChargeMicros)
+          .thenComparing(lease -> lease.id);
+
+  public final LeaseId id;
+  public final Flow flow;
+  public final MessagePosition position;
+  public final MessageMetadata message;
+  public final ConsumerId consumer;
+
+  /**
+   * How many leases it counts as. Leases are in memory with the shared limits and names of their
+   * messages, so one with very long keys counts as several.
+   */
+  final int units;
+
+  long deadlineMicros;
+  private LeaseRecord.State state = LeaseRecord.State.ACTIVE;
+
+  /** Log time at which it started. */
+  private long startMicros;
+
+  /** Worker time that its flow has been charged for it so far. */
+  private long chargedMicros;
+
+  /** Log time at which its flow is charged again, {@link Long#MAX_VALUE} for never. */
+  long nextChargeMicros = Long.MAX_VALUE;
+
+  /** Hash of its record in the store. */
+  private Digest written = Digest.ZERO;
+
+  private LeaseRecord.Fate fate = LeaseRecord.Fate.KEPT;
+  private long stopMicros = LeaseRecord.NOT_STOPPED;
+
+  /** Whether the lease has ended. The list of its consumer may still contain it. */
+  boolean ended;
+
+  public Lease(
+      LeaseId id,
+      Flow flow,
+      MessagePosition position,
+      MessageMetadata message,
+      ConsumerId consumer,
+      long deadlineMicros) {
+    this.id = id;
+    this.flow = flow;
+    this.position = position;
+    this.message = message;
+    this.consumer = consumer;
+    int keyBytes = message.lifetime().bytes() + message.lane().bytes();
+    for (String name : message.sharedLimits()) {
+      keyBytes += KEY_OVERHEAD_BYTES + 2 * name.length();
+    }
+    this.units = 1 + keyBytes / KEY_BYTES_PER_UNIT;
+    this.deadlineMicros = deadlineMicros;
+    startMicros = flow.queue.group.logTimeMicros;
+  }
+
+  public Lease(Flow flow, LeaseRecord record, Digest written) {
+    this(
+        record.id(),
+        flow,
+        record.position(),
+        record.message(),
+        record.consumer(),
+        record.deadlineMicros());
+    setState(record.state());
+    startMicros = record.startMicros();
+    chargedMicros = record.chargedMicros();
+    fate = record.fate();
+    stopMicros = record.stopMicros();
+    this.written = written;
+  }
+
+  public LeaseRecord.State state() {
+    return state;
+  }
+
+  public void setState(LeaseRecord.State next) {
+    countVerdict(-1);
+    state = next;
+    countVerdict(1);
+  }
+
+  /**
+   * Returns the log time at which it expires, or at which something else happens to it if it is not
+   * active.
+   */
+  public long deadlineMicros() {
+    return deadlineMicros;
+  }
+
+  /** Returns the log time at which it started. */
+  public long startMicros() {
+    return startMicros;
+  }
+
+  public long chargedMicros() {
+    return chargedMicros;
+  }
+
+  public void setChargedMicros(long micros) {
+    chargedMicros = micros;
+  }
+
+  /** Whether its consumer is assumed to work on the message. */
+  public boolean isActive() {
+    return state == LeaseRecord.State.ACTIVE;
+  }
+
+  /**
+   * Whether the message was replaced or cancelled, so that it does not return to the queue however
+   * the lease ends.
+   */
+  public boolean isLast() {
+    return fate() != LeaseRecord.Fate.KEPT;
+  }
+
+  /** Returns its fate, including a cancellation of its tenant that has not reached it yet. */
+  public LeaseRecord.Fate fate() {
+    return flow.queue.sweeps.cancellationOf(flow, position) == null
+        ? fate
+        : LeaseRecord.Fate.CANCELLED;
+  }
+
+  /** Whether its job was stopped or cancelled, so that the worker should end it. */
+  public boolean isStopped() {
+    return stopMicros() != LeaseRecord.NOT_STOPPED;
+  }
+
+  /** Whether its job was stopped or cancelled, and has used up its grace period. */
+  public boolean mustEnd() {
+    return stopMicros() <= flow.queue.group.logTimeMicros;
+  }
+
+  private long stopMicros() {
+    Sweep cancellation = flow.queue.sweeps.cancellationOf(flow, position);
+    return cancellation == null
+        ? stopMicros
+        : Math.min(stopMicros, cancellation.startMicros() + LeaseRecord.STOP_GRACE_MICROS);
+  }
+
+  /** Starts the grace period of its job, unless it has started already. */
+  public void stop(boolean isCancelled) {
+    stopMicros =
+        Math.min(stopMicros, flow.queue.group.logTimeMicros + LeaseRecord.STOP_GRACE_MICROS);
+    if (isCancelled) {
+      fate = LeaseRecord.Fate.CANCELLED;
+    }
+  }
+
+  /**
+   * Takes over a cancellation of its tenant that is in progress, so that it remains afterwards.
+   *
+   * @return the latest deadline that it may have
+   */
+  public long adoptCancellation() {
+    fate = fate();
+    stopMicros = stopMicros();
+    return stopMicros;
+  }
+
+  /** Notes that a newer message has replaced the message. The consumer can still ack it. */
+  public void supersede() {
+    if (fate == LeaseRecord.Fate.KEPT) {
+      fate = LeaseRecord.Fate.REPLACED;
+      write();
+    }
+  }
+
+  /**
+   * Whether {@code other} refers to it: it is its ID, or {@link LeaseId#NONE} for the current
+   * lease.
+   */
+  public boolean matches(LeaseId other) {
+    return other.equals(LeaseId.NONE) || other.equals(id);
+  }
+
+  public void write() {
+    written = flow.queue.group.changes.replace(flow.queue.sum, written, toRecord());
+  }
+
+  /** Adds the lease to its queue. */
+  public void register() {
+    if (flow.queue.leases.put(message.id(), this) != null) {
+      throw new IllegalStateException("Message " + message.id() + " already has a lease");
+    }
+    flow.queue.group.fairLimits.add(this);
+  }
+
+  /** Removes the lease from its queue and from the store. */
+  public void end() {
+    MessageQueue queue = flow.queue;
+    ended = true;
+    countVerdict(-1);
+    queue.group.changes.removeReplaced(queue.sum, written, new RecordKey.OfLease(queue.id, id));
+    queue.leases.remove(message.id());
+    queue.group.fairLimits.remove(this);
+  }
+
+  private void countVerdict(int change) {
+    if (hasFailed()) {
+      flow.queue.group.pendingVerdicts.add(flow.queue, change);
+    }
+  }
+
+  /** Whether the attempt has failed, so that the message waits for a verdict. */
+  public boolean hasFailed() {
+    return state == LeaseRecord.State.FAILED_BY_EXPIRY
+        || state == LeaseRecord.State.FAILED_BY_DISCONNECT;
+  }
+
+  public LeaseRecord toRecord() {
+    return new LeaseRecord(
+        flow.queue.id,
+        id,
+        flow.tenant,
+        position,
+        message,
+        consumer,
+        deadlineMicros,
+        state,
+        startMicros,
+        chargedMicros,
+        fate,
+        stopMicros);
+  }
+}

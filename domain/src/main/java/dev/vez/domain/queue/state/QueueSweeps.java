@@ -1,0 +1,86 @@
+package dev.vez.domain.queue.state;
+
+import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.SweepTask;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The last purge, redrive and rekey of a queue. {@link MessageQueue#setSweep} changes them. */
+public final class QueueSweeps {
+
+  private @Nullable Sweep purge;
+  private @Nullable Sweep redrive;
+  private @Nullable Sweep rekey;
+
+  QueueSweeps() {}
+
+  void set(Sweep sweep) {
+    switch (sweep.task()) {
+      case SweepTask.Purge _ -> purge = sweep;
+      case SweepTask.Redrive _ -> redrive = sweep;
+      case SweepTask.Rekey _ -> rekey = sweep;
+    }
+  }
+
+  /** Returns the last purge, redrive and rekey, as far as they exist. */
+  public List<Sweep> all() {
+    return Stream.of(purge, redrive, rekey).flatMap(Stream::ofNullable).toList();
+  }
+
+  public @Nullable Sweep lastRedrive() {
+    return redrive;
+  }
+
+  public @Nullable Sweep lastRekey() {
+    return rekey;
+  }
+
+  /**
+   * Whether a lease or delay that began at this log index may belong to a message that has the keys
+   * of an earlier script.
+   */
+  public boolean needsRekey(long index) {
+    Sweep last = rekey;
+    return last != null && (last.isRunning() || index < last.endIndex());
+  }
+
+  /** Whether a purge is in progress. Rekeys and redrives of the queue wait for its end. */
+  public boolean isPurging() {
+    Sweep last = purge;
+    return last != null && last.isRunning();
+  }
+
+  /** Whether a purge in progress concerns messages at this position. */
+  public boolean isPurged(MessagePosition position) {
+    Sweep last = purge;
+    return last != null && last.isRunning() && last.isAfter(position);
+  }
+
+  /**
+   * Returns the cancellation in progress that concerns the message at a position of a flow, or
+   * null. Once a cancellation has ended, it has removed all such messages or marked their leases.
+   */
+  public @Nullable Sweep cancellationOf(Flow flow, MessagePosition position) {
+    Sweep last = purge;
+    return last != null && last.isCancelling(flow.tenant) && last.isAfter(position) ? last : null;
+  }
+
+  /** Whether a cancellation of a flow's messages is in progress. */
+  public boolean isCancelling(Flow flow) {
+    Sweep last = purge;
+    return last != null && last.isCancelling(flow.tenant);
+  }
+
+  /** Whether a redrive of this dead-letter queue is in progress. */
+  public boolean isRedriving() {
+    Sweep last = redrive;
+    return last != null && last.isRunning();
+  }
+
+  /** Returns the purge or redrive that continues next, or null if none is in progress. */
+  public @Nullable Sweep next() {
+    return isPurging() ? purge : isRedriving() ? redrive : null;
+  }
+}
