@@ -123,7 +123,7 @@ final class EnqueueOutputReader {
       }
       if (plain.size() + withAmount.size() > limits.sharedLimitsMax()) {
         throw ScriptException.of(
-            field + " holds more keys than the limit of " + limits.sharedLimitsMax());
+            field + " has more entries than the limit of " + limits.sharedLimitsMax());
       }
       position = table.positionAfter(index);
     }

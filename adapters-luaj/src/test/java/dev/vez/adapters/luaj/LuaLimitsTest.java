@@ -78,7 +78,7 @@ class LuaLimitsTest {
     assertThat(
             compile(strict, "function on_enqueue(msg) return { throttle_keys = { 1, 2, 3 } } end")
                 .run(input(Map.of())))
-        .isEqualTo(new Failed<>("throttle_keys holds more keys than the limit of 2"));
+        .isEqualTo(new Failed<>("throttle_keys has more entries than the limit of 2"));
   }
 
   /** Otherwise a producer could make a script fail by sending long headers. */

@@ -87,7 +87,7 @@ class RefusalTest {
   @Test
   void shouldNameTheLimitOfLocalVariables() {
     assertThat(refusal("local a" + ", a".repeat(200)))
-        .contains("a function may have 200 local variables");
+        .contains("a function can have 200 local variables");
     assertThat(refusal("x = " + "y".repeat(60_000) + " = 1")).hasSizeLessThan(500);
   }
 

@@ -147,7 +147,7 @@ class StringLibraryTest {
     assertThat(failure("return string.format('%123d', 1)"))
         .isEqualTo("line 1: invalid format (width or precision too long)");
     assertThat(failure("return string.format('%', 1)"))
-        .isEqualTo("line 1: invalid conversion to 'format': the format string ends within it");
+        .isEqualTo("line 1: invalid conversion to 'format': unfinished conversion at the end");
     assertThat(failure("return string.format('%s')"))
         .isEqualTo("line 1: bad argument #2 to 'format' (value expected)");
   }

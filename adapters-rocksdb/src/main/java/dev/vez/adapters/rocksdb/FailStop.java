@@ -44,7 +44,7 @@ final class FailStop {
     try {
       damage.write(found);
     } catch (IOException e) {
-      LOG.warn("{}: the next start will find the damage only when it reads it", store, e);
+      LOG.warn("{}: could not record the damage, so startup will not detect it", store, e);
     }
   }
 

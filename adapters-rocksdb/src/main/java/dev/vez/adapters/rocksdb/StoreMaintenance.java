@@ -99,7 +99,7 @@ public final class StoreMaintenance implements AutoCloseable {
       long synced = IndexFile.synced(store).index();
       if (readable < synced) {
         losses.accept(
-            "Lost the last %d log entries, with the messages and acks in them"
+            "Lost the last %d log entries, including their messages and acks"
                 .formatted(synced - readable));
       }
     } catch (DamagedStoreException e) {

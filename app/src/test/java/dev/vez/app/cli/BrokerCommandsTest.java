@@ -155,7 +155,7 @@ final class BrokerCommandsTest {
         "queue set q --max-attempts 4294967297 | expected a whole number from 0 to 999999",
         "queue set q --fair-by size            | expected \"messages\" or \"time\", but got size",
         "queue set q --keep-order yes          | expected true or false, but got yes",
-        "queue set q --shared-limits a,,b      | expected up to 16 different names",
+        "queue set q --shared-limits a,,b      | expected up to 16 distinct names",
         "tenant set q acme --weight 0          | expected a whole number from 1 to",
         "limit set llm --rate 5/week           | expected 0, or a number from 0.000001 to",
         "limit set llm --rate 0.01/d           | expected 0, or a number from 0.000001 to",

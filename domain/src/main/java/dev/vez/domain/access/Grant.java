@@ -48,13 +48,13 @@ public record Grant(Kind kind, String pattern) implements Comparable<Grant> {
           return kind;
         }
       }
-      throw new IllegalArgumentException("Expected a kind of grant, but got number " + number);
+      throw new IllegalArgumentException("Unknown grant kind " + number);
     }
   }
 
   public Grant {
     if (pattern.isEmpty()) {
-      throw new IllegalArgumentException("Expected a pattern, but got none");
+      throw new IllegalArgumentException("The pattern of a grant is empty");
     }
   }
 

@@ -90,7 +90,7 @@ public sealed interface CatalogueChange {
   record SetRate(String sharedLimit, RateLimit limit) implements CatalogueChange {
     public SetRate {
       if (sharedLimit.isEmpty()) {
-        throw new IllegalArgumentException("Expected a shared limit, but got an empty one");
+        throw new IllegalArgumentException("Shared limit name is empty");
       }
     }
   }
@@ -110,7 +110,7 @@ public sealed interface CatalogueChange {
   record SetConcurrency(String sharedLimit, long max) implements CatalogueChange {
     public SetConcurrency {
       if (sharedLimit.isEmpty()) {
-        throw new IllegalArgumentException("Expected a shared limit, but got an empty one");
+        throw new IllegalArgumentException("Shared limit name is empty");
       }
       Setting.CONCURRENCY.checked(max);
     }

@@ -42,7 +42,7 @@ public final class SettingsRules {
       if (!passed.add(queue)) {
         return new Invalid(
             Setting.DEAD_LETTER_QUEUE,
-            "Expected no cycle of dead-letter queues, but \"" + first + "\" would close one");
+            "Sending dead letters to \"" + first + "\" would create a cycle");
       }
     }
     return null;

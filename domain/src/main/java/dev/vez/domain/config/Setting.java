@@ -30,7 +30,7 @@ public enum Setting {
       duration(0, Timing.MILLIS_MAX),
       0L,
       Scope.QUEUE,
-      "How long a job may run before its client stops it as a failed attempt; 0 for no limit."),
+      "How long a job may run before its client stops it and fails the attempt; 0 for no limit."),
   MAX_ATTEMPTS(
       3,
       "max_attempts",
@@ -75,8 +75,8 @@ public enum Setting {
       SettingType.BOOLEAN,
       false,
       Scope.QUEUE,
-      "Whether a failed or snoozed message keeps its position and pauses its lane, or else its"
-          + " tenant, until the retry."),
+      "Whether a failed or snoozed message keeps its position and pauses its lane (or, without"
+          + " a lane, its tenant) until the retry."),
   IDEMPOTENCY_SCOPE(
       9,
       "idempotency_scope",
@@ -111,22 +111,22 @@ public enum Setting {
       SettingType.MAP,
       null,
       Scope.QUEUE,
-      "Texts for people and tools, such as the owner of the queue. They have no effect."),
+      "Labels for people and tools, such as the queue's owner. The broker ignores them."),
   ATTRIBUTES(
       43,
       "attributes",
       SettingType.MAP,
       null,
       Scope.QUEUE,
-      "Texts that producers and workers can read. The SQS endpoint keeps its attributes here."),
+      "Metadata that producers and workers can read. The SQS API stores its attributes here."),
   SHARED_LIMITS(
       11,
       "shared_limits",
       SettingType.LIMITS,
       null,
       Scope.QUEUE_LIMIT,
-      "Shared limits of the queue. `llm:tokens` applies to every message, `customer:{tenant}` does"
-          + " so with the tenant inserted, and `endpoint:*` lets messages name limits with this"
+      "Shared limits of the queue. `llm:tokens` applies to every message, `customer:{tenant}` is"
+          + " one limit per tenant, and `endpoint:*` lets messages name limits with this"
           + " prefix."),
   MAX_PER_CONSUMER(
       12,
@@ -172,7 +172,7 @@ public enum Setting {
       SettingType.DECIMAL,
       null,
       Scope.QUEUE_LIMIT,
-      "Deliveries that each tenant can save up. Defaults to one second of the rate, at least 1.",
+      "Largest burst of deliveries for each tenant. Defaults to one second's worth, at least 1.",
       "throttle.%s/*"),
   PER_TENANT_BACKLOG(
       18,
@@ -195,7 +195,7 @@ public enum Setting {
       SettingType.HOURLY_OR_FASTER,
       null,
       Scope.QUEUE_LIMIT,
-      "Maximum number of deliveries per second for each lane. The burst is one second of the rate,"
+      "Maximum number of deliveries per second for each lane. The burst is one second's worth,"
           + " at least 1."),
   PAUSED(
       19,
@@ -203,7 +203,7 @@ public enum Setting {
       SettingType.BOOLEAN,
       false,
       Scope.ANY,
-      "Whether deliveries are stopped. Messages are still accepted.",
+      "Whether deliveries are paused. Messages are still accepted.",
       "paused.%s"),
   CONCURRENCY(
       20,
@@ -211,7 +211,7 @@ public enum Setting {
       PER_TENANT_CONCURRENCY.type,
       null,
       Scope.TENANT_OR_LIMIT,
-      "Maximum number of running jobs. A lower value does not stop jobs that are running.",
+      "Maximum number of running jobs. Lowering the limit does not stop running jobs.",
       "concurrency.%s"),
   RATE(
       21,
@@ -227,7 +227,7 @@ public enum Setting {
       SettingType.DECIMAL,
       null,
       Scope.TENANT_OR_LIMIT,
-      "Deliveries or units that can be saved up. Defaults to one second of the rate, at least 1.",
+      "Largest burst of deliveries or units. Defaults to one second's worth, at least 1.",
       "throttle.%s"),
   BACKLOG(
       23,
@@ -317,8 +317,7 @@ public enum Setting {
         return setting;
       }
     }
-    throw new IllegalArgumentException(
-        "Expected a setting that this version knows, but got number " + number);
+    throw new IllegalArgumentException("Unknown setting number " + number);
   }
 
   /** Identifies the setting in logs and stores: 1 to 63. Never changes. */

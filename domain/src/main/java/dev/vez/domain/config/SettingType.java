@@ -82,17 +82,17 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
       case LIST ->
           "up to "
               + LIMITS_MAX
-              + " different names of up to "
+              + " distinct names of up to "
               + LIMIT_BYTES_MAX
               + " bytes, without a slash";
-      case QUEUE -> "the name of a queue";
+      case QUEUE -> "a queue name";
       case MAP ->
           "up to "
               + TextMap.ENTRIES_MAX
-              + " keys with texts, "
+              + " key-value pairs, "
               + TextMap.BYTES_MAX
-              + " bytes in all";
-      case SCRIPT -> "Lua source, or an empty text for no script";
+              + " bytes in total";
+      case SCRIPT -> "Lua source, or an empty string for no script";
     };
   }
 
@@ -125,7 +125,7 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
       String name = (String) names.get(i);
       String entry = ", but entry " + (i + 1);
       if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > LIMIT_BYTES_MAX) {
-        return "Expected " + expected() + entry + (name.isEmpty() ? " is empty" : " is longer");
+        return "Expected " + expected() + entry + (name.isEmpty() ? " is empty" : " is too long");
       }
       if (name.contains("/") || names.indexOf(name) < i) {
         return "Expected " + expected() + entry + " is \"" + name + "\"";

@@ -82,7 +82,7 @@ public record SettingsChange(
   /** Returns the same change by an admin of only some queues, who belongs to this client. */
   public SettingsChange restrictedTo(String client) {
     if (client.isEmpty()) {
-      throw new IllegalArgumentException("Expected the ID of a client, but got an empty one");
+      throw new IllegalArgumentException("Client ID is empty");
     }
     return new SettingsChange(target, mode, settings, clear, text, client, clearEntries);
   }

@@ -43,7 +43,7 @@ public record TextMap(SortedMap<String, String> entries) {
       return "an empty key";
     }
     return entries.size() > ENTRIES_MAX || bytes() > BYTES_MAX
-        ? entries.size() + " entries with " + bytes() + " bytes"
+        ? entries.size() + " pairs totalling " + bytes() + " bytes"
         : null;
   }
 

@@ -19,7 +19,7 @@ public final class Sha256 {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Expected that every JDK supports SHA-256", e);
+      throw new IllegalStateException("This JDK does not support SHA-256", e);
     }
   }
 }

@@ -89,7 +89,7 @@ public record SharedLimitRecord(
 
   public SharedLimitRecord {
     if (sharedLimit.isEmpty()) {
-      throw new IllegalArgumentException("Expected a shared limit, but got an empty one");
+      throw new IllegalArgumentException("Shared limit name is empty");
     }
     require("rateMicros", rateMicros, 0, RATE_MICROS_MAX);
     require("burstMicros", burstMicros, 0, BURST_MICROS_MAX);

@@ -40,7 +40,7 @@ record FormatSpec(String flags, int width, int precision, char conversion, int e
       at = end;
     }
     if (at == template.length) {
-      throw ScriptException.of("invalid conversion to 'format': the format string ends within it");
+      throw ScriptException.of("invalid conversion to 'format': unfinished conversion at the end");
     }
     return new FormatSpec(flags, width, precision, (char) (template[at] & 0xff), at + 1);
   }

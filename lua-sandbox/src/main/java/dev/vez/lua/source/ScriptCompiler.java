@@ -107,8 +107,8 @@ public final class ScriptCompiler {
       // LuaJ does not check these limits and fails with this exception instead.
       throw SyntaxException.at(
           stream.line(),
-          "too many local variables or captured variables: a function may have 200 local variables,"
-              + " those of the functions around it included, and capture 255");
+          "too many local variables or captured variables: a function can have 200 local variables,"
+              + " including those of enclosing functions, and can capture 255");
     } catch (RuntimeException e) {
       // Only invalid scripts cause this, for example by a failed assertion or an invalid index in
       // LuaJ.

@@ -204,7 +204,7 @@ final class SourceScanner {
     } else if (escape == 'u') {
       throw later("\\u{...} in a string", "write the bytes as \\ddd or the character itself");
     } else if (at > source.length()) {
-      throw SyntaxException.at(line, "the script ends within a string");
+      throw SyntaxException.at(line, "unfinished string at the end of the script");
     } else if (ESCAPES.indexOf(escape) < 0) {
       throw SyntaxException.at(line, "Lua 5.2 has no escape \\" + escape + " in strings");
     }
@@ -303,7 +303,7 @@ final class SourceScanner {
     if (c == '<') {
       for (String attribute : new String[] {"<const>", "<close>"}) {
         if (source.startsWith(attribute, at)) {
-          throw later("the attribute " + attribute + " of a local variable", "leave it out");
+          throw later("the attribute " + attribute + " of a local variable", "remove it");
         }
       }
     }

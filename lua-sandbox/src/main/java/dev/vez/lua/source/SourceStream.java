@@ -25,7 +25,7 @@ final class SourceStream extends InputStream {
   public int read() {
     if (at == bytes.length) {
       if (++readsAfterEnd > READS_AFTER_END_MAX) {
-        throw SyntaxException.at(line, "the script ends within a token");
+        throw SyntaxException.at(line, "unfinished token at the end of the script");
       }
       return -1;
     }

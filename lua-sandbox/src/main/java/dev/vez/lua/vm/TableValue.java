@@ -390,7 +390,7 @@ public final class TableValue implements Value {
 
   private void checkWritable() {
     if (frozen) {
-      throw ScriptException.of("attempt to change a read-only table of the library");
+      throw ScriptException.of("attempt to change a read-only library table");
     }
   }
 }

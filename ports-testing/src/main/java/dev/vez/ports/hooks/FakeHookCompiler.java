@@ -145,9 +145,8 @@ public final class FakeHookCompiler implements HookCompiler {
   private static HookResult<EnqueueHookOutput> within(EnqueueHookOutput output) {
     return output.sharedLimits().size() > EnqueueHookOutput.SHARED_LIMITS_MAX
         ? new Failed<>(
-            "throttle_keys holds more than the limit of "
-                + EnqueueHookOutput.SHARED_LIMITS_MAX
-                + " keys")
+            "throttle_keys has more entries than the limit of "
+                + EnqueueHookOutput.SHARED_LIMITS_MAX)
         : new Decided<>(
             new EnqueueHookOutput(
                 usable(output.tenant()),

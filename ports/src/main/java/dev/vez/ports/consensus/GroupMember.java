@@ -19,7 +19,7 @@ public record GroupMember(long nodeId, String address, Role role) {
 
   public GroupMember {
     if (nodeId < 1) {
-      throw new IllegalArgumentException("Expected a node ID of 1 or more, but got " + nodeId);
+      throw new IllegalArgumentException("Node ID must be at least 1, but is " + nodeId);
     }
     if (address.isEmpty()) {
       throw new IllegalArgumentException("The address of node " + nodeId + " is empty");

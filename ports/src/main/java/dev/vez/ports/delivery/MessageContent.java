@@ -312,7 +312,7 @@ public record MessageContent(Bytes encoded) {
           at += length;
         }
         case FIXED_32 -> at += Integer.BYTES;
-        default -> throw new IllegalArgumentException("Expected a message without groups");
+        default -> throw new IllegalArgumentException("Protobuf groups are not supported");
       }
       return true;
     }

@@ -126,7 +126,7 @@ public record EnqueueHookOutput(
 
   public EnqueueHookOutput {
     if (weight < 1) {
-      throw new IllegalArgumentException("Expected a weight of 1 or more, but got " + weight);
+      throw new IllegalArgumentException("weight must be at least 1, but is " + weight);
     }
     sharedLimits = List.copyOf(sharedLimits);
     amounts = List.copyOf(amounts);

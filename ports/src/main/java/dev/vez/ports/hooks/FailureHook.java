@@ -57,7 +57,7 @@ public interface FailureHook {
 
     public Input {
       if (attempts < 1) {
-        throw new IllegalArgumentException("Expected 1 or more attempts, but got " + attempts);
+        throw new IllegalArgumentException("attempts must be at least 1, but is " + attempts);
       }
     }
   }

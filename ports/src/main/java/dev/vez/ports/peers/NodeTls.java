@@ -34,6 +34,6 @@ public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager node
     X509Certificate[] chain = Arrays.copyOf(sent, sent.length, X509Certificate[].class);
     nodes.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
     return NodeName.find(chain[0])
-        .orElseThrow(() -> new CertificateException("the certificate is not that of a node"));
+        .orElseThrow(() -> new CertificateException("the certificate is not a node certificate"));
   }
 }

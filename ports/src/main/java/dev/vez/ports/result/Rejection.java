@@ -43,7 +43,7 @@ public sealed interface Rejection {
     /** The caller has named another tenant than the one to which its API key is bound. */
     public static PermissionDenied boundTo(String tenant) {
       return new PermissionDenied(
-          "this API key is bound to the tenant \"%s\": name this tenant, or none"
+          "this API key is bound to the tenant \"%s\": use this tenant, or omit the tenant"
               .formatted(tenant));
     }
   }

@@ -169,7 +169,7 @@ public final class DatabaseOptions {
         "rocksdb.FixedPrefix." + KeyCodec.QUEUE_PREFIX_BYTES);
     var made = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
     if (made == null) {
-      throw new IllegalStateException("Expected RocksDB to know the options " + properties);
+      throw new IllegalStateException("RocksDB rejected the options " + properties);
     }
     return resources.add(made);
   }
@@ -181,7 +181,7 @@ public final class DatabaseOptions {
     properties.setProperty("verify_sst_unique_id_in_manifest", "false");
     var made = DBOptions.getDBOptionsFromProps(properties);
     if (made == null) {
-      throw new IllegalStateException("Expected RocksDB to know the options " + properties);
+      throw new IllegalStateException("RocksDB rejected the options " + properties);
     }
     return common(made).setParanoidChecks(false).setLogger(resources.add(new RocksDbLog()));
   }

@@ -78,7 +78,7 @@ public final class SalvageSource {
       return newest.orElseThrow(
           () ->
               new DamagedStoreException(
-                  "The file MANIFEST is missing, which lists the files of the database"));
+                  "The file MANIFEST, which lists the database's files, is missing"));
     }
   }
 

@@ -169,7 +169,7 @@ public final class StoreSalvage {
       for (RecordKey.Type type : ESSENTIAL) {
         if (!reader.scan(type, this::copyRecord)) {
           throw new DamagedStoreException(
-              "A record of type " + type + " is damaged, without which no queue can be restored");
+              "A record of type " + type + " is damaged; no queue can be restored without it");
         }
       }
       reader.scan(RecordKey.Type.CONSUMER, this::copyRecord);
@@ -182,7 +182,7 @@ public final class StoreSalvage {
       }
       boolean hasAllFlows = reader.scan(RecordKey.Type.FLOW, this::keepLimitsOfFlow);
       if (!reader.scan(RecordKey.Type.LANE, this::keepLimitsOfLane) || !hasAllFlows) {
-        losses.accept("Lost the temporary pauses and the used tokens of some tenants or lanes");
+        losses.accept("Lost the temporary pauses and rate limit state of some tenants or lanes");
       }
       copyIdempotencyKeys(reader);
       writeFlows(position);
