@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the result of an {@code on_enqueue} script to a verdict. A missing value, or one of a
- * wrong type, is replaced by its default, and the latter causes a warning. Too many shared limits
- * are an error, because ignoring one would disable its limit.
+ * Converts the result of an {@code on_enqueue} script to its Java form. A missing or mistyped value
+ * falls back to its default, and a mistyped value causes a warning. Too many shared limits are an
+ * error, because ignoring one would disable its limit.
  */
 final class EnqueueOutputReader {
 
@@ -98,7 +98,7 @@ final class EnqueueOutputReader {
   /**
    * Reads the shared limits: first the plain names in the order of their indexes, then those with
    * an amount, such as {@code ["llm:tokens"] = 950}, in alphabetical order. The list may have gaps:
-   * in {@code { msg.headers.a, msg.headers.b }} the second key must count even if the first header
+   * in {@code { msg.headers.a, msg.headers.b }} the second name must count even if the first header
    * is missing.
    */
   private EnqueueHookOutput withSharedLimits(String tenant, int weight, StringValue field) {

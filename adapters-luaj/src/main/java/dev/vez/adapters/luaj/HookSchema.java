@@ -43,7 +43,7 @@ record HookSchema(
     return outputs.contains(key) || filaOutputs.contains(key);
   }
 
-  /** Returns the warnings that the source alone reveals, for this hook and for misspelt ones. */
+  /** Returns the warnings from static analysis, for this hook and for misspelt hooks. */
   List<String> lint(Prototype main) {
     List<Stream<String>> warnings = new ArrayList<>();
     for (FunctionOutline each : FunctionOutline.ofGlobals(main)) {

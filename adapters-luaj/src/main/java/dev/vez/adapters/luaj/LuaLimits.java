@@ -5,19 +5,19 @@ import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.ScriptConfig;
 
 /**
- * Limits for one call of a script, and for its verdict.
+ * Limits for one call of a script, and for its output.
  *
  * @param timeoutMillis {@code lua.default_timeout_ms}, 1 to 10,000. Allows {@value
- *     #STEPS_PER_MILLI} steps per millisecond. Steps are counted instead of time, so that a verdict
- *     does not depend on the load of the node
+ *     #STEPS_PER_MILLI} steps per millisecond. Steps are counted instead of time, so that the
+ *     output does not depend on the load of the node
  * @param memoryBytes {@code lua.default_memory_limit_bytes}, 16 KiB to 1 GiB. Counts everything
  *     that the call allocates, including garbage
  * @param sourceBytesMax {@code limits.script_bytes_max}: maximum length of a script in UTF-8 bytes,
  *     1 or more
  * @param nameBytesMax maximum length of a tenant or limit name in UTF-8 bytes, {@value
- *     ScriptConfig#KEY_BYTES_MAX} or more. Longer keys are replaced by their digest. The minimum is
- *     the maximum length of a configuration key, so that the name of every configured token bucket
- *     can be a shared limit
+ *     ScriptConfig#KEY_BYTES_MAX} or more. Longer names are replaced by their digest. The minimum
+ *     is the maximum length of a configuration key, so that a script can name every configured
+ *     shared limit
  * @param sharedLimitsMax maximum number of shared limits per message, 1 or more
  */
 public record LuaLimits(

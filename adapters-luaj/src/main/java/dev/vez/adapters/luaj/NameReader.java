@@ -7,8 +7,8 @@ import dev.vez.lua.vm.Value;
 import dev.vez.ports.hooks.NameDigest;
 
 /**
- * Converts the tenants and shared limits that scripts return. A key that is too long or not UTF-8
- * is replaced by its digest: truncating it could make two keys equal, and rejecting it would let
+ * Converts the tenants and shared limits that scripts return. A name that is too long or not UTF-8
+ * is replaced by its digest: truncating it could make two names equal, and rejecting it would let
  * tenants evade their limits by choosing such a name.
  */
 final class NameReader {
@@ -20,19 +20,19 @@ final class NameReader {
   private final int bytesMax;
 
   /**
-   * @param bytesMax maximum length of a key in bytes of UTF-8
+   * @param bytesMax maximum length of a name in bytes of UTF-8
    */
   NameReader(Execution execution, int bytesMax) {
     this.execution = execution;
     this.bytesMax = bytesMax;
   }
 
-  /** Whether a value can be a key. */
+  /** Whether a value can be a name. */
   static boolean isKey(Value value) {
     return value instanceof StringValue || value instanceof NumberValue;
   }
 
-  /** Converts a value that can be a key. */
+  /** Converts a value that can be a name. */
   String read(Value value) {
     StringValue text = execution.toText(value);
     return text.length() > bytesMax ? digest(text) : text.utf8().orElseGet(() -> digest(text));

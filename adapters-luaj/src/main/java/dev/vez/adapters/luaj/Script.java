@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param main top level of the script, which defines the function
  * @param function name of the function to call
- * @param warnings the mistakes that the source reveals
+ * @param warnings mistakes found by static analysis
  */
 record Script(Prototype main, StringValue function, List<String> warnings) {
 

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Tries out a script for its author, with the same compiler, library and limits as in the broker.
+ * Test-runs a script for its author, with the same compiler, library and limits as in the broker.
  * Reports more than the broker: printed lines, complete errors, and the steps and memory used.
  */
 public final class ScriptTrial {
@@ -56,14 +56,14 @@ public final class ScriptTrial {
   /**
    * The result of a trial call.
    *
-   * @param result the verdict, or the reason why there is none
+   * @param result the output, or the reason for the failure
    * @param steps steps used
    * @param stepsMax maximum number of steps
    * @param bytes bytes allocated
    * @param bytesMax maximum number of bytes
    * @param printed the first 100 printed lines, each truncated to 1,000 characters
    * @param warnings one line for each probable mistake, such as an unknown key
-   * @param <V> type of the verdict
+   * @param <V> type of the output
    */
   public record Report<V>(
       HookResult<V> result,

@@ -23,7 +23,7 @@ final class VezLibrary {
     this.config = config;
   }
 
-  /** Returns the library of Lua with this function, which reads the given configuration. */
+  /** Returns Lua's standard library plus this function, which reads the given configuration. */
   static Library of(ScriptConfig config) {
     TableValue table = new TableBuilder().function("get", new VezLibrary(config)::get).build();
     return new Library(Map.of("vez", table, "fila", table));

@@ -64,7 +64,7 @@ class LuaLimitsTest {
   }
 
   @Test
-  void shouldTakeAsManyAndAsLongKeysAsConfigured() {
+  void shouldTakeAsManyAndAsLongNamesAsConfigured() {
     LuaHookCompiler strict =
         new LuaHookCompiler(
             new LuaLimits(10, 1 << 20, 1 << 16, 256, 2), ScriptConfig.EMPTY, () -> 42);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The verdict for each result of an on_enqueue script. */
+/** The output for each result of an on_enqueue script. */
 class VerdictTest {
 
   @ParameterizedTest
@@ -48,12 +48,12 @@ class VerdictTest {
         "print       | default",
       })
   void shouldTakeStringsAndNumbersAsTenant(String value, String expected) {
-    assertThat(verdict("{ fairness_key = " + value + " }").tenant()).isEqualTo(expected);
+    assertThat(outputOf("{ fairness_key = " + value + " }").tenant()).isEqualTo(expected);
   }
 
   @Test
   void shouldTakeAnEmptyTenant() {
-    assertThat(verdict("{ fairness_key = '' }").tenant()).isEmpty();
+    assertThat(outputOf("{ fairness_key = '' }").tenant()).isEmpty();
   }
 
   @ParameterizedTest
@@ -82,7 +82,7 @@ class VerdictTest {
         "2147483646 | 2147483646",
       })
   void shouldReadTheWeight(String value, int expected) {
-    assertThat(verdict("{ weight = " + value + " }").weight()).isEqualTo(expected);
+    assertThat(outputOf("{ weight = " + value + " }").weight()).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -103,7 +103,7 @@ class VerdictTest {
         "nil                          | ``",
       })
   void shouldReadSharedLimits(String value, String expected) {
-    assertThat(String.join(";", verdict("{ throttle_keys = " + value + " }").sharedLimits()))
+    assertThat(String.join(";", outputOf("{ throttle_keys = " + value + " }").sharedLimits()))
         .isEqualTo(expected);
   }
 
@@ -121,7 +121,7 @@ class VerdictTest {
         "{ ['t'] = 'many', ['u'] = 2 }   | t;u              | 1;2",
       })
   void shouldReadTheAmountsOfSharedLimits(String value, String keys, String amounts) {
-    EnqueueHookOutput output = verdict("{ throttle_keys = " + value + " }");
+    EnqueueHookOutput output = outputOf("{ throttle_keys = " + value + " }");
     assertThat(String.join(";", output.sharedLimits())).isEqualTo(keys);
     NewMessage message =
         new NewMessage(
@@ -162,7 +162,7 @@ class VerdictTest {
 
   @Test
   void shouldReadFieldsThroughMetatables() {
-    assertThat(verdict("setmetatable({}, { __index = { fairness_key = 'k', weight = 2 } })"))
+    assertThat(outputOf("setmetatable({}, { __index = { fairness_key = 'k', weight = 2 } })"))
         .isEqualTo(new EnqueueHookOutput("k", 2, List.of()));
   }
 
@@ -179,19 +179,19 @@ class VerdictTest {
   }
 
   @Test
-  void shouldReplaceKeysThatAreNotUtf8() {
+  void shouldReplaceNamesThatAreNotUtf8() {
     EnqueueHookOutput output =
-        verdict("{ fairness_key = 'acme\\255', throttle_keys = { '\\195', 'smtp', '\\194' } }");
+        outputOf("{ fairness_key = 'acme\\255', throttle_keys = { '\\195', 'smtp', '\\194' } }");
 
     assertThat(output.tenant()).startsWith("acme?...#");
     assertThat(output.sharedLimits()).hasSize(3).doesNotHaveDuplicates().contains("smtp");
   }
 
   @Test
-  void shouldReplaceKeysThatAreLongerThanTheLimit() {
-    assertThat(verdict("{ fairness_key = ('x'):rep(1024) }").tenant()).hasSize(1_024);
+  void shouldReplaceNamesThatAreLongerThanTheLimit() {
+    assertThat(outputOf("{ fairness_key = ('x'):rep(1024) }").tenant()).hasSize(1_024);
     EnqueueHookOutput output =
-        verdict("{ fairness_key = ('x'):rep(1025), throttle_keys = { ('x'):rep(1025) } }");
+        outputOf("{ fairness_key = ('x'):rep(1025), throttle_keys = { ('x'):rep(1025) } }");
 
     assertThat(output.tenant()).startsWith("xxxx").hasSizeLessThan(101);
     assertThat(output.sharedLimits()).containsExactly(output.tenant());
@@ -210,7 +210,7 @@ class VerdictTest {
         "{ delay_ms = 0, ttl_ms = 0 }                | 0            | 0    | ``  | 0",
       })
   void shouldReadTheSchedule(String value, long delay, long ttl, String name, long maxDelay) {
-    assertThat(verdict(value).timing()).isEqualTo(new RequestedTiming(delay, ttl, name, maxDelay));
+    assertThat(outputOf(value).timing()).isEqualTo(new RequestedTiming(delay, ttl, name, maxDelay));
   }
 
   /** The script must pay for hashing long keys. */
@@ -367,7 +367,7 @@ class VerdictTest {
     return ((Failed<EnqueueHookOutput>) result).cause();
   }
 
-  private static EnqueueHookOutput verdict(String table) {
+  private static EnqueueHookOutput outputOf(String table) {
     return decided(
         compile("function on_enqueue(msg) return " + table + " end").run(input(Map.of())));
   }
@@ -408,7 +408,7 @@ class VerdictTest {
     "'{ fairness_key = msg.tenant .. msg.limits.tokens }', acme, acme950",
     "'{ fairness_key = tostring(msg.tenant) }', '', nil",
   })
-  void shouldUseTheTenantUnlessTheScriptChoosesAKey(String value, String tenant, String key) {
+  void shouldUseTheTenantUnlessTheScriptChoosesAnother(String value, String tenant, String key) {
     EnqueueHook hook = compile("function on_enqueue(msg) return " + value + " end");
 
     assertThat(

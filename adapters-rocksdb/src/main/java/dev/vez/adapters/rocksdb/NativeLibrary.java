@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads RocksDB's native library from a permanent folder, which takes a fifth of the time that
- * RocksDB needs to extract its 17 MB at each start. RocksDB would also leave them in the temporary
- * folder if the process is killed.
+ * RocksDB needs to extract its 17 MB at each start. RocksDB would also leave the copy in the
+ * temporary folder if the process is killed.
  */
 final class NativeLibrary {
 

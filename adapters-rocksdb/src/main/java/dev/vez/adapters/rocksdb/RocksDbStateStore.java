@@ -62,13 +62,13 @@ final class RocksDbStateStore implements StateStore {
   /** Free disk space that a checkpoint leaves for everything else that is written meanwhile. */
   private static final long SPARE_BYTES = 1 << 20;
 
-  /** The index of the Raft log is written for the first entry, and then for one in this many. */
+  /** The Raft log index is written for the first entry, and then for every Nth entry. */
   private static final int LOGGED_STEP = 64;
 
-  /** Payloads are read in order if the entries that enqueued them are not further apart. */
+  /** Payloads are read in order if their log entries are at most this far apart. */
   private static final int NEARBY_ENTRIES = 1_000;
 
-  /** The memory of a larger batch is freed after it has been written. */
+  /** The memory of a larger {@code WriteBatch} is freed after it has been written. */
   private static final long REUSED_BYTES_MAX = 4 << 20;
 
   private interface Reading<T> {
@@ -86,7 +86,7 @@ final class RocksDbStateStore implements StateStore {
   private final FailStop failStop;
   private final Database database;
   private final NativeAccessGuard gate;
-  private final MutationWriter batches;
+  private final MutationWriter mutationWriter;
   private final RowReader rows;
   private final WriteOptions writeOptions;
 
@@ -126,7 +126,7 @@ final class RocksDbStateStore implements StateStore {
     this.failStop = new FailStop(name, damage);
     this.database = Database.open(folder, options, memory);
     this.gate = new NativeAccessGuard(name);
-    this.batches = new MutationWriter(database);
+    this.mutationWriter = new MutationWriter(database);
     this.rows = new RowReader(database);
     this.writeOptions = new WriteOptions().setDisableWAL(reliesOnRaftLog);
     this.target = new WriteBatch();
@@ -152,9 +152,9 @@ final class RocksDbStateStore implements StateStore {
       requireHealthy();
       requireAboveApplied(write.position());
       target.clear();
-      batches.put(new StoreHeader(group, write.position()), target);
+      mutationWriter.put(new StoreHeader(group, write.position()), target);
       for (var mutation : write.mutations()) {
-        batches.add(mutation, target);
+        mutationWriter.add(mutation, target);
       }
       database.db().write(writeOptions, target);
       applied = write.position();

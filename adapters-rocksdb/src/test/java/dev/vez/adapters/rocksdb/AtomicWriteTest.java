@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A crash leaves all of a batch or nothing of it, whatever its size and content. */
+/** A crash leaves all of a write or nothing of it, whatever its size and content. */
 class AtomicWriteTest {
 
   private static final int GROUP = 3;
@@ -37,7 +37,7 @@ class AtomicWriteTest {
 
   @TempDir private Path folder;
 
-  static Stream<Named<List<Mutation>>> batches() {
+  static Stream<Named<List<Mutation>>> writes() {
     var mixed = new ArrayList<Mutation>(messages(NEW, 1, 10));
     mixed.add(new Mutation.Remove(new RecordKey.OfPayload(OLD, new MessagePosition(1, 0))));
     mixed.add(new Mutation.RemoveQueue(OLD));
@@ -49,10 +49,10 @@ class AtomicWriteTest {
         Named.of("a few large messages", messages(NEW, 20, 1 << 20)));
   }
 
-  /** If the batch were split into several writes, all but the last would survive. */
+  /** If one entry were split into several writes, all but the last would survive. */
   @ParameterizedTest
-  @MethodSource("batches")
-  void shouldLoseAllOfABatchWhoseLastByteIsLost(List<Mutation> batch) throws IOException {
+  @MethodSource("writes")
+  void shouldLoseAllOfAWriteWhoseLastByteIsLost(List<Mutation> mutations) throws IOException {
     Path data = folder.resolve("data");
     Path killed = folder.resolve("killed");
     List<StateRecord> before;
@@ -61,7 +61,7 @@ class AtomicWriteTest {
       write(store, messages(OLD, 3, 10));
       store.sync();
       before = everythingIn(store);
-      write(store, batch);
+      write(store, mutations);
       StoreFiles.copyAsAfterAKill(data, killed);
     }
 
@@ -79,11 +79,11 @@ class AtomicWriteTest {
   }
 
   /**
-   * Without a write-ahead log, only flushes make batches durable. RocksDB starts one between two
+   * Without a write-ahead log, only flushes make writes durable. RocksDB starts one between two
    * writes when a memtable is full, and it must cover all column families.
    */
   @Test
-  void shouldFlushOnlyWholeBatches() throws IOException {
+  void shouldFlushOnlyWholeWrites() throws IOException {
     Path data = folder.resolve("data");
     Path killed = folder.resolve("killed");
     int count = 12;
@@ -106,7 +106,7 @@ class AtomicWriteTest {
     }
   }
 
-  /** No flush starts, so all batches remain in one file of the write-ahead log. */
+  /** No flush starts, so all writes remain in one file of the write-ahead log. */
   private static RocksDbStateStores withLargeMemtables(Path data) {
     return new RocksDbStateStores(
         data, TestStores.LIBRARY_FOLDER, new RocksDbOptions(Durability.WAL, 1L << 30));

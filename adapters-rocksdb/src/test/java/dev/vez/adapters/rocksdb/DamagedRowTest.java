@@ -91,7 +91,7 @@ class DamagedRowTest {
       assertRefused(() -> store.readPayload(QUEUE, new MessagePosition(20, 1)), "PAYLOAD");
 
       // then
-      assertRefused(() -> store.write(batch(2, List.of())), "until restart");
+      assertRefused(() -> store.write(storeWrite(2, List.of())), "until restart");
       assertRefused(store::sync, "until restart");
     }
   }
@@ -200,11 +200,11 @@ class DamagedRowTest {
   private void write(List<? extends StateRecord> records) {
     try (var stores = TestStores.open(folder, Durability.WAL);
         StateStore store = stores.open(GROUP)) {
-      store.write(batch(1, records.stream().<Mutation>map(Put::new).toList()));
+      store.write(storeWrite(1, records.stream().<Mutation>map(Put::new).toList()));
     }
   }
 
-  private static StoreWrite batch(long index, List<Mutation> mutations) {
+  private static StoreWrite storeWrite(long index, List<Mutation> mutations) {
     return new StoreWrite(new AppliedPosition(index, 1), mutations);
   }
 

@@ -42,7 +42,7 @@ final class PayloadFilesTest {
     NativeLibrary.load(TestStores.LIBRARY_FOLDER);
   }
 
-  /** Otherwise a backlog would be rewritten on each level, which would slow down enqueues. */
+  /** Otherwise a backlog would be rewritten on each level, which would slow down publishing. */
   @Test
   @Timeout(60)
   void shouldWriteThePayloadsOfAGrowingQueueOnce() throws Exception {

@@ -104,7 +104,7 @@ final class SmallDisk implements AutoCloseable {
     return messages;
   }
 
-  /** The mutations of an enqueue. */
+  /** The mutations of a publish. */
   List<Mutation> message(QueueId queue, int number, int payloadBytes) {
     byte[] payload = new byte[payloadBytes];
     random.nextBytes(payload);

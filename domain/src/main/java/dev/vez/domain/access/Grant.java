@@ -21,7 +21,7 @@ public record Grant(Kind kind, String pattern) implements Comparable<Grant> {
 
   /** Kinds of access. None of them implies another, except that admins may view their queues. */
   public enum Kind {
-    /** Enqueue messages. */
+    /** Publish messages. */
     PRODUCE(1),
     /** Receive and settle messages. */
     CONSUME(2),
@@ -58,12 +58,12 @@ public record Grant(Kind kind, String pattern) implements Comparable<Grant> {
     }
   }
 
-  /** Whether the pattern stands for all queues whose names start with {@link #prefix}. */
+  /** Whether the pattern matches all queues whose names start with {@link #prefix}. */
   boolean isPrefix() {
     return pattern.endsWith(PREFIX_SUFFIX);
   }
 
-  /** What the names of matching queues start with, including the dot. */
+  /** The common prefix of matching queue names, including the dot. */
   String prefix() {
     return pattern.substring(0, pattern.length() - 1);
   }

@@ -55,10 +55,7 @@ public final class Permissions {
     return patterns != null && patterns.match(queue);
   }
 
-  /**
-   * Whether the caller may give this grant to other keys: it matches only queues that one of the
-   * caller's admin patterns matches too.
-   */
+  /** Whether the caller may delegate this grant: its admin patterns must cover the grant. */
   public boolean mayGrant(Grant grant) {
     if (isSuperadmin) {
       return true;
@@ -124,7 +121,7 @@ public final class Permissions {
     }
 
     /**
-     * A single look-up is enough: whatever lies between a prefix and a text that starts with it
+     * One lookup is enough: anything that sorts between a prefix and a text that starts with it
      * would start with this prefix too.
      */
     private boolean startsWithPrefix(String text) {

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of the limit of API keys is in use, in total and by each client. A key with many or long
- * permissions counts as several keys, because every node keeps all of them in its heap.
+ * Tracks usage of the API key quota, in total and per client. A key with many or long permissions
+ * counts as several keys, because every node keeps all permissions on the heap.
  */
 final class ApiKeyUsage {
 
@@ -20,7 +20,7 @@ final class ApiKeyUsage {
   private final TreeMap<String, Long> byClient = new TreeMap<>();
   private long total;
 
-  /** Returns the number of keys that a key counts as. */
+  /** Returns the quota units charged for a key. */
   static long sizeOf(ApiKeyRecord key) {
     long bytes = 0;
     for (Grant grant : key.grants()) {
@@ -44,9 +44,9 @@ final class ApiKeyUsage {
   }
 
   /**
-   * Whether a new or larger key would exceed the limit. Keys that belong to one client may use at
-   * most as much as is left, unless a global admin adds to them. So no admin of some queues can use
-   * up the keys of all others.
+   * Whether a new or larger key would exceed the limit. A client may use no more of the quota than
+   * remains free, unless a global admin makes the change. So a queue admin cannot exhaust the
+   * quota.
    *
    * @param before the earlier version of the key, null if it is new
    */

@@ -52,8 +52,8 @@ final class ApiKeys {
   }
 
   /**
-   * Whether a command reached the log after the key of its caller was revoked, or comes from a
-   * caller without a key although keys are required by now.
+   * Whether a command reached the log after its caller's key was revoked, or has no key although
+   * keys are now required.
    */
   private boolean isRevoked(String callerId) {
     if (callerId.isEmpty()) {
@@ -86,7 +86,7 @@ final class ApiKeys {
       return new CommandOutcome.CallerNotPermitted();
     }
     ApiKeyRecord creator = byId.get(key.createdBy());
-    // An admin of some queues could otherwise use up the limits of everybody with many keys.
+    // Otherwise a queue admin could exhaust everyone's limits by creating many keys.
     ApiKeyRecord created =
         creator == null || caller.isGlobalAdmin() ? key : key.sharingLimitsOf(creator.clientId());
     if (usage.isExceededBy(created, null, command.keysMax(), caller.isGlobalAdmin())) {

@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 
 /**
  * The queues by name, the settings, the runtime configuration, the API keys, and the cluster
- * members. A part of the group's state machine: what a command changes in the queues and limits of
- * the group has changed when the next command is applied.
+ * members. Part of the state machine: a command's changes to queues and limits take effect before
+ * the next command is applied.
  */
 public final class Catalogue {
 
@@ -119,7 +119,7 @@ public final class Catalogue {
   }
 
   /**
-   * Returns the cluster members, also those that are away, ordered by node ID. This is a view: read
+   * Returns the cluster members, including absent members, ordered by node ID. This is a view: read
    * it only between entries.
    */
   public Collection<MemberRecord> members() {
@@ -185,7 +185,7 @@ public final class Catalogue {
     return new ChangeSettings.Changed(after, settings.of(target.parent()));
   }
 
-  /** Writes settings, unless they are the same. */
+  /** Writes settings if they have changed. */
   private void write(SettingsRecord before, SettingsRecord after) {
     if (after.equals(before)) {
       return;

@@ -12,7 +12,7 @@ import dev.vez.domain.record.QueueRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** A change that a command for the catalogue causes in the queues and limits of the group. */
+/** A change that a catalogue command makes to the group's queues and limits. */
 public sealed interface CatalogueChange {
 
   /** Creates a queue. */
@@ -69,7 +69,7 @@ public sealed interface CatalogueChange {
   /**
    * A setting of a tenant.
    *
-   * @param tenant the key, or {@link TenantSettings#EACH_TENANT}
+   * @param tenant the tenant, or {@link TenantSettings#EACH_TENANT}
    * @param value see {@link TenantSettings#get}. Removing {@link Setting#PAUSED} also ends a pause
    *     that a worker or script began
    */
@@ -82,9 +82,9 @@ public sealed interface CatalogueChange {
    * Creates a token bucket or changes its limits. A new bucket is full. An existing bucket keeps
    * its tokens, up to the new burst.
    *
-   * @param sharedLimit the key, not empty; or a pattern for a bucket of each key with a prefix, see
-   *     {@link LimitName}
-   * @param limit its rate and burst; if the burst is less than one token, messages with this key
+   * @param sharedLimit its name, not empty; or a pattern that gives each matching name a bucket,
+   *     see {@link LimitName}
+   * @param limit its rate and burst; if the burst is less than one token, messages with this limit
    *     are not delivered
    */
   record SetRate(String sharedLimit, RateLimit limit) implements CatalogueChange {
@@ -102,9 +102,9 @@ public sealed interface CatalogueChange {
   record RemoveRate(String sharedLimit) implements CatalogueChange {}
 
   /**
-   * Limits the number of messages in flight with a shared limit.
+   * Sets the concurrency of a shared limit.
    *
-   * @param sharedLimit the key, not empty
+   * @param sharedLimit its name, not empty
    * @param max 0 to 1,000,000, or {@link Setting#UNSET} to remove the limit
    */
   record SetConcurrency(String sharedLimit, long max) implements CatalogueChange {

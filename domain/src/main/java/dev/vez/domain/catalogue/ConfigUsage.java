@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size of the runtime configuration, which includes the settings. A client that administers
- * only some queues may use at most as much as it leaves to others.
+ * Tracks the size of the runtime configuration, including settings. A client that administers only
+ * some queues may use no more space than remains free.
  */
 final class ConfigUsage {
 
@@ -25,8 +25,8 @@ final class ConfigUsage {
     }
 
     /**
-     * Counts the entries that show the settings of a record, and at least one. What ends with a
-     * queue is part of the memory for queues instead, so a full configuration prevents no queue.
+     * Counts the entries for a record's settings, at least one. Settings that are deleted with
+     * their queue count as queue memory instead, so a full configuration never blocks a new queue.
      */
     static Size of(SettingsRecord record) {
       SettingsRecord counted =
@@ -51,7 +51,7 @@ final class ConfigUsage {
   private final TreeMap<String, Size> byClient = new TreeMap<>();
   private Size total = Size.ZERO;
 
-  /** Counts a change of the size. The client is empty for admins of all queues. */
+  /** Records a change in size. The client is empty for admins of all queues. */
   void add(String clientId, Size growth) {
     total = total.plus(growth);
     byClient.merge(clientId, growth, Size::plus);

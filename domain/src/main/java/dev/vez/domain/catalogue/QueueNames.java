@@ -4,7 +4,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.CatalogueRecord;
 import java.util.TreeMap;
 
-/** The names of all queues, in both directions. Only the {@link Catalogue} changes them. */
+/** Maps queue names to IDs and back. Only the {@link Catalogue} changes the mapping. */
 public final class QueueNames {
 
   final TreeMap<String, CatalogueRecord> byName = new TreeMap<>();

@@ -21,7 +21,7 @@ public final class SettingsRules {
   /**
    * Returns the rule that the result of a change breaks, or null.
    *
-   * @param others returns the present settings of another target
+   * @param others returns the current settings of another target
    */
   public static @Nullable Invalid check(
       SettingsRecord next, Function<Target, SettingsRecord> others) {

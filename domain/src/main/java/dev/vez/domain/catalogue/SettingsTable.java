@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of all targets, and the changes in the queues and limits that follow from them. */
+/** The settings of all targets, and the resulting changes to queues and limits. */
 public final class SettingsTable {
 
   private final TreeMap<Target, SettingsRecord> records = new TreeMap<>();
@@ -84,8 +84,8 @@ public final class SettingsTable {
   }
 
   /**
-   * Applies a change, and returns the changes that follow from it. Their number depends on the
-   * number of the target's children only if a value changes that children inherit.
+   * Applies a change, and returns the resulting changes. These include the target's children only
+   * if an inherited value changes.
    *
    * @param queue the queue of the target; {@link QueueId#NONE} if there is none
    */
@@ -138,8 +138,8 @@ public final class SettingsTable {
   }
 
   /**
-   * Returns what the scheduler stores for a target. It looks up the values of the parent itself, so
-   * only those settings are included that the target has in one of its layers.
+   * Returns what the scheduler stores for a target. The scheduler looks up the parent's values
+   * itself, so this includes only settings from the target's own layers.
    */
   private static TenantSettings enforced(SettingsRecord record, SettingsRecord parent) {
     Settings own = record.own();

@@ -1,6 +1,6 @@
 /**
- * The part of the state machine that knows the queues by name, the runtime configuration, the API
- * keys and the cluster members.
+ * The part of the state machine that holds the queue names, the runtime configuration, the API keys
+ * and the cluster members.
  */
 @NullMarked
 package dev.vez.domain.catalogue;

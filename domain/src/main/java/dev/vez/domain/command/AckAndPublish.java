@@ -6,9 +6,9 @@ import dev.vez.domain.message.WorkReport;
 import java.util.List;
 
 /**
- * Acks a message and enqueues others: either all of that happens, or nothing is enqueued. Backlog
- * limits do not apply, because a full tenant could otherwise never drain. The messages can join a
- * batch that is closed, and the batches that they open are closed at once.
+ * Atomically acks a message and publishes others. Backlog limits do not apply, because a full
+ * tenant could otherwise never drain. The messages can join a batch that is closed, and the batches
+ * that they open are closed at once.
  *
  * @param queue the queue of the acked message
  * @param publish in order; no message has an idempotency key

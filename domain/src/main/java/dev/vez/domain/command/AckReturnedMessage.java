@@ -7,15 +7,15 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Place;
 
 /**
- * Acknowledges a message after its lease has expired, while the message is pending again or delayed
- * until its next attempt. If the message is not found at the given position, for example because it
- * has been delivered to another consumer, the outcome is {@link CommandOutcome.LeaseNotFound}.
+ * Acknowledges a message after its lease has expired, while the message is pending again or
+ * retrying. If the message is not found at the given position, for example because it has been
+ * delivered to another consumer, the outcome is {@link CommandOutcome.LeaseNotFound}.
  *
  * @param queue the queue
  * @param message the message
  * @param tenant its tenant
  * @param position its position
- * @param place where it waits
+ * @param place where the message is stored
  * @param result what the job returns; empty for none
  */
 public record AckReturnedMessage(

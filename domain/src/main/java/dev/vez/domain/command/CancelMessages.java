@@ -17,9 +17,9 @@ public record CancelMessages(QueueId queue, List<String> names) implements Messa
 
   /** What has happened to the message with a name. */
   public enum Result {
-    /** The message has waited in the queue and is removed. */
+    /** The message was not running, and has been removed. */
     CANCELLED,
-    /** A consumer has the message. Its job is told to stop, and it will not be delivered again. */
+    /** The message is leased. Its job is told to stop, and is never redelivered. */
     RUNNING,
     /** No message has this name. */
     NOT_FOUND

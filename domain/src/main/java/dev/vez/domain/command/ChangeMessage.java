@@ -40,6 +40,6 @@ public record ChangeMessage(
   /** Rejected: the action does not apply to this kind of message. */
   public record NotApplicable() implements Outcome {}
 
-  /** Rejected: the entry has already moved as many dead letters as it may. */
+  /** Rejected: the entry has reached its limit of moved dead letters. */
   public record EntryFull() implements Outcome {}
 }

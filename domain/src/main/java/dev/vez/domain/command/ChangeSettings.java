@@ -6,8 +6,8 @@ import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.record.SettingsRecord;
 
 /**
- * Declares or overrides settings: all of them or none. A new queue is created together with its
- * dead-letter queue, unless it is a dead-letter queue itself or its dead-letter queue exists.
+ * Atomically declares or overrides settings. A new queue is created together with its dead-letter
+ * queue, unless it is a dead-letter queue itself or its dead-letter queue exists.
  *
  * @param change a change whose target and values the leader has validated
  * @param limits maximum size of the whole runtime configuration
@@ -20,16 +20,16 @@ public record ChangeSettings(SettingsChange change, ConfigLimits limits)
       permits Changed, NameTaken, Invalid, SetConfig.LimitReached, CommandOutcome.QueueNotFound {}
 
   /**
-   * The settings have taken effect, or were the same already.
+   * The settings have taken effect, or were unchanged.
    *
    * @param settings the settings of the target
    * @param parent the settings that the target inherits from
    */
   public record Changed(SettingsRecord settings, SettingsRecord parent) implements Outcome {}
 
-  /** Rejected: the queue had to be new, but exists. */
+  /** Rejected: the queue already exists. */
   public record NameTaken() implements Outcome {}
 
-  /** Rejected: the value of a setting is invalid together with the present settings. */
+  /** Rejected: the value of a setting conflicts with the current settings. */
   public record Invalid(Setting setting, String problem) implements Outcome {}
 }

@@ -78,8 +78,8 @@ public sealed interface CommandOutcome
   record ApiKeyNotFound() implements RevokeApiKey.Outcome, SetApiKeyGrants.Outcome {}
 
   /**
-   * Rejected: the caller's API key was revoked before the command was applied, or the caller has
-   * none although they are required by now.
+   * Rejected: the caller's API key was revoked before the command was applied, or the caller has no
+   * key although keys are now required.
    */
   record CallerRevoked()
       implements CommandOutcome,

@@ -20,6 +20,6 @@ public record CreateApiKey(ApiKeyRecord key, int keysMax) implements CatalogueCo
   /** The key exists. */
   public record Created() implements Outcome {}
 
-  /** Rejected: there would be more keys than allowed, or more of this client than it may have. */
+  /** Rejected: the key would exceed the total quota, or the client's share of it. */
   public record TooManyKeys() implements Outcome, SetApiKeyGrants.Outcome {}
 }

@@ -18,6 +18,6 @@ public record PauseLane(QueueId queue, String tenant, String lane, long millis, 
   /** The pause has begun or ended. */
   public record Changed() implements Outcome {}
 
-  /** The tenant has no flow, and the queue has no room for another one. */
+  /** The tenant has no flow, and the queue has no room for a new flow. */
   public record TooManyTenants() implements Outcome {}
 }

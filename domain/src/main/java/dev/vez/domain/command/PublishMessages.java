@@ -62,7 +62,7 @@ public record PublishMessages(
     /**
      * An earlier attempt with the same retry key and position was accepted. Nothing was done.
      *
-     * @param first the ID that the message got then
+     * @param first the ID assigned by that attempt
      */
     record RetriedRequest(MessageId first) implements MessageOutcome {}
 
@@ -73,7 +73,7 @@ public record PublishMessages(
      */
     record BacklogFull(long max) implements MessageOutcome {}
 
-    /** Rejected: no message has its tenant, and there is no memory for another one. */
+    /** Rejected: the tenant is new, and there is no memory for another tenant. */
     record TooManyTenants() implements MessageOutcome {}
 
     /** Rejected: its batch is closed, or the follow-up no longer waits. */

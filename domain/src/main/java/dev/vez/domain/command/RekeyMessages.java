@@ -9,17 +9,17 @@ import dev.vez.domain.message.MessageState;
 import java.util.List;
 
 /**
- * The verdicts of a script about some messages that are already in the queue. A message that has
- * been leased or removed in the meantime is skipped.
+ * The script's output for some messages that are already in the queue. A message that has been
+ * leased or removed in the meantime is skipped.
  *
  * @param queue the queue
  * @param sweep the rekey; the command has no effect if another one has replaced it
  * @param messages the messages
  * @param next where the rekey continues
  * @param isLast whether it has no more pending messages to examine
- * @param failed number of messages for which the script has failed, and which keep their keys
+ * @param failed number of messages for which the script has failed, and which stay unchanged
  * @param tenantBytesMax see {@link PublishMessages}; messages whose new tenant needs more memory
- *     keep their present one
+ *     keep their current tenant
  */
 public record RekeyMessages(
     QueueId queue,
@@ -36,11 +36,11 @@ public record RekeyMessages(
   }
 
   /**
-   * A message with its new keys.
+   * A message with its new tenant, weight and shared limits.
    *
-   * @param state {@link MessageState#PENDING}, or {@link MessageState#DELAYED} if it waits for its
-   *     key
-   * @param earlierTenant its present tenant
+   * @param state {@link MessageState#PENDING}, or {@link MessageState#DELAYED} if it is waiting to
+   *     be rekeyed
+   * @param earlierTenant its current tenant
    * @param position its position
    * @param message its ID
    * @param tenant its new tenant
@@ -63,7 +63,7 @@ public record RekeyMessages(
       amounts = List.copyOf(amounts);
     }
 
-    /** Returns the same verdict, except that the message keeps its tenant. */
+    /** Returns a copy in which the message keeps its tenant. */
     public Rekeyed withEarlierTenant() {
       return new Rekeyed(
           state, earlierTenant, position, message, earlierTenant, weight, sharedLimits, amounts);

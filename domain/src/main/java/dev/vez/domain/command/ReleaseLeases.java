@@ -11,13 +11,13 @@ import java.util.List;
  *
  * @param queue the queue
  * @param messages in the order of their leases
- * @param areExpired whether the leases have expired. Then those that their consumers have extended
- *     meanwhile are ignored, too.
+ * @param areExpired whether the leases have expired. If so, leases that have since been extended
+ *     are ignored too.
  */
 public record ReleaseLeases(QueueId queue, List<LeasedMessage> messages, boolean areExpired)
     implements MessageCommand {
 
-  /** Returns messages whatever their leases are like. */
+  /** Releases messages whether or not their leases have expired. */
   public ReleaseLeases(QueueId queue, List<LeasedMessage> messages) {
     this(queue, messages, false);
   }

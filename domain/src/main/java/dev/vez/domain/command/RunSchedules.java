@@ -27,7 +27,7 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * @param name the name of the schedule
    * @param schedule the ID of the schedule
    * @param dueMicros the log time at which the schedule was due
-   * @param run the message to enqueue, without a payload: the state machine copies the schedule's
+   * @param run the message to publish, without a payload: the state machine copies the schedule's
    *     payload. Null if the planned time has not come by the leader's wall clock
    * @param nextMillis for cron: the next planned time, in epoch milliseconds
    * @param delayMillis for cron: the time until {@code nextMillis}, 1 or greater
@@ -47,7 +47,7 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
   /**
    * The answers that were still current have been applied.
    *
-   * @param started number of runs that were enqueued
+   * @param started number of runs that were published
    * @param skipped number of runs that were skipped, because the previous run had not ended
    */
   public record Ran(int started, int skipped) implements Outcome {}

@@ -50,6 +50,6 @@ public record SetApiKeyGrants(
    */
   public record KeyOfOthers() implements Outcome {}
 
-  /** Rejected: the key is bound to a tenant, and a grant is of another kind than produce. */
+  /** Rejected: the key is bound to a tenant, and a grant is not a produce grant. */
   public record OnlyProduce() implements Outcome {}
 }

@@ -5,8 +5,8 @@ import dev.vez.domain.id.SweepId;
 import dev.vez.domain.record.SweepTask;
 
 /**
- * Starts an operation that goes through the messages of a queue. Later entries continue it in
- * bounded steps.
+ * Starts an operation that scans the messages of a queue. Later entries continue it in bounded
+ * steps.
  *
  * @param queue the queue
  * @param task what to do with its messages
@@ -20,6 +20,6 @@ public record StartSweep(QueueId queue, SweepTask task) implements MessageComman
   /** The sweep has started. */
   public record Started(SweepId id) implements Outcome {}
 
-  /** Rejected: another purge of this queue is in progress, or another redrive. */
+  /** Rejected: another purge or redrive of this queue is in progress. */
   public record AlreadyRunning() implements Outcome {}
 }

@@ -5,7 +5,8 @@ import dev.vez.domain.id.QueueId;
 
 /**
  * Tells a running job to stop, and ends its lease after a grace period at the latest. Unless the
- * worker acks the message, the attempt has failed. A repetition does not prolong the grace period.
+ * worker acks the message, the attempt has failed. Repeating the command does not extend the grace
+ * period.
  *
  * @param queue the queue
  * @param message the message of the job

@@ -1,6 +1,6 @@
 /**
  * All commands that a log entry may contain. Commands are deterministic: the leader chose time, IDs
- * and script verdicts before it proposed them.
+ * and script results before proposing them.
  *
  * <p>More than 25 classes, because there is one file per command.
  */

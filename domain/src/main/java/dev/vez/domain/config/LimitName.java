@@ -33,7 +33,7 @@ public record LimitName(String text, @Nullable String queue, String key) {
         : new LimitName(text, text.substring(0, slash), text.substring(slash + 1));
   }
 
-  /** Whether a name without a slash stands for each shared limit with a prefix. */
+  /** Whether a name without a slash is a prefix pattern for shared limits. */
   public static boolean isPattern(String text) {
     return text.endsWith(PREFIX_END + EACH) && text.indexOf(PREFIX_END) == text.length() - 2;
   }

@@ -246,7 +246,7 @@ public enum Setting {
       "The tenant's share is proportional to its weight. Defaults to the script's weight, or 1.",
       "weight.%s");
 
-  /** Stands for the value of a numeric setting that is not set and has no default. */
+  /** The value of a numeric setting that is not set and has no default. */
   public static final long UNSET = -1;
 
   /** The targets that a setting applies to, and who may override it. */
@@ -386,7 +386,7 @@ public enum Setting {
     return value;
   }
 
-  /** Returns the burst that belongs to a rate, or null if this is no rate. */
+  /** Returns the burst that belongs to a rate, or null if this is not a rate. */
   public @Nullable Setting burst() {
     return this == RATE ? BURST : this == PER_TENANT_RATE ? PER_TENANT_BURST : null;
   }
@@ -396,7 +396,7 @@ public enum Setting {
     return configKey;
   }
 
-  /** Returns the setting of a queue that gives each tenant this setting, or null. */
+  /** Returns the queue's {@code per_tenant} counterpart of this setting, or null. */
   public @Nullable Setting perTenant() {
     return switch (this) {
       case CONCURRENCY -> PER_TENANT_CONCURRENCY;

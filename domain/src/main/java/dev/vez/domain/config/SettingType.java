@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The valid values of a {@link Setting}.
  *
- * @param min least value of a number
- * @param max greatest value of a number
+ * @param min minimum of a numeric value
+ * @param max maximum of a numeric value
  * @param choices values of a choice; empty for other kinds
  */
 public record SettingType(Kind kind, long min, long max, List<String> choices) {
@@ -37,7 +37,7 @@ public record SettingType(Kind kind, long min, long max, List<String> choices) {
     SCRIPT
   }
 
-  /** Stands for the tenant of a message in an entry of {@link Setting#SHARED_LIMITS}. */
+  /** Placeholder for the message's tenant in an entry of {@link Setting#SHARED_LIMITS}. */
   public static final String TENANT_PLACEHOLDER = "{tenant}";
 
   private static final int LIMITS_MAX = 16;

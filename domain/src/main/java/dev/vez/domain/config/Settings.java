@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of some settings: one layer of a target, or the result of both. Immutable. The typed
+ * Values of some settings: one layer of a target, or both layers merged. Immutable. The typed
  * accessors return the default of a setting that is not set, and take constant time.
  */
 public final class Settings {

@@ -99,7 +99,7 @@ public record SettingsChange(
     return !clientId.isEmpty();
   }
 
-  /** Whether it changes the overrides, and not the declaration. */
+  /** Whether the change applies to the overrides rather than the declaration. */
   public boolean isOverride() {
     return mode == Mode.OVERRIDE || mode == Mode.SET_CONFIG;
   }
@@ -109,12 +109,12 @@ public record SettingsChange(
     return isOverride() && (settings.has(setting) || clear.contains(setting));
   }
 
-  /** Whether it creates its target if that is a queue that does not exist. */
+  /** Whether the change creates its target queue if the queue is missing. */
   public boolean createsQueue() {
     return !isOverride() && mode != Mode.MERGE && target.kind() == Target.Kind.QUEUE;
   }
 
-  /** Whether it is rejected if the queue of its target does not exist. */
+  /** Whether the change is rejected if the target's queue is missing. */
   public boolean requiresQueue() {
     return !createsQueue() && mode != Mode.SET_CONFIG && target.kind() != Target.Kind.LIMIT;
   }

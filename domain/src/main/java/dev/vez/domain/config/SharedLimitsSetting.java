@@ -40,7 +40,7 @@ public record SharedLimitsSetting(List<String> entries) {
   }
 
   /**
-   * Adds the limits that apply to every message to those that a message has.
+   * Merges a message's own limits with the limits that apply to every message.
    *
    * @param amounts one for each name, or empty if all are 1
    * @return a new map with the greatest amount of each limit, by name
@@ -66,7 +66,7 @@ public record SharedLimitsSetting(List<String> entries) {
         && !name.equals(pattern);
   }
 
-  /** Inserts the hash of a key that would make the name too long, or turn it into a pattern. */
+  /** Inserts a hash if the tenant would make the name too long, or turn it into a pattern. */
   private static String nameOf(String entry, String tenant) {
     if (!entry.contains(SettingType.TENANT_PLACEHOLDER)) {
       return entry;

@@ -10,8 +10,7 @@ public final class Suggestions {
   private Suggestions() {}
 
   /**
-   * Returns the candidate most similar to {@code word}. Empty if none is similar enough for a
-   * typing error.
+   * Returns the candidate most similar to {@code word}. Empty if none is close enough to be a typo.
    */
   public static Optional<String> nearest(String word, List<String> candidates) {
     int limit = Math.max(2, word.length() / 4);

@@ -3,8 +3,8 @@ package dev.vez.domain.config;
 import java.util.Comparator;
 
 /**
- * What settings belong to: a queue, one tenant of a queue, or a shared limit. Targets are ordered
- * by queue and then by key, so shared limits come first, and each queue precedes its tenants.
+ * The owner of settings: a queue, one tenant of a queue, or a shared limit. Targets are ordered by
+ * queue and then by key, so shared limits come first, and each queue precedes its tenants.
  *
  * @param queue name of the queue; empty for a shared limit
  * @param key the tenant, or the name or prefix of the shared limit; empty for a queue

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that the scheduler enforces for one tenant, or for each key of a queue. Each number
- * is {@link Setting#UNSET} if it is not set.
+ * The settings that the scheduler enforces for one tenant, or for each tenant of a queue. Each
+ * number is {@link Setting#UNSET} if it is not set.
  *
- * @param concurrency maximum number of messages in flight
+ * @param concurrency maximum number of leased messages
  * @param backlog maximum number of pending messages
  * @param weight replaces the weight of the messages
  * @param isPaused whether deliveries are stopped
@@ -22,7 +22,7 @@ public record TenantSettings(
     boolean isFairByTime,
     @Nullable RateLimit rate) {
 
-  /** Stands for each tenant of a queue. */
+  /** Wildcard for each tenant of a queue. */
   public static final String EACH_TENANT = "*";
 
   /** A value of {@link Setting#FAIR_BY}: each message costs the same. */
@@ -52,12 +52,12 @@ public record TenantSettings(
     Setting.WEIGHT.checked(weight);
   }
 
-  /** Creates settings without a rate, of keys whose turns are charged by messages. */
+  /** Creates settings without a rate, for tenants whose turns are charged by messages. */
   public TenantSettings(long concurrency, long backlog, long weight, boolean isPaused) {
     this(concurrency, backlog, weight, isPaused, false, null);
   }
 
-  /** Returns the maximum number of messages in flight, {@link Long#MAX_VALUE} if it is not set. */
+  /** Returns the maximum number of leased messages, {@link Long#MAX_VALUE} if it is not set. */
   public long concurrencyMax() {
     return concurrency == Setting.UNSET ? Long.MAX_VALUE : concurrency;
   }

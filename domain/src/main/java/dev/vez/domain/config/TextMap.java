@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a setting that maps keys to texts, such as the tags of a queue.
+ * The value of a setting that maps keys to strings, such as the tags of a queue.
  *
  * @param entries ordered by key
  */

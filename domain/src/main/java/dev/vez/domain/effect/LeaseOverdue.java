@@ -6,7 +6,7 @@ import dev.vez.domain.message.LeasedMessage;
 /**
  * Asks the leader to decide about an expired lease: {@code FailLeases} counts it as a failed
  * attempt, {@code ReleaseLeases} does not, and {@code KeepLeases} gives the consumer more time.
- * Repeated until that has happened.
+ * Repeated until the leader decides.
  *
  * @param queue the queue
  * @param message the message and its lease

@@ -3,7 +3,7 @@ package dev.vez.domain.effect;
 import dev.vez.domain.id.QueueId;
 
 /**
- * Reports messages that were removed although no consumer has acknowledged them.
+ * Reports messages that were removed without an ack.
  *
  * @param queue the queue
  * @param reason why

@@ -2,5 +2,5 @@ package dev.vez.domain.effect;
 
 import dev.vez.domain.id.QueueId;
 
-/** Asks the leader to run the {@code on_enqueue} script of a queue for messages that it has. */
+/** Asks the leader to run a queue's {@code on_enqueue} script on its existing messages. */
 public record RekeyNeeded(QueueId queue) implements Effect {}

@@ -6,7 +6,8 @@ import dev.vez.domain.message.LeasedMessage;
 
 /**
  * Asks the leader to run the {@code on_failure} script for a failed attempt, and to propose its
- * verdict as a {@code NackMessage}. Repeated until that has happened, also by a new leader.
+ * verdict as a {@code NackMessage}. Repeated until the verdict is applied, even across leader
+ * changes.
  *
  * @param queue the queue
  * @param message the message and its lease

@@ -8,7 +8,7 @@ import java.util.List;
  * An API key. The token itself is never stored.
  *
  * @param id the key ID
- * @param name name for people
+ * @param name display name
  * @param tokenHash SHA-256 hash of the token, {@value #HASH_BYTES} bytes
  * @param createdAtMillis time of creation, in milliseconds since 1970
  * @param expiresAtMillis when the key expires, in milliseconds since 1970; 0 for never
@@ -34,7 +34,7 @@ public record ApiKeyRecord(
     long createdAtLogMillis)
     implements StateRecord {
 
-  /** Stands for the bootstrap keys, which are not in the catalogue. */
+  /** The ID of the bootstrap keys, which are not in the catalogue. */
   public static final String BOOTSTRAP_ID = "bootstrap";
 
   /** Size of a hash. */
@@ -72,7 +72,7 @@ public record ApiKeyRecord(
         /* createdAtLogMillis= */ 0);
   }
 
-  /** Returns the ID of the client that this key belongs to: of this key or of another one. */
+  /** Returns the ID of the client that this key belongs to: its own ID, or another key's. */
   public String clientId() {
     return sharesLimitsOf.isEmpty() ? id : sharesLimitsOf;
   }
@@ -92,7 +92,7 @@ public record ApiKeyRecord(
             || logTimeMicros / 1_000 - createdAtLogMillis >= expiresAtMillis - createdAtMillis);
   }
 
-  /** Returns this key as a log entry with the given log time creates it. */
+  /** Returns a copy stamped with the log time of its creation. */
   public ApiKeyRecord createdAt(long logTimeMicros) {
     return new ApiKeyRecord(
         id,

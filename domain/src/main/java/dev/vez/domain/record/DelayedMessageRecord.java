@@ -7,7 +7,7 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 
 /**
- * A row that waits for a certain time: usually a message, which then becomes pending.
+ * A row that is due at a given time: usually a message, which then becomes pending.
  *
  * @param queue the queue
  * @param tenant the flow to which it belongs
@@ -30,7 +30,7 @@ public record DelayedMessageRecord(
     return new Place.Delayed(dueMicros, kind);
   }
 
-  /** Whether it only waits for its turn to move to the dead-letter queue. */
+  /** Whether the message is only waiting to be moved to the dead-letter queue. */
   public boolean isDeadLetter() {
     return kind == RowKind.DEAD_LETTER;
   }

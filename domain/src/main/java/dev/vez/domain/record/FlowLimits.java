@@ -4,13 +4,13 @@ import dev.vez.domain.config.RateLimit;
 import java.util.List;
 
 /**
- * What limits have recorded about a flow.
+ * A flow's state with respect to limits.
  *
- * @param needed shared limits of the limits that its next message needs, while it waits for several
- *     of them; otherwise empty
+ * @param needed the shared limits that its next message needs, while it waits for several of them;
+ *     otherwise empty
  * @param futileMoves for the first flow of a wait list: how often the list has moved from limit to
  *     limit since the last delivery
- * @param isStarved for the first flow of a wait list: whether limits keep capacity for the list
+ * @param isStarved for the first flow of a wait list: whether limits reserve capacity for the list
  * @param checkAtMicros log time at which the flow is checked again, 0 if time does not matter
  * @param pausedUntilMicros log time until which nothing is delivered, 0 if it is not paused
  * @param tokensMicros contents of the token bucket of its tenant at {@code refilledAtMicros}, in
@@ -18,9 +18,9 @@ import java.util.List;
  * @param remainder remainder of the last refill, as in {@link SharedLimitRecord}
  * @param refilledAtMicros log time of the last refill, in microseconds; 0 if the tenant has no
  *     {@link RateLimit}
- * @param keptUntilMicros for the first flow of a wait list: log time until which limits keep
- *     capacity for the list while it lacks a slot, or until which they did last; if they never did,
- *     the time of its first futile move
+ * @param keptUntilMicros for the first flow of a wait list: log time until which limits reserve, or
+ *     last reserved, capacity while the list lacks a slot; if they never did, the time of its first
+ *     futile move
  */
 public record FlowLimits(
     List<String> needed,
@@ -33,7 +33,7 @@ public record FlowLimits(
     long refilledAtMicros,
     long keptUntilMicros) {
 
-  /** No limit has recorded anything. */
+  /** No limit has affected the flow. */
   public static final FlowLimits NONE = new FlowLimits(List.of(), 0, false, 0, 0, 0, 0, 0, 0);
 
   public FlowLimits {

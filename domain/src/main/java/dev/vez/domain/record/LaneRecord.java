@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param first none of these records has an earlier position; {@link MessagePosition#NONE} if there
  *     are none
  * @param front its message in the flow, or null
- * @param pausedUntilMicros until when nothing is delivered, 0 if it is not paused
+ * @param pausedUntilMicros end of the pause, 0 if it is not paused
  * @param tokens its token bucket after the last delivery, null if it had no rate
  * @param timerMicros time of its {@link LaneTimerRecord}, 0 if it has none
  */

@@ -3,7 +3,7 @@ package dev.vez.domain.record;
 import dev.vez.domain.id.QueueId;
 
 /**
- * Says when a lane can deliver again, or can be forgotten.
+ * The time at which a lane can deliver again, or can be removed.
  *
  * @param micros log time in microseconds
  */

@@ -64,8 +64,8 @@ public record LeaseRecord(
     /** The consumer may be working on the message. */
     ACTIVE,
     /**
-     * The lease has expired a moment ago. At the deadline, the leader decides whether this counts
-     * as a failed attempt.
+     * The lease has just expired. At the deadline, the leader decides whether this counts as a
+     * failed attempt.
      */
     EXPIRED,
     /**

@@ -6,8 +6,8 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Place;
 
 /**
- * The name of a message, and where the message waits. If the message has a lease, this is the place
- * where it was before.
+ * The name of a message, and where the message waits. For a leased message, this is its place
+ * before the lease.
  *
  * @param queue the queue
  * @param name the name, not empty

@@ -43,7 +43,7 @@ public sealed interface NameState {
   /**
    * A recurring schedule.
    *
-   * @param ttlMillis the time to live of each run, 0 for ever; -1 leaves it to the queue
+   * @param ttlMillis the time to live of each run, 0 for no limit; -1 for the queue's default
    * @param dueMicros log time of the next run
    * @param plannedMillis wall clock of the next run, in epoch milliseconds. For an interval, it is
    *     only for display
@@ -54,7 +54,7 @@ public sealed interface NameState {
     /**
      * The runs so far.
      *
-     * @param last where the last run was enqueued; {@link MessagePosition#NONE} before the first
+     * @param last where the last run was published; {@link MessagePosition#NONE} before the first
      *     one
      * @param lastMillis its planned time in epoch milliseconds; 0 before the first one
      * @param skipped number of runs that were skipped, because the previous run had not ended

@@ -8,7 +8,7 @@ import dev.vez.domain.message.Bytes;
  * The payload of a message. Stored separately, because scheduling does not need it.
  *
  * @param queue the queue
- * @param published position at which the message was enqueued
+ * @param published position at which the message was published
  * @param payload what the producer has sent, encoded
  */
 public record PayloadRecord(QueueId queue, MessagePosition published, Bytes payload)

@@ -93,7 +93,7 @@ public record SettingsRecord(
     return new SettingsRecord(target, nextDeclared, nextOverridden, nextTexts, client);
   }
 
-  /** A declaration replaces its layer, but an omitted script remains, and an empty one goes. */
+  /** A declaration replaces its layer, but keeps an omitted script and removes an empty one. */
   private Settings declaredAfter(Settings declaration) {
     return withoutEmptyScripts(declared.values.only(Setting::isScript).withAll(declaration));
   }
@@ -131,7 +131,7 @@ public record SettingsRecord(
    * Returns what remains when its queue is deleted: the overrides that {@code SetConfig} can set.
    *
    * @param isOfClient whether the queue belonged to a client. Then the overrides that the client
-   *     can set go too, because it could otherwise fill the configuration
+   *     can set are removed too, because the client could otherwise fill the configuration
    */
   public SettingsRecord afterDeletion(boolean isOfClient) {
     Settings kept =

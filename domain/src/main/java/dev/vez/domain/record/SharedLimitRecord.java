@@ -5,11 +5,11 @@ import dev.vez.domain.id.QueueId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit of one shared limit, or of each key with a prefix ({@code tenant:*}), shared by all
- * queues of the group: a token bucket, a maximum number of messages in flight, or both. Each
- * message takes one token, which is 1,000,000 micro-tokens, unless it names another amount.
+ * A shared limit, or a pattern for all names with a prefix ({@code tenant:*}), shared by all queues
+ * of the group: a token bucket, a concurrency limit, or both. Each message takes one token, which
+ * is 1,000,000 micro-tokens, unless it names another amount.
  *
- * @param sharedLimit the key, not empty
+ * @param sharedLimit its name, not empty
  * @param rateMicros tokens gained, in micro-tokens per second, 0 to {@link #RATE_MICROS_MAX}
  * @param burstMicros capacity in micro-tokens, 0 to {@link #BURST_MICROS_MAX}
  * @param tokensMicros contents at {@code refilledAtMicros}, in micro-tokens, at most {@code
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param turn the queue that was served last, or {@link QueueId#NONE}
  * @param hasNoRate whether it grants any number of tokens; such a record exists for another part of
  *     the limit, or because flows still wait
- * @param isRateInherited whether the rate is that of a pattern
+ * @param isRateInherited whether the rate is inherited from a pattern
  * @param rateSince index of the log entry since which the rate applies
- * @param concurrency maximum number of messages in flight, 0 to 1,000,000, or {@link Setting#UNSET}
- * @param isConcurrencyInherited whether the concurrency limit is that of a pattern
- * @param slotsSince index of the log entry from which on leases count towards the concurrency limit
+ * @param concurrency maximum number of leased messages, 0 to 1,000,000, or {@link Setting#UNSET}
+ * @param isConcurrencyInherited whether the concurrency limit is inherited from a pattern
+ * @param slotsSince index of the log entry from which leases count towards the concurrency limit
  * @param pausedUntilMicros log time until which nothing is delivered, 0 if it is not paused
- * @param adoptedUpTo for a pattern that has changed: the last key that has adopted the change,
+ * @param adoptedUpTo for a pattern that has changed: the last name that has adopted the change,
  *     empty if none has; null if all have
  */
 public record SharedLimitRecord(
@@ -59,7 +59,7 @@ public record SharedLimitRecord(
   /** Maximum debt: 1,000,000,000 tokens. */
   public static final long DEBT_MICROS_MAX = 1_000_000_000L * MICROS;
 
-  /** Creates the record of a rate limit of its own. */
+  /** Creates the record of a rate limit that is not inherited. */
   public SharedLimitRecord(
       String sharedLimit,
       long rateMicros,

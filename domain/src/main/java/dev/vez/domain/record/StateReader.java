@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a state machine reads from its store. Reads include every batch written so far. If a read
- * fails, the unchecked exception stops the group.
+ * What a state machine reads from its store. Reads include every write so far. If a read fails, the
+ * unchecked exception stops the group.
  */
 public interface StateReader {
 
@@ -22,10 +22,10 @@ public interface StateReader {
    */
   List<MessageRecord> readMessages(QueueId queue, String tenant, MessagePosition from, int limit);
 
-  /** Returns the payload of a message, by the position at which it was enqueued. */
+  /** Returns the payload of a message, by the position at which it was published. */
   Optional<Bytes> readPayload(QueueId queue, MessagePosition published);
 
-  /** Returns the failed attempts of a message, by the position at which it was enqueued. */
+  /** Returns the failed attempts of a message, by the position at which it was published. */
   Optional<FailureHistory> readFailures(QueueId queue, MessagePosition published);
 
   /** Whether {@link #readPayload} would find a payload. May cost less. */
@@ -48,7 +48,7 @@ public interface StateReader {
       int limit);
 
   /**
-   * Returns at most {@code limit} messages of a queue that wait for their keys in order of
+   * Returns at most {@code limit} messages of a queue that are waiting to be rekeyed, in order of
    * position, starting at {@code from} (inclusive).
    */
   List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit);
@@ -57,8 +57,8 @@ public interface StateReader {
   Optional<NameRecord> readName(QueueId queue, String name);
 
   /**
-   * Returns at most {@code limit} flows of a queue, ordered by key. If {@code afterTenant} is not
-   * null, only flows with greater keys are returned. The cost depends on the limit.
+   * Returns at most {@code limit} flows of a queue, ordered by tenant. If {@code afterTenant} is
+   * not null, only later flows are returned. The cost depends on the limit.
    */
   List<FlowRecord> readFlows(QueueId queue, @Nullable String afterTenant, int limit);
 

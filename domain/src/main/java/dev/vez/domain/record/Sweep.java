@@ -7,13 +7,13 @@ import dev.vez.domain.message.MessageState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Progress or result of an operation that goes through the messages of a queue in bounded steps: a
- * purge, redrive or rekey. The record of the queue contains the last one of each kind, so that it
- * survives restarts and new leaders.
+ * Progress or result of an operation that scans the messages of a queue in bounded steps: a purge,
+ * redrive or rekey. The record of the queue contains the last one of each kind, so that it survives
+ * restarts and new leaders.
  *
  * @param task what it does with the messages
  * @param id identifies it
- * @param state state of the messages that it is going through
+ * @param state state of the messages being scanned
  * @param next cursor of the first message that was not examined yet
  * @param nextMicros log time in microseconds before which it does not continue
  * @param changed number of messages that it has changed, moved or removed
@@ -42,7 +42,7 @@ public record Sweep(
     return endIndex == 0;
   }
 
-  /** Only messages with this key are concerned; null for all. */
+  /** The only tenant affected; null for all. */
   public @Nullable String tenant() {
     return task.tenant();
   }

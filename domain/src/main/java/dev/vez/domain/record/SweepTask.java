@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link Sweep} does with the messages of a queue. */
 public sealed interface SweepTask {
 
-  /** Only messages with this tenant are concerned; null for all. */
+  /** The only tenant affected; null for all. */
   default @Nullable String tenant() {
     return null;
   }
@@ -26,14 +26,14 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Removes the pending and delayed messages that have arrived before.
+   * Removes the pending and delayed messages that arrived before the purge started.
    *
-   * @param tenant only removes messages with this key; null for all
-   * @param publishedBeforeMillis only removes messages that were enqueued before this wall-clock
+   * @param tenant only removes messages of this tenant; null for all
+   * @param publishedBeforeMillis only removes messages that were published before this wall-clock
    *     time in epoch milliseconds; {@link Long#MAX_VALUE} for all
    * @param isCancellation whether none of these messages may be delivered meanwhile, and leased
    *     ones are cancelled, too. Otherwise, leased messages remain
-   * @param lane only removes messages of this lane of {@code fairnessKey}; empty for all
+   * @param lane only removes messages of this lane of {@code tenant}; empty for all
    */
   record Purge(
       @Nullable String tenant, long publishedBeforeMillis, boolean isCancellation, String lane)
@@ -77,14 +77,14 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Moves the pending messages of a dead-letter queue back to their sources, if they have arrived
-   * before: one tenant after another, the oldest message of each key first. A moved message loses
-   * its failed attempts and keeps everything else.
+   * Moves the pending messages of a dead-letter queue back to their sources, if they arrived before
+   * the redrive started: one tenant after another, the oldest message of each tenant first. A moved
+   * message loses its failed attempts and keeps everything else.
    *
    * @param parent the queue that receives the messages that name no source, or {@link
    *     QueueId#NONE}. If it is deleted, the redrive ends
    * @param count maximum number of messages to move, 0 for all
-   * @param tenant only moves messages with this key; null for all
+   * @param tenant only moves messages of this tenant; null for all
    * @param error only moves messages whose last attempt failed with this error or error pattern;
    *     null for all
    * @param ratePerSecond maximum number of messages moved per second, 0 to {@link
@@ -130,9 +130,9 @@ public sealed interface SweepTask {
   }
 
   /**
-   * Gives messages the tenants, weights and shared limits of the queue's present {@code on_enqueue}
-   * script and shared limits. The leader runs the script and proposes its verdicts. Replaces a
-   * rekey that is in progress.
+   * Gives messages the tenants, weights and shared limits of the queue's current {@code on_enqueue}
+   * script and settings. The leader runs the script and proposes the output. Replaces a rekey that
+   * is in progress.
    */
   record Rekey() implements SweepTask {}
 }

@@ -5,10 +5,10 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.RingPosition;
 
 /**
- * The settings of one tenant, or of each key of a queue.
+ * The settings of one tenant, or of each tenant of a queue.
  *
  * @param queue the queue
- * @param tenant the key, or {@link TenantSettings#EACH_TENANT}
+ * @param tenant the tenant, or {@link TenantSettings#EACH_TENANT}
  * @param settings at least one is set, unless {@code releaseUpTo} is
  * @param releaseUpTo for {@link TenantSettings#EACH_TENANT}: the settings have changed, and parked
  *     flows up to this position have yet to be checked; otherwise {@link RingPosition#NONE}

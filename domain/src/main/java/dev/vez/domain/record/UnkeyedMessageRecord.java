@@ -5,11 +5,11 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 
 /**
- * A message that waits until the new script of its queue has chosen its keys.
+ * A message that waits until the new script of its queue has chosen its tenant and limits.
  *
  * @param queue the queue
- * @param position its position in the flow of its new key
- * @param tenant its present key
+ * @param position its position in the flow of its new tenant
+ * @param tenant its current tenant
  * @param message the message without its payload
  */
 public record UnkeyedMessageRecord(

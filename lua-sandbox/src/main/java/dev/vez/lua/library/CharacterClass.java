@@ -2,7 +2,7 @@ package dev.vez.lua.library;
 
 /**
  * The character classes of Lua patterns, {@code %a} to {@code %x}. Like C's default locale, they
- * know only ASCII.
+ * support only ASCII.
  */
 final class CharacterClass {
 

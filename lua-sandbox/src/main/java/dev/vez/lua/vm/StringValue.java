@@ -5,8 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A Lua string: bytes, usually in UTF-8. Immutable, so nobody may change the array that it was
- * created from.
+ * A Lua string: bytes, usually in UTF-8. Immutable, so the backing array must not be modified.
  *
  * <p>A string is disclosable if it comes from the script's source code or from Vez. Only
  * disclosable strings may appear in the reason of a failure, because all others may contain message

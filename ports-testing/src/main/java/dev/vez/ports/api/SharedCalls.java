@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Relays the calls of Java interfaces to the leader, between nodes that run in one process, as the
- * servers of a cluster do with the calls of clients. Instead of requests and responses, the nodes
- * send each other the numbers under which this object keeps them.
+ * Relays the calls of Java interfaces to the leader, between nodes that run in one process, as a
+ * cluster relays client calls. The nodes exchange numeric handles instead of serialized requests
+ * and responses.
  *
  * @param <N> a node
  */

@@ -226,7 +226,7 @@ public abstract class ConsensusGroupContract {
 
   /**
    * Simulates a crash of the process. If commits are durable without the store, the store loses its
-   * newest batches.
+   * newest writes.
    */
   private Member crashAndStart(Member running) {
     running.consensus().stop("crash");

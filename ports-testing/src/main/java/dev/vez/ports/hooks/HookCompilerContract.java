@@ -79,7 +79,7 @@ public abstract class HookCompilerContract {
   }
 
   @Test
-  void shouldTakeAKeyOfTheLongestLengthInBytes() {
+  void shouldTakeANameOfTheLongestLengthInBytes() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
     String longest = "\u00e9".repeat(EnqueueHookOutput.NAME_BYTES_MAX / 2);
 
@@ -88,7 +88,7 @@ public abstract class HookCompilerContract {
   }
 
   @Test
-  void shouldReplaceKeysThatAreTooLongInBytesByTheirDigests() {
+  void shouldReplaceNamesThatAreTooLongInBytesByTheirDigests() {
     EnqueueHook hook = compile(HookScripts.FROM_HEADERS);
     String tooLong = "\u00e9".repeat(EnqueueHookOutput.NAME_BYTES_MAX / 2) + "x";
     String digest = NameDigest.of(tooLong.getBytes(StandardCharsets.UTF_8));

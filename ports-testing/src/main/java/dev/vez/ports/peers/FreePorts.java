@@ -8,9 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of the loopback interface for nodes that will be started later. They are outside the range
- * that the system uses for outgoing connections. Otherwise one of the many connections in a cluster
- * might take the port in the meantime.
+ * Loopback ports for nodes that will be started later. The ports are outside the ephemeral range.
+ * Otherwise one of the many connections in a cluster might take the port in the meantime.
  *
  * <p>{@code LoopbackPorts} of the app does the same, since production code may not use this module.
  */

@@ -9,7 +9,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Certificates of nodes 1 to 3 for tests, which accept each other and nobody else. */
+/** Test certificates for nodes 1 to 3, which trust only each other. */
 public final class TestNodeTls {
 
   /**

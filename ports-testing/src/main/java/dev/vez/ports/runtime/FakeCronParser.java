@@ -4,7 +4,7 @@ import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.stream.Stream;
 
-/** Knows only expressions whose minute and hour are a number or {@code *}, for every day. */
+/** Supports only expressions whose minute and hour are a number or {@code *}, for every day. */
 public final class FakeCronParser implements CronParser {
 
   @Override

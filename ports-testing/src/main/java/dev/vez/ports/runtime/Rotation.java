@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Selects the part of a slow test's cases that runs with the tag {@code long}; all of them run with
- * the tag {@code soak}. {@code -Dvez.rotation=N} selects the part. CI derives N from the commit, so
- * a repeated build runs the same cases.
+ * Selects the subset of a slow test's cases that runs with the tag {@code long}; all cases run with
+ * the tag {@code soak}. {@code -Dvez.rotation=N} selects the subset. CI derives N from the commit,
+ * so a repeated build runs the same cases.
  */
 public final class Rotation {
 
@@ -25,7 +25,7 @@ public final class Rotation {
    * @param what names the cases in the output
    * @param parts from 1 to the number of cases
    */
-  @SuppressWarnings("SystemOut") // Tells how to repeat a failed build.
+  @SuppressWarnings("SystemOut") // Prints the flag that reproduces a failed build.
   public static <T> List<T> part(String what, List<T> cases, int parts) {
     List<T> part =
         IntStream.range(0, cases.size())

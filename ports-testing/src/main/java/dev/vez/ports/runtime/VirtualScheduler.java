@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * #runUntil}, so a run can be repeated exactly.
  *
  * <p>Tasks take no time. If no task is ready, time advances to the next timer. Each serial executor
- * runs its own tasks in order. The order between executors is that of the tasks, or random if a
- * source of randomness is given, as with real threads. That source also decides whether {@link
+ * runs its own tasks in order. Across executors, tasks run in submission order, or in random order
+ * if a source of randomness is given, as with real threads. That source also decides whether {@link
  * SerialExecutor#executeHere} and {@link SerialExecutor#executeSoon} take the fast path, on which
  * the caller runs the task.
  *

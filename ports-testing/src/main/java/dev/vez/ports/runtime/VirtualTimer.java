@@ -1,6 +1,6 @@
 package dev.vez.ports.runtime;
 
-/** A task that runs at a point of virtual time, unless it is cancelled before. */
+/** A task that runs at a point of virtual time, unless it is cancelled first. */
 final class VirtualTimer implements Runnable {
 
   private final VirtualProcess process;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store that loses unsynced data at {@link #close} and in a crash, which is the minimum that the
- * contract guarantees. It fails on request.
+ * contract guarantees. Tests can inject failures.
  */
 public final class InMemoryStateStore implements StateStore {
 
@@ -54,7 +54,7 @@ public final class InMemoryStateStore implements StateStore {
     this.onClosed = onClosed;
   }
 
-  /** Makes the next write fail. Nothing of its batch is kept. */
+  /** Makes the next write fail. None of its mutations is kept. */
   public synchronized void failNextWrite() {
     failNext = Operation.WRITE;
   }
@@ -74,7 +74,7 @@ public final class InMemoryStateStore implements StateStore {
     failNext = Operation.READ;
   }
 
-  /** Returns the number of batches written since the last sync. */
+  /** Returns the number of writes since the last sync. */
   public synchronized int unsyncedWrites() {
     return unsynced.size();
   }

@@ -56,10 +56,10 @@ public final class InMemoryStateStores implements StateStoreFactory {
   }
 
   /**
-   * Simulates a crash after which some unsynced data survives. A batch survives only together with
+   * Simulates a crash after which some unsynced data survives. A write survives only together with
    * all earlier ones of its store.
    *
-   * @param survivors returns the number of surviving batches for each open store, given the number
+   * @param survivors returns the number of surviving writes for each open store, given the number
    *     of unsynced ones; the oldest survive. All survive if only the process crashes
    */
   public synchronized void crash(IntUnaryOperator survivors) {

@@ -69,8 +69,8 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
 /**
- * Random records with arbitrary values. They have few different keys, so that they often replace
- * each other.
+ * Random records with arbitrary values. The key space is small, so that records often replace each
+ * other.
  */
 public final class RandomRecords {
 

@@ -85,12 +85,12 @@ public final class RecordImage {
     return new RecordImage(this);
   }
 
-  /** Returns the position of the last batch. */
+  /** Returns the position of the last write. */
   public AppliedPosition position() {
     return position;
   }
 
-  /** Applies a batch. */
+  /** Applies a write. */
   public void apply(StoreWrite write) {
     for (var mutation : write.mutations()) {
       switch (mutation) {

@@ -66,9 +66,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Records for tests. All fields have different values, so that tests notice if two are confused.
- */
+/** Records for tests. All fields have different values, so that tests notice if two are swapped. */
 public final class SampleRecords {
 
   private static final RateLimit GREATEST =

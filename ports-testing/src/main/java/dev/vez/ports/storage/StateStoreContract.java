@@ -66,7 +66,7 @@ public abstract class StateStoreContract extends StoreFixture {
   }
 
   @Test
-  void shouldSetThePositionWithTheBatch() {
+  void shouldSetThePositionWithTheWrite() {
     // when
     store.write(new StoreWrite(new AppliedPosition(11, 4), List.of()));
 
@@ -116,7 +116,7 @@ public abstract class StateStoreContract extends StoreFixture {
   }
 
   @Test
-  void shouldPutOverARecordOfAnEarlierBatch() {
+  void shouldPutOverARecordOfAnEarlierWrite() {
     // given
     put(SampleRecords.payload(QUEUE, new MessagePosition(1, 0), "first"));
 
@@ -219,7 +219,7 @@ public abstract class StateStoreContract extends StoreFixture {
   }
 
   @Test
-  void shouldKeepWhatIsPutAfterItsQueueIsRemovedInTheSameBatch() {
+  void shouldKeepWhatIsPutAfterItsQueueIsRemovedInTheSameWrite() {
     // given
     var payload = SampleRecords.payload(QUEUE, new MessagePosition(1, 0), "kept");
 
@@ -242,19 +242,19 @@ public abstract class StateStoreContract extends StoreFixture {
     // given
     var kept = new RecordImage();
     for (int round = 1; round <= 60; round++) {
-      var batch = new ArrayList<Mutation>();
+      var mutations = new ArrayList<Mutation>();
       for (int ordinal = 0; ordinal < 4; ordinal++) {
-        batch.addAll(putsOfEveryType(new QueueId(round, ordinal)));
-        batch.add(
+        mutations.addAll(putsOfEveryType(new QueueId(round, ordinal)));
+        mutations.add(
             new Put(SampleRecords.message(new QueueId(1 + round / 2, 3), "late", at(100 + round))));
       }
 
       // when
-      batch.add(new RemoveQueue(new QueueId(round, 1)));
-      batch.add(new RemoveQueue(new QueueId(1 + round / 3, 2)));
+      mutations.add(new RemoveQueue(new QueueId(round, 1)));
+      mutations.add(new RemoveQueue(new QueueId(1 + round / 3, 2)));
 
-      write(batch.toArray(Mutation[]::new));
-      kept.apply(new StoreWrite(AppliedPosition.NONE, batch));
+      write(mutations.toArray(Mutation[]::new));
+      kept.apply(new StoreWrite(AppliedPosition.NONE, mutations));
     }
 
     // then

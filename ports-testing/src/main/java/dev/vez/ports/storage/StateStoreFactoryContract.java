@@ -56,7 +56,7 @@ public abstract class StateStoreFactoryContract extends StoreFixture {
   }
 
   @Test
-  void shouldKeepAllOrNoneOfABatchThatWasNotSynced() {
+  void shouldKeepAllOrNoneOfAWriteThatWasNotSynced() {
     // given
     put(SampleRecords.catalogue("synced"));
     store.sync();

@@ -19,7 +19,7 @@ public abstract class StoreFixture {
   /** The group whose store is open. */
   protected static final int GROUP = 3;
 
-  /** The term of every batch. */
+  /** The term of every write. */
   protected static final long TERM = 7;
 
   /** Contains the node's data directory, and checkpoints next to it. */

@@ -2,7 +2,7 @@ package dev.vez.ports.storage;
 
 import java.util.List;
 
-/** Texts that a careless encoding of keys would confuse or sort incorrectly. */
+/** Strings that a careless key encoding would confuse or sort incorrectly. */
 public final class TextKeys {
 
   /** Maximum length of a tenant in bytes of UTF-8. */

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Administration of API keys and their permissions. Changes are in force on every node when the
- * call completes, also for open streams. The threading rules of {@link Messaging} apply.
+ * Administration of API keys and their permissions. When a call completes, the change applies on
+ * every node, including to open streams. The threading rules of {@link Messaging} apply.
  */
 public interface ApiKeyAdmin {
 
@@ -21,7 +21,7 @@ public interface ApiKeyAdmin {
   /**
    * Creates a key without permissions.
    *
-   * @param name name for people, not unique
+   * @param name display name, not unique
    * @param expiresAtMillis when the key expires, in milliseconds since 1970; 0 for never
    * @param isSuperadmin whether the key may do everything; requires a superadmin
    * @param tenant binds the key to this tenant, at most {@link PublishInput#TENANT_BYTES_MAX}

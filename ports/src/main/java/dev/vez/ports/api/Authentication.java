@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who makes a call. Never blocks.
+ * Identifies the caller. Never blocks.
  *
  * <p>Callers are identified by credentials. A node that relays a call passes them on, and the
  * leader decides.
@@ -34,14 +34,14 @@ public interface Authentication {
   CompletionStage<Result<Caller>> ask(String credential);
 
   /**
-   * Returns the ID of the API key with this credential, also if it has expired, or an empty text if
-   * this node does not know it. Only for the audit log.
+   * Returns the ID of the API key with this credential, even if it has expired, or an empty string
+   * if this node does not know it. Only for the audit log.
    */
   String keyId(String credential);
 
   /**
-   * Sets the listener that is called after what callers may do has changed. There is only one. It
-   * checks all open streams.
+   * Sets the listener for permission changes. There is only one listener, which checks all open
+   * streams.
    */
   void onChange(Runnable listener);
 }

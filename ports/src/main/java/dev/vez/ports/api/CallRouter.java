@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Finds the node that executes the calls of clients: the leader of the cluster. All other nodes
- * relay them, unchanged. Thread-safe; never blocks.
+ * Finds the node that executes client calls: the leader of the cluster. All other nodes relay calls
+ * unchanged. Thread-safe; never blocks.
  */
 public interface CallRouter {
 
@@ -49,8 +49,8 @@ public interface CallRouter {
       };
 
   /**
-   * Executes a call at the leader, once. If there is none, or if it changes before it has executed
-   * the call, the call waits for the next one for a limited time.
+   * Executes a call at the leader, once. If there is no leader, or the leader changes before
+   * executing the call, the call waits a limited time for the next leader.
    *
    * @param here executes the call on this node
    * @param there executes the call at another node; rejected with {@link Rejection.NotLeader} or

@@ -5,23 +5,22 @@ import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who makes a call: the owner of an API key, or anyone if this broker requires no key. The caller
- * of a stream stays the same, and what it may do can change while the stream is open.
+ * Who makes a call: the owner of an API key, or anyone if this broker requires no key. A stream's
+ * caller never changes, but the caller's permissions can change while the stream is open.
  */
 public interface Caller {
 
   /** ID of the API key, {@code bootstrap} for the bootstrap key, empty without a key. */
   String keyId();
 
-  /** Name of the API key, for people; empty without a key. */
+  /** Display name of the API key; empty without a key. */
   default String keyName() {
     return keyId();
   }
 
   /**
-   * The client as which this caller uses limits that clients share. Keys that an admin of some
-   * queues has created count as the key of this admin, who could otherwise use up everything with
-   * many keys.
+   * The client whose quotas this caller uses. Keys created by a queue admin count as that admin's
+   * key, so that the admin cannot gain quota by creating more keys.
    */
   default String clientId() {
     return keyId();

@@ -5,7 +5,7 @@ import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Copies of the complete state of the broker, for backups. There is one at a time. */
+/** Copies of the complete state of the broker, for backups. Only one exists at a time. */
 public interface Checkpoints {
 
   /**
@@ -22,11 +22,11 @@ public interface Checkpoints {
   /**
    * A file of a checkpoint.
    *
-   * @param revision if it is equal in two files of the same name, they have the same content
+   * @param revision files with the same name and revision have the same content
    */
   record File(String name, long bytes, String revision) {}
 
-  /** Replaces the current checkpoint by a new one. */
+  /** Replaces the current checkpoint with a new one. */
   CompletionStage<Result<Checkpoint>> create();
 
   /**

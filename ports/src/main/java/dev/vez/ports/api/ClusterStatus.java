@@ -49,7 +49,7 @@ public record ClusterStatus(String clusterId, List<Node> nodes, Group group) {
    * @param committedIndex log index of the last committed entry
    * @param replicas replicas of the members that have responded, ordered by node ID
    * @param wantedVoters number of voters that the group should have
-   * @param divergedNodes nodes whose replicas differ from the most others at the same log index, in
+   * @param divergedNodes nodes whose replicas differ from most others at the same log index, in
    *     order
    */
   public record Group(

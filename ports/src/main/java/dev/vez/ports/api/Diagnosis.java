@@ -10,10 +10,10 @@ import java.util.Map;
  * cover only the time since the current leader took over.
  *
  * @param kinds numbers of retrying messages, batches and schedules
- * @param problems the worst first
+ * @param problems worst first
  * @param tenantRates by tenant, for the described tenants that are measured
  * @param lastStarts by tenant, the estimated start of its last pending message, if known
- * @param errors the latest first
+ * @param errors latest first
  * @param workers connected workers, at most {@link #WORKERS_MAX}
  */
 public record Diagnosis(

@@ -4,7 +4,7 @@ import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.queue.stats.QueueLoad;
 
 /**
- * Why the messages of a queue wait.
+ * Why a queue's messages are waiting.
  *
  * @param status what they wait for
  * @param atMillis when this was read, as wall clock in epoch milliseconds

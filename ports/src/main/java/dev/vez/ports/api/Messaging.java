@@ -20,11 +20,11 @@ import java.util.concurrent.CompletionStage;
 public interface Messaging {
 
   /**
-   * Enqueues messages in one queue. Completes once they are durable. A rejected message does not
-   * affect the others in the batch.
+   * Publishes messages to one queue. Completes once they are durable. A rejected message does not
+   * affect the others.
    *
    * @return one result for each message, in order; or a rejection if the reason applies to the
-   *     whole batch
+   *     whole request
    */
   CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input);
 
@@ -60,7 +60,7 @@ public interface Messaging {
    * Settles messages, each independently.
    *
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
-   *     whole batch
+   *     whole request
    */
   CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input);
 }

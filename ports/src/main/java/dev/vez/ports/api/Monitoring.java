@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Shows whether anything is wrong. The threading rules of {@link Messaging} apply. */
+/** Reports the problems of queues and nodes. The threading rules of {@link Messaging} apply. */
 public interface Monitoring {
 
   /**

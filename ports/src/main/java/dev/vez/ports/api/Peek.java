@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queue name of the queue
  * @param state only shows messages in this state; null for all
- * @param tenant only shows messages with this key; null for all
- * @param name only shows the message with this name; empty for all. With a name, {@code
- *     fairnessKey} is the tenant with which the message was published
+ * @param tenant only shows messages of this tenant; null for all
+ * @param name only shows the message with this name; empty for all. With a name, {@code tenant} is
+ *     the tenant with which the message was published
  * @param pageToken from the previous page, empty for the first one
  * @param limit maximum number of messages, 1 to {@link #LIMIT_MAX}; 0 for {@link #LIMIT_DEFAULT}
  * @param hasBodies whether to include the bodies of the messages
  * @param place only shows the message with this place; empty for all
- * @param lane only shows messages of this lane of {@code fairnessKey}; empty for all
+ * @param lane only shows messages of this lane of {@code tenant}; empty for all
  * @param kind lets a list of delayed messages skip other kinds; null for all
  */
 public record Peek(
@@ -34,7 +34,7 @@ public record Peek(
   /** Maximum number of messages in one response. */
   public static final int LIMIT_MAX = 100;
 
-  /** Number of messages if the request does not contain any. */
+  /** Number of messages if the request sets no limit. */
   public static final int LIMIT_DEFAULT = 20;
 
   /** Creates a request without a place. */

@@ -31,10 +31,10 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    * @param content what its producer has sent, and headers that describe its failed attempts; with
    *     the payload only if it was requested
    * @param payloadBytes size of its payload
-   * @param remainingMillis until its lease expires or its delay ends; 0 if it is ready or overdue
+   * @param remainingMillis until its lease expires or its delay ends; 0 if it is pending or overdue
    * @param expiresInMillis until it expires, 0 if it is about to; -1 if it does not, or is leased
-   * @param holder who has it; null if it is not leased, or was leased before this node became the
-   *     leader
+   * @param holder the lease holder; null if it is not leased, or was leased before this node became
+   *     the leader
    * @param place addresses the message until its state changes
    * @param failure its last failed attempt, or null. Has a stack trace only if the request has a
    *     name or a place
@@ -70,13 +70,13 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
   }
 
   /**
-   * A consumer that has a message.
+   * The consumer that holds a lease.
    *
-   * @param leasedForMillis since when it has the message
+   * @param leasedForMillis how long the consumer has held the lease
    */
   public record Holder(ConsumerIdentity consumer, long leasedForMillis) {}
 
-  /** Returns the same messages without what their producers have sent, and without errors. */
+  /** Returns a copy without message contents and errors. */
   public PeekedMessages withoutContents() {
     return new PeekedMessages(
         messages.stream().map(PeekedMessage::withoutContent).toList(), nextPageToken);

@@ -6,10 +6,10 @@ import java.util.Comparator;
  * Something that an operator should look at.
  *
  * @param isCritical whether work is failing or has stopped unintentionally
- * @param summary one sentence for people, without error texts
+ * @param summary one human-readable sentence, without error texts
  * @param tenant the tenant that is affected most; empty for none
  * @param sharedLimit the shared limit that causes the problem; empty for none
- * @param durationMillis for how long the problem has existed at least; 0 if that is not known
+ * @param durationMillis lower bound for the age of the problem; 0 if unknown
  */
 public record Problem(
     Kind kind,

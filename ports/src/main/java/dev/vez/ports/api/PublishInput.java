@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to enqueue in one queue.
+ * Messages to publish to one queue.
  *
  * @param queue name of the queue
  * @param messages in order, at most {@link #MESSAGES_MAX}
- * @param origin identifies the connection; batches from the same origin for the same queue are
+ * @param origin identifies the connection; requests from the same origin for the same queue are
  *     proposed in order of arrival
- * @param stream the stream that sends the batch, null for a unary call
+ * @param stream the stream that sends the request, null for a unary call
  * @param boundTenant the tenant to which the producer's API key is bound; empty if the producer may
  *     name any
  * @param retry identifies the messages if the producer sends them again; null for none
@@ -26,7 +26,7 @@ public record PublishInput(
     String boundTenant,
     @Nullable RetryKey retry) {
 
-  /** Maximum number of messages in one batch. */
+  /** Maximum number of messages in one request. */
   public static final int MESSAGES_MAX = 1_024;
 
   /** Maximum length of an idempotency key or a retry key in bytes of UTF-8. */
@@ -42,7 +42,7 @@ public record PublishInput(
     messages = List.copyOf(messages);
   }
 
-  /** Creates a batch of a producer that may name any tenant. */
+  /** Creates a request from a producer that may name any tenant. */
   public PublishInput(
       String queue, List<Message> messages, long origin, @Nullable PublishSequence stream) {
     this(queue, messages, origin, stream, /* boundTenant= */ "", /* retry= */ null);
@@ -53,9 +53,7 @@ public record PublishInput(
     return new PublishInput(queue, messages, origin, stream, boundTenant, key);
   }
 
-  /**
-   * Returns the batch of a producer that is bound to a tenant. Messages without a tenant get it.
-   */
+  /** Returns a copy bound to a tenant, which is the default for messages without one. */
   public PublishInput boundTo(String tenant) {
     List<Message> filled =
         messages.stream()
@@ -72,7 +70,7 @@ public record PublishInput(
   }
 
   /**
-   * A message to enqueue.
+   * A message to publish.
    *
    * @param content headers, payload, tenant, limits, and fields that the broker does not know
    * @param idempotencyKey detects duplicates; at most {@link #IDEMPOTENCY_KEY_BYTES_MAX} bytes,
@@ -87,7 +85,7 @@ public record PublishInput(
     }
   }
 
-  /** A batch with the only message of a unary call. */
+  /** Creates the single-message request of a unary call. */
   public static PublishInput of(String queue, Message message, long origin) {
     return new PublishInput(queue, List.of(message), origin, null);
   }

@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
  * A request to remove messages of a queue.
  *
  * @param queue name of the queue
- * @param tenant only removes messages with this key; null for all
- * @param olderThanMillis only removes messages that were enqueued at least this long ago; 0 for all
- * @param lane only removes messages of this lane of {@code fairnessKey}; empty for all
+ * @param tenant only removes messages of this tenant; null for all
+ * @param olderThanMillis only removes messages that were published at least this long ago; 0 for
+ *     all
+ * @param lane only removes messages of this lane of {@code tenant}; empty for all
  * @param isReset whether running jobs are removed too, and all idempotency keys become invalid. It
  *     cannot be combined with a filter
  */

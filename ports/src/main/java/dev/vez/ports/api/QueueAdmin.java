@@ -44,13 +44,13 @@ public interface QueueAdmin {
   /**
    * Returns why the messages of a queue wait.
    *
-   * @param tenant the only key to describe, or null for the first {@link QueueStats#TENANTS_MAX}
+   * @param tenant the only tenant to describe, or null for the first {@link QueueStats#TENANTS_MAX}
    */
   CompletionStage<Result<Explanation>> explain(String queue, @Nullable String tenant);
 
   /**
-   * Returns the same with the 100 keys whose next messages have waited longest. The result may be a
-   * second old, so that any number of callers cost no more than one.
+   * Returns the same with the 100 tenants whose next messages have waited longest. The result may
+   * be a second old, so that any number of callers cost no more than one.
    */
   CompletionStage<Result<Explanation>> explainLongestWaits(String queue);
 }

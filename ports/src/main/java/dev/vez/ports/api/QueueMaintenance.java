@@ -8,7 +8,7 @@ import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Repairing a live queue, while producers and consumers continue. The threading rules of {@link
+ * Repairs a live queue while producers and consumers continue. The threading rules of {@link
  * Messaging} apply.
  */
 public interface QueueMaintenance {
@@ -17,10 +17,10 @@ public interface QueueMaintenance {
   CompletionStage<Result<PeekedMessages>> peek(Peek peek);
 
   /**
-   * Removes the ready and delayed messages of a queue, but not those that are leased or that arrive
-   * later. Works in small steps, between which other requests are handled. Completes with the
-   * number of removed messages once all are removed. A purge continues even if the caller no longer
-   * waits for it.
+   * Removes the pending and delayed messages of a queue, but not leased messages or later arrivals.
+   * Works in small steps, between which other requests are handled. Completes with the number of
+   * removed messages once all are removed. A purge continues even if the caller no longer waits for
+   * it.
    */
   CompletionStage<Result<Long>> purge(Purge purge);
 
@@ -66,10 +66,9 @@ public interface QueueMaintenance {
   CompletionStage<Result<Done>> pauseLane(String queue, String tenant, String lane, long millis);
 
   /**
-   * Starts to give the messages of a queue the keys that its present {@code on_enqueue} script
-   * chooses. Replaces a rekey that is in progress. Works in small steps, and continues after
-   * restarts and leader changes. Leased and delayed messages get their keys when they return to the
-   * queue.
+   * Starts to rerun a queue's current {@code on_enqueue} script on its existing messages. Replaces
+   * a rekey that is in progress. Works in small steps, and continues after restarts and leader
+   * changes. Leased and delayed messages are rekeyed when they return to the queue.
    */
   CompletionStage<Result<RekeyProgress>> startRekey(String queue);
 
@@ -77,8 +76,8 @@ public interface QueueMaintenance {
   CompletionStage<Result<RekeyProgress>> rekeyProgress(String queue);
 
   /**
-   * Returns what a script would decide about some ready messages of each tenant of a queue, at most
-   * {@link ScriptPreview#MESSAGES_MAX} in all. Changes nothing.
+   * Returns what a script would decide about some pending messages of each tenant of a queue, at
+   * most {@link ScriptPreview#MESSAGES_MAX} in all. Changes nothing.
    *
    * @param onEnqueueScript Lua source, empty for no script
    * @param isRestricted whether the script can read only the keys that {@link

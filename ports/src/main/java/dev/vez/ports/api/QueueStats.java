@@ -6,12 +6,12 @@ import java.util.List;
  * Statistics of one queue at one moment.
  *
  * @param summary the queue as it appears in the list of queues
- * @param activeTenants number of keys with pending messages that are not throttled, paused or at
+ * @param activeTenants number of tenants with pending messages that are not throttled, paused or at
  *     their concurrency limit
- * @param quantum what a flow's deficit gains per visit and unit of weight
+ * @param quantum deficit added per visit and unit of weight
  * @param replicas nodes that have a replica
  * @param tenants in scheduling order, at most {@link #TENANTS_MAX}
- * @param sharedLimits the token buckets of the broker, whichever queues use them, ordered by key,
+ * @param sharedLimits the token buckets of the broker, whichever queues use them, ordered by name,
  *     at most {@link #SHARED_LIMITS_MAX}
  */
 public record QueueStats(
@@ -22,7 +22,7 @@ public record QueueStats(
     List<TenantStats> tenants,
     List<SharedLimitStats> sharedLimits) {
 
-  /** Returns the same without the token buckets, which belong to all queues. */
+  /** Returns a copy without the token buckets, which belong to all queues. */
   public QueueStats withoutSharedLimits() {
     return new QueueStats(summary, activeTenants, quantum, replicas, tenants, List.of());
   }
@@ -36,7 +36,7 @@ public record QueueStats(
   /**
    * Statistics of one tenant.
    *
-   * @param tenant the key
+   * @param tenant the tenant
    * @param pending number of pending messages
    * @param deficit unused deficit of its visits so far
    * @param weight its weight
@@ -46,7 +46,7 @@ public record QueueStats(
   /**
    * Contents and limits of a token bucket. A token is 1,000,000 micro-tokens.
    *
-   * @param sharedLimit the bucket's key
+   * @param sharedLimit name of the shared limit
    * @param tokensMicros contents in micro-tokens
    * @param rateMicros tokens gained, in micro-tokens per second
    * @param burstMicros capacity in micro-tokens

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterQueue name of the dead-letter queue
  * @param count maximum number of messages to move; 0 for all that are pending when the redrive
  *     starts
- * @param tenant only move messages with this key; null for all
+ * @param tenant only move messages of this tenant; null for all
  * @param error only move messages whose last attempt failed with this error; null for all. Not for
  *     a dry run
  * @param ratePerSecond maximum number of messages moved per second, 0 to 1,000,000; 0 for unlimited

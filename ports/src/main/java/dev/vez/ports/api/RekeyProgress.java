@@ -7,10 +7,9 @@ import java.util.List;
  * Progress or result of a rekey.
  *
  * @param id identifies the rekey, empty if the queue never had one
- * @param changed number of messages that have new keys, weights or shared limits so far
- * @param failed number of messages so far for which the script has failed, and which keep their
- *     keys
- * @param isDone whether all ready messages have been examined
+ * @param changed number of messages that have new tenants, weights or shared limits so far
+ * @param failed number of messages so far for which the script has failed, and which stay unchanged
+ * @param isDone whether all pending messages have been examined
  * @param failures the first failures, as far as the current leader has seen them
  */
 public record RekeyProgress(

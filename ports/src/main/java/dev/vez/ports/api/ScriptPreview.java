@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a script would decide about a message that is in the queue.
  *
- * @param present the keys that the message has
- * @param next the keys that it would get, null if the script fails
+ * @param present the message's current tenant, weight and limits
+ * @param next the values that it would get, null if the script fails
  * @param error why the script fails, without any content of the message; empty if it does not
  */
 public record ScriptPreview(
@@ -21,8 +21,8 @@ public record ScriptPreview(
   /**
    * Previews of some messages of a queue.
    *
-   * @param previews of the first ready messages of each tenant
-   * @param depth number of all messages in the queue, whatever their state is
+   * @param previews of the first pending messages of each tenant
+   * @param depth number of all messages in the queue, in any state
    */
   public record Sample(List<ScriptPreview> previews, long depth) {
 

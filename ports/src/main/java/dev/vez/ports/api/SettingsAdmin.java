@@ -21,7 +21,7 @@ public interface SettingsAdmin {
    * Declares or overrides settings, and returns the result. Completes once the broker enforces
    * them. If one value is invalid, nothing changes.
    *
-   * @param isDryRun whether to only check the change, and return what it would result in
+   * @param isDryRun whether to only check the change, and return its result
    */
   CompletionStage<Result<View>> change(SettingsChange change, boolean isDryRun);
 

@@ -3,8 +3,8 @@ package dev.vez.ports.api;
 import java.util.Optional;
 
 /**
- * Everything that clients can do. Every use case needs its caller, whose permissions it checks. So
- * no call can reach the broker without a check.
+ * Everything that clients can do. Every use case takes a caller and checks the caller's
+ * permissions, so no call reaches the broker unchecked.
  */
 public interface UseCases {
 

@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Which tenants have occupied the consumers of a queue lately. Worker time is the time for which
- * messages are in flight. Measured by the leader since it was elected.
+ * Which tenants have recently occupied a queue's consumers. Worker time is the time for which
+ * messages are leased. Measured by the leader since it was elected.
  *
- * @param busiestTenants the keys that used most worker time in all periods together, at most 8
+ * @param busiestTenants the tenants that used the most worker time over all periods, at most 8
  * @param periods worker time in periods of 5 seconds, at most 36, the oldest first. Each contains
- *     the milliseconds of the busiest keys in the same order, followed by the sum of all others
- * @param lastMinute share in the worker time of the last minute, 0 to 1, of all keys that were
+ *     the milliseconds of the busiest tenants in the same order, followed by the sum of all others
+ * @param lastMinute share in the worker time of the last minute, 0 to 1, of all tenants that were
  *     counted
- * @param isComplete whether {@code lastMinute} contains all keys that have used worker time
+ * @param isComplete whether {@code lastMinute} contains all tenants that have used worker time
  * @param lastDeliveries tenants of the last deliveries, at most 200, the newest last
  */
 public record WorkerUse(
@@ -34,7 +34,7 @@ public record WorkerUse(
     lastDeliveries = List.copyOf(lastDeliveries);
   }
 
-  /** Returns the share of a key in the worker time of the last minute; empty if it is unknown. */
+  /** Returns a tenant's share of the worker time in the last minute; empty if unknown. */
   public OptionalDouble share(String tenant) {
     Double counted = lastMinute.get(tenant);
     if (counted != null) {

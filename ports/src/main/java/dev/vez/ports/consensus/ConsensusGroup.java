@@ -53,8 +53,8 @@ public interface ConsensusGroup {
 
   /**
    * Returns by how many bytes a member's first snapshot is brought forward. All members count the
-   * same bytes. If they took snapshots at the same time, the whole group would slow down. They are
-   * therefore distributed over three different times.
+   * same bytes. If they took snapshots at the same time, the whole group would slow down. Snapshots
+   * are therefore staggered over three different times.
    *
    * @param snapshotBytes bytes of entries between snapshots
    */

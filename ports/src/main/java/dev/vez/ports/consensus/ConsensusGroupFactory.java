@@ -24,7 +24,7 @@ public interface ConsensusGroupFactory extends AutoCloseable {
   ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers);
 
   /**
-   * Returns what handles the requests of the library on other nodes. Empty if the library needs no
+   * Returns the handler for the library's requests from other nodes. Empty if the library needs no
    * other nodes, or has a transport of its own.
    */
   default Optional<PeerService> peerService() {

@@ -24,7 +24,7 @@ public record SnapshotCopy(long copiedBytes, long totalBytes, long bytesPerSecon
     return bytesPerSecond == 0 ? 0 : Math.ceilDiv(totalBytes - copiedBytes, bytesPerSecond);
   }
 
-  /** For people, for example "copying a snapshot: 120 of 900 MB at 60.0 MB/s, 13 s left". */
+  /** Human-readable, for example "copying a snapshot: 120 of 900 MB at 60.0 MB/s, 13 s left". */
   public String describe() {
     long total = Math.ceilDiv(totalBytes, MB);
     if (isComplete()) {

@@ -9,7 +9,7 @@ public final class SnapshotCopyMeter {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** A copy that has received nothing for this long was given up by the leader. */
+  /** A copy that has received nothing for this long was abandoned by the leader. */
   private static final long ABANDONED_NANOS =
       TimeUnit.MILLISECONDS.toNanos(SnapshotSchedule.FOLLOWER_LOST_MILLIS);
 

@@ -38,8 +38,8 @@ public final class SnapshotSchedule {
   /**
    * @param entriesMax number of entries after which a snapshot is due
    * @param bytesMax bytes of entries after which a snapshot is due, if that comes first
-   * @param headStart by how many bytes the first snapshot is taken earlier, or by the same part of
-   *     the entries, so that the replicas do not take snapshots at the same time
+   * @param headStart by how many bytes the first snapshot is taken earlier, or by the same fraction
+   *     of the entries, so that the replicas do not take snapshots at the same time
    * @param isLogNeeded whether a follower still needs entries that a snapshot would delete. The
    *     snapshot is then postponed, at most until there are 20 times as many entries or bytes
    */

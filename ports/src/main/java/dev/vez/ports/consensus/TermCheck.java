@@ -9,7 +9,7 @@ public final class TermCheck {
 
   /**
    * How far a term may be above the receiver's own. Each election raises the term by one, so no
-   * node can miss as many while it is down.
+   * node can miss this many terms while it is down.
    */
   public static final long STEP_MAX = 1L << 32;
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress what an earlier attempt has last reported; empty for none
  * @param batch the batch of jobs of which it is a member; null for none, or if the queue of the
  *     follow-up was deleted
- * @param bytes its {@link MessageSize}, with all keys
+ * @param bytes its {@link MessageSize}, including its tenant and limit names
  */
 public record Delivery(
     String queue,

@@ -8,7 +8,7 @@ import dev.vez.ports.result.Rejection;
  */
 public interface DeliverySink {
 
-  /** Returns which program receives the messages. Asked once, when it subscribes. */
+  /** Identifies the consumer's program. Called once, when the consumer subscribes. */
   default ConsumerIdentity consumer() {
     return ConsumerIdentity.UNKNOWN;
   }
@@ -23,7 +23,7 @@ public interface DeliverySink {
     return true;
   }
 
-  /** Whether it needs {@link Delivery#firstLeaseMillis}, which costs a read for each retry. */
+  /** Whether the sink needs {@link Delivery#firstLeaseMillis}, which costs a read per retry. */
   default boolean needsFirstLease() {
     return false;
   }

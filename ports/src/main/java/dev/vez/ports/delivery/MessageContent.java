@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What the producer of a message sends and its consumers get. It remains encoded from the request
- * to the delivery, so a new field needs no code in the broker.
+ * The part of a message that passes from producer to consumer. The content stays encoded from the
+ * request to the delivery, so a new field needs no code in the broker.
  *
  * <p>The fields are those of {@code vez.v1.NewMessage} in protobuf: headers (2), payload (3),
  * tenant (11), limits (12), lane (13), and all from 16 on. The broker sets the other fields of a
@@ -210,7 +210,7 @@ public record MessageContent(Bytes encoded) {
     return joined(List.of(encoded, of(added, Bytes.EMPTY).encoded));
   }
 
-  /** Returns the same content without its payload, which may then leave the memory. */
+  /** Returns the same content without its payload, so that the payload can be freed. */
   public MessageContent withoutPayload() {
     return new MessageContent(
         selected(encoded, fields -> fields.number != PAYLOAD).encoded.compact());

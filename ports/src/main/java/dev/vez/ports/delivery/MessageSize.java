@@ -3,12 +3,12 @@ package dev.vez.ports.delivery;
 import java.util.List;
 
 /**
- * The size of a message in memory, for all limits on messages that wait, and for dividing messages
+ * The size of a message in memory, for all limits on buffered messages, and for splitting messages
  * into frames and responses.
  *
- * <p>It is the size of its encoded content in bytes, the length of all keys in characters, and 128
- * bytes each for the message and for every shared limit. So many empty messages cannot circumvent a
- * limit.
+ * <p>It is the size of its encoded content in bytes, the length of its tenant and limit names in
+ * characters, and 128 bytes each for the message and for every shared limit. So many empty messages
+ * cannot circumvent a limit.
  */
 public final class MessageSize {
 

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 
 /**
- * Counts the bytes that wait for a transport, for {@link DeliverySink#hasRoom}. A message that is
- * larger than the buffer has room if nothing else waits. Thread-safe.
+ * Counts the bytes buffered for a transport, for {@link DeliverySink#hasRoom}. A message that is
+ * larger than the buffer fits if the buffer is empty. Thread-safe.
  */
 public final class SendBuffer {
 
@@ -25,7 +25,7 @@ public final class SendBuffer {
     this.isReady = isReady;
   }
 
-  /** Returns the number of bytes that wait. */
+  /** Returns the number of buffered bytes. */
   public long bytes() {
     return bytes.get();
   }
@@ -44,7 +44,7 @@ public final class SendBuffer {
     return false;
   }
 
-  /** Adds the size of a message that waits for the transport. */
+  /** Adds the size of a buffered message. */
   public void add(int size) {
     bytes.addAndGet(size);
   }

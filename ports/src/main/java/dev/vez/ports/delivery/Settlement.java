@@ -28,7 +28,7 @@ public sealed interface Settlement {
 
   /**
    * The message was processed, and other messages follow it. The ack succeeds if and only if all of
-   * them are enqueued.
+   * them are published.
    *
    * @param publish 1 to 1,024 messages, in order
    * @param denial why the consumer may not publish them, or null. Access control sets it
@@ -84,7 +84,7 @@ public sealed interface Settlement {
    *
    * @param durationMillis new remaining duration of the lease, 1 to 43,200,000 milliseconds
    * @param isExact whether the lease may get shorter
-   * @param progress replaces the progress of the job, at most 1,024 bytes; null to leave it
+   * @param progress replaces the progress of the job, at most 1,024 bytes; null to keep it
    */
   record Extend(
       LeasedMessage message, long durationMillis, boolean isExact, @Nullable Bytes progress)

@@ -5,9 +5,9 @@ package dev.vez.ports.delivery;
  *
  * @param queue name of the queue
  * @param credit initial credit in messages, 0 or greater
- * @param maxInFlight maximum number of messages in flight to this consumer, 0 to limit them only by
+ * @param maxInFlight maximum number of messages leased to this consumer, 0 to limit them only by
  *     credit, or {@link #LIMIT_OF_QUEUE}
- * @param atEnd what happens to its messages in flight when the subscription ends
+ * @param atEnd what happens to its leased messages when the subscription ends
  */
 public record SubscribeRequest(String queue, long credit, int maxInFlight, AtEnd atEnd) {
 
@@ -17,7 +17,7 @@ public record SubscribeRequest(String queue, long credit, int maxInFlight, AtEnd
    */
   public static final int LIMIT_OF_QUEUE = -1;
 
-  /** What happens to messages in flight when their subscription ends. */
+  /** What happens to leased messages when their subscription ends. */
   public enum AtEnd {
     /** They return to their old positions immediately. */
     RELEASE,

@@ -51,7 +51,7 @@ public interface Subscription {
    * Settles messages.
    *
    * @return one result for each settlement, in order; or a rejection if the reason applies to the
-   *     whole batch. Never completes exceptionally.
+   *     whole request. Never completes exceptionally.
    */
   CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input);
 
@@ -65,7 +65,7 @@ public interface Subscription {
   /**
    * Ends the subscription because the connection to the consumer broke, or because this node has
    * ended it. Unlike after {@link #close}, the consumer keeps the messages that handlers had
-   * started until their leases end, and for some seconds at least, so that it can connect again and
+   * started until their leases end, and for at least a few seconds, so that it can reconnect and
    * extend their leases. Otherwise, this counts as a failed attempt. Idempotent.
    */
   void disconnected();

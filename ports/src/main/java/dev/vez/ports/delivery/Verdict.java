@@ -1,8 +1,8 @@
 package dev.vez.ports.delivery;
 
 /**
- * What a worker says that a failure means. It takes the place of the queue's {@code on_failure}
- * script. All durations are in milliseconds; the engine rejects more than 7 days.
+ * What a failure means, according to the worker. A verdict takes precedence over the queue's {@code
+ * on_failure} script. All durations are in milliseconds; the engine rejects more than 7 days.
  */
 public sealed interface Verdict {
 

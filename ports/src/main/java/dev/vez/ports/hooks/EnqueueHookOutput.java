@@ -32,7 +32,7 @@ public record EnqueueHookOutput(
     RequestedTiming timing,
     @Nullable String lane) {
 
-  /** The tenant of a message without a tenant, if no script chooses one. */
+  /** The tenant used if neither the producer nor a script chooses one. */
   public static final String DEFAULT_TENANT = NewMessage.DEFAULT_TENANT;
 
   /** Maximum length of a tenant or limit name, in bytes of UTF-8. */
@@ -41,7 +41,7 @@ public record EnqueueHookOutput(
   /** Maximum number of shared limits of a message. */
   public static final int SHARED_LIMITS_MAX = 32;
 
-  /** The verdict of a script that chooses nothing for a message without a tenant. */
+  /** The output of a script that chooses nothing for a message without a tenant. */
   public static final EnqueueHookOutput DEFAULT =
       new EnqueueHookOutput(DEFAULT_TENANT, 1, List.of());
 
@@ -66,13 +66,13 @@ public record EnqueueHookOutput(
     this(tenant, weight, sharedLimits, amounts, timing, null);
   }
 
-  /** Returns the tenant of a tenant's messages if no script chooses one. */
+  /** Returns the requested tenant, or the default tenant if none was requested. */
   public static String tenantOrDefault(String tenant) {
     return tenant.isEmpty() ? DEFAULT_TENANT : tenant;
   }
 
   /**
-   * Returns the verdict that applies if there is no script, or if it fails and the node is
+   * Returns the output that applies if there is no script, or if it fails and the node is
    * configured to accept messages nevertheless.
    *
    * @param tenant of the message; empty for none

@@ -18,8 +18,8 @@ public interface FailureHook {
   HookResult<NackVerdict> run(Input input);
 
   /**
-   * Like {@link #run(Input)}, and reports what the script probably does by mistake, such as
-   * returning an unknown key.
+   * Like {@link #run(Input)}, and reports likely mistakes in the script, such as returning an
+   * unknown key.
    *
    * @param warnings receives one line for each mistake, without any content of the message
    */

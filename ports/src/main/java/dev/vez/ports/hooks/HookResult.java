@@ -3,15 +3,15 @@ package dev.vez.ports.hooks;
 /**
  * Result of running a hook.
  *
- * @param <V> type of the verdict
+ * @param <V> type of the output
  */
 public sealed interface HookResult<V> {
 
-  /** The script returned a verdict. */
+  /** The script returned valid output. */
   record Decided<V>(V verdict) implements HookResult<V> {}
 
   /**
-   * The script returned no valid verdict.
+   * The script returned no valid output.
    *
    * @param cause what failed
    * @param reason one line for the script's author, without any content of the message
@@ -24,7 +24,7 @@ public sealed interface HookResult<V> {
     }
   }
 
-  /** Why a script returned no verdict. */
+  /** Why a script returned no valid output. */
   enum Cause {
 
     /** The script raised an error or returned an invalid value for this message. */

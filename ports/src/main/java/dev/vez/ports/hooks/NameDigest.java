@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Replaces a tenant or limit name that is too long or not valid UTF-8 by a digest. A key always has
- * the same digest, and different keys have different ones. Each tenant therefore keeps its own
+ * Replaces a tenant or limit name that is too long or not valid UTF-8 by a digest. Equal names have
+ * equal digests, and different names have different digests. Each tenant therefore keeps its own
  * flow, whatever its name.
  */
 public final class NameDigest {
@@ -24,7 +24,7 @@ public final class NameDigest {
 
   private NameDigest() {}
 
-  /** Returns the start of the key as text, followed by the first half of its SHA-256 hash. */
+  /** Returns the start of the name as text, followed by the first half of its SHA-256 hash. */
   public static String of(byte[] key) {
     String prefix =
         new String(key, 0, Math.min(key.length, PREFIX_BYTES), StandardCharsets.UTF_8)

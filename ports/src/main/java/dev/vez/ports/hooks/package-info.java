@@ -1,6 +1,6 @@
 /**
  * Outbound port to the script engine: compiling and running the scripts of queues, and their
- * verdicts.
+ * results.
  */
 @NullMarked
 package dev.vez.ports.hooks;

@@ -8,13 +8,14 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit that clients share such that none of them can use it up. A client gets more as long as it
- * uses less than what is free (dynamic thresholds: Choudhury and Hahne, 1998). So one client alone
- * can use half of the limit, two can use a third each, and so on. In addition, each client can
- * always use its equal share.
+ * A quota that clients share so that no single client can exhaust it. A client gets more as long as
+ * its usage is below the free capacity (dynamic thresholds: Choudhury and Hahne, 1998). So one
+ * client alone can use half of the limit, two can use a third each, and so on. In addition, each
+ * client can always use its equal share.
  *
  * <p>A large request may exceed the share of its client, because it could never be accepted
- * otherwise. So all clients together can exceed the limit, but not twofold. Thread-safe.
+ * otherwise. So all clients together can exceed the limit, but by less than a factor of two.
+ * Thread-safe.
  *
  * @param <C> identifies a client
  */
@@ -42,7 +43,7 @@ public final class FairQuota<C> {
   /**
    * @param name name of the limit in the configuration
    * @param unit what is counted, for error messages
-   * @param clientsMax the limit divided by this is an equal share, 1 or greater
+   * @param clientsMax each client is guaranteed 1/N of the limit; 1 or greater
    */
   public FairQuota(String name, String unit, long max, int clientsMax) {
     this.name = name;
@@ -71,7 +72,7 @@ public final class FairQuota<C> {
     return ofClient + amount <= equalShare || ofClient < max - used;
   }
 
-  /** Returns an amount that a client was charged, and runs tasks that have waited for it. */
+  /** Refunds a charge, and runs the waiting tasks that now fit. */
   public void release(C client, long amount) {
     boolean isAnyWaiting;
     synchronized (this) {
@@ -107,7 +108,7 @@ public final class FairQuota<C> {
     runTasks();
   }
 
-  /** Removes a task. Returns false if it does not wait any more. */
+  /** Removes a task. Returns false if the task is no longer waiting. */
   public synchronized boolean forget(C client, Runnable task) {
     SequencedMap<Runnable, Long> tasks = waiting.get(client);
     if (tasks == null || tasks.remove(task) == null) {

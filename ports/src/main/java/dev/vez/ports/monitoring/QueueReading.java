@@ -11,12 +11,12 @@ import java.util.OptionalLong;
  *
  * @param name name of the queue
  * @param pending number of pending messages
- * @param delayed number of messages that wait for their retry delay
+ * @param delayed number of scheduled and retrying messages
  * @param leased number of messages with a lease
  * @param consumers number of attached consumers
  * @param activeTenants number of tenants with pending messages that are not throttled, paused or at
  *     their concurrency limit
- * @param oldestMillis time since the oldest pending message was enqueued, 0 if none is pending,
+ * @param oldestMillis time since the oldest pending message was published, 0 if none is pending,
  *     empty if it is not known yet. If the queue has thousands of tenants, the first readings may
  *     miss an older message
  * @param nextTenants the next tenants in scheduling order; empty if none waits, or if many queues

@@ -24,7 +24,7 @@ public final class NodeName {
     return PREFIX + nodeId;
   }
 
-  /** Returns the node ID in a certificate; empty if it is not that of a node. */
+  /** Returns the node ID in a certificate; empty if it is not a node certificate. */
   public static OptionalLong find(X509Certificate certificate) {
     Collection<List<?>> names;
     try {

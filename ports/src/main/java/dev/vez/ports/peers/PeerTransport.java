@@ -44,7 +44,7 @@ public interface PeerTransport extends AutoCloseable {
    */
   PeerWatch watch(String address, Runnable onGone);
 
-  /** Breaks open requests, and closes all connections. Idempotent. */
+  /** Aborts pending requests, and closes all connections. Idempotent. */
   @Override
   void close();
 }

@@ -1,10 +1,10 @@
 package dev.vez.ports.peers;
 
 /**
- * The version of a Vez program, which decides whether it can work with another one. All parts are
+ * The version of a Vez program, which determines its compatibility with other nodes. All parts are
  * printable ASCII.
  *
- * @param release version and commit, for people; never compared
+ * @param release version and commit, for display; never compared
  * @param dataFormat identifies the encoding of log entries, snapshots and backups
  * @param protocol identifies the calls and fields of {@code vez.v1}
  */

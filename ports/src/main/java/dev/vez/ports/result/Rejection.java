@@ -18,7 +18,7 @@ public sealed interface Rejection {
   record QueueAlreadyExists(String queue) implements Rejection {}
 
   /**
-   * The queue's {@code on_enqueue} script returned no verdict for the message. Accepting the
+   * The queue's {@code on_enqueue} script returned no valid output for the message. Accepting the
    * message would ignore its tenant and limits.
    *
    * @param queue name of the queue
@@ -40,7 +40,7 @@ public sealed interface Rejection {
    */
   record PermissionDenied(String problem) implements Rejection {
 
-    /** The caller has named another tenant than the one to which its API key is bound. */
+    /** The requested tenant differs from the tenant that the API key is bound to. */
     public static PermissionDenied boundTo(String tenant) {
       return new PermissionDenied(
           "this API key is bound to the tenant \"%s\": use this tenant, or omit the tenant"

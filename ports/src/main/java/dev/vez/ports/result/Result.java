@@ -43,7 +43,7 @@ public sealed interface Result<T> {
     };
   }
 
-  /** The result of the only item in a batch. */
+  /** The result of the only item in a request. */
   static <T> Result<T> single(Result<List<Result<T>>> batch) {
     return switch (batch) {
       case Accepted<List<Result<T>>>(var results) -> results.getFirst();

@@ -4,7 +4,7 @@ import java.time.LocalDateTime;
 import java.util.Optional;
 
 /**
- * Parses cron expressions. It knows only the calendar: the engine applies time zones. Thread-safe.
+ * Parses cron expressions. Handles only the calendar: the engine applies time zones. Thread-safe.
  */
 public interface CronParser {
 

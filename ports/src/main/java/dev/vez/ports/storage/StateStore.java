@@ -19,15 +19,13 @@ import java.util.SortedSet;
  */
 public interface StateStore extends StateReader, AutoCloseable {
 
-  /**
-   * Returns the position of the last written batch; {@link AppliedPosition#NONE} in a new store.
-   */
+  /** Returns the position of the last write; {@link AppliedPosition#NONE} in a new store. */
   AppliedPosition applied();
 
   /**
    * Returns the last position that the group's log is known to have had on this node, at least
    * {@link #applied()}. It is later than that if the node was killed and the store relies on the
-   * log for its latest batches. A log that ends earlier is incomplete.
+   * log for its latest writes. A log that ends earlier is incomplete.
    */
   default AppliedPosition logged() {
     return applied();
@@ -37,17 +35,17 @@ public interface StateStore extends StateReader, AutoCloseable {
    * Atomically writes all mutations of one entry, and its position. All later reads see them. They
    * become durable with the next {@link #sync}.
    *
-   * @throws IllegalArgumentException if the index of the batch is not greater than that of {@link
+   * @throws IllegalArgumentException if the index of the write is not greater than that of {@link
    *     #applied()}
    */
   void write(StoreWrite write);
 
   /**
    * Reads the payloads of several messages. Costs less than {@link #readPayload} if they were
-   * enqueued one after another. The result may lack payloads that exist; read those by {@link
+   * published one after another. The result may lack payloads that exist; read those by {@link
    * #readPayload}.
    *
-   * @param published positions at which the messages were enqueued, at least one
+   * @param published positions at which the messages were published, at least one
    * @param bytesMax size of the payloads after which to stop; the last one may exceed it
    */
   default Map<MessagePosition, Bytes> readPayloads(
@@ -64,10 +62,7 @@ public interface StateStore extends StateReader, AutoCloseable {
     return found;
   }
 
-  /**
-   * Makes everything durable that was written before this call. Blocks. Only one caller at a time
-   * is allowed.
-   */
+  /** Makes all earlier writes durable. Blocks. Only one caller at a time is allowed. */
   void sync();
 
   /**

@@ -9,7 +9,7 @@ import java.util.List;
  * @param keyId ID of the caller's API key; empty if the call had none
  * @param from address of the client
  * @param isEncrypted whether the connection uses TLS
- * @param target what the call concerns, such as a queue or the ID of an API key; may be empty
+ * @param target the subject of the call, such as a queue or the ID of an API key; may be empty
  * @param detail what was to be changed; may be empty
  * @param result {@code OK}, or the status code with which the call was rejected
  */

@@ -1,6 +1,6 @@
 package dev.vez.ports.telemetry;
 
-/** Records who has administrated the broker, and how. Thread-safe. */
+/** Records administrative calls and their callers. Thread-safe. */
 @FunctionalInterface
 public interface AuditLog {
 

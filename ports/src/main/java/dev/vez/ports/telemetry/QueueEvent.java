@@ -2,7 +2,7 @@ package dev.vez.ports.telemetry;
 
 /** Events in the life of a message. They are reported once they are durable. */
 public enum QueueEvent {
-  /** The message was enqueued. */
+  /** The message was published. */
   PUBLISHED,
   /** The message was leased to a consumer. */
   LEASED,

@@ -46,7 +46,7 @@ public interface Telemetry {
   void happened(QueueEvent event, String queue, long messages);
 
   /**
-   * Messages were removed although no consumer has acknowledged them.
+   * Messages were removed without an ack.
    *
    * @param messages how many, 1 or greater
    */
@@ -56,8 +56,8 @@ public interface Telemetry {
    * A message was passed to the transport of its consumer.
    *
    * @param tenant its tenant
-   * @param weight the weight with which it was enqueued, 1 or greater
-   * @param latencyMillis time since it was enqueued, by the wall clock, 0 or greater
+   * @param weight the weight with which it was published, 1 or greater
+   * @param latencyMillis time since it was published, by the wall clock, 0 or greater
    */
   void delivered(String queue, String tenant, int weight, long latencyMillis);
 

@@ -13,12 +13,12 @@ class NameDigestTest {
   private static final String LONG = "x".repeat(2_000);
 
   @Test
-  void shouldShowTheBeginningOfTheKey() {
+  void shouldShowTheBeginningOfTheName() {
     assertThat(of("tenant:acme:" + LONG)).startsWith("tenant:acme:xxx").contains("...#");
   }
 
   @Test
-  void shouldTellKeysApartThatDifferInOneByte() {
+  void shouldTellNamesApartThatDifferInOneByte() {
     assertThat(of(LONG + "a")).isNotEqualTo(of(LONG + "b")).isEqualTo(of(LONG + "a"));
     assertThat(NameDigest.of(new byte[] {(byte) 0xff}))
         .isNotEqualTo(NameDigest.of(new byte[] {(byte) 0xfe}));

@@ -21,9 +21,9 @@ public final class DatabaseOptions {
   private static final long MIB = 1L << 20;
 
   /**
-   * RocksDB compacts a file soon if more than this part of its entries are deletions. If a queue
-   * delivers as fast as it receives, half of the entries are deletions, next to rows that span the
-   * whole queue. Compacting those files at once would rewrite the whole backlog each time.
+   * RocksDB compacts a file soon if more than this fraction of its entries are deletions. If a
+   * queue delivers as fast as it receives, half of the entries are deletions, next to rows that
+   * span the whole queue. Compacting those files at once would rewrite the whole backlog each time.
    */
   static final double DELETIONS_RATIO = 0.7;
 
@@ -87,7 +87,7 @@ public final class DatabaseOptions {
         // A failure stops the store, see FailStop. RocksDB must not resume on its own.
         .setMaxBgErrorResumeCount(0)
         .setMaxTotalWalSize(options.logBytesMax())
-        // Without a write-ahead log, all column families must be flushed up to the same batch. With
+        // Without a write-ahead log, all column families must be flushed up to the same write. With
         // one, this gives its files about the same size, so that each can overwrite an old one.
         .setAtomicFlush(true)
         // Lets the kernel read ahead: a backlog is read in order.

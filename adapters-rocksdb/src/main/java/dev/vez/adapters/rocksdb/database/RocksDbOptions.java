@@ -23,7 +23,7 @@ public record RocksDbOptions(Durability durability, long memoryBytes) {
     return new RocksDbOptions(durability, 160 * MIB);
   }
 
-  /** Part of the memory for memtables. */
+  /** The share of the memory that memtables may use. */
   long writeBufferBytes() {
     return memoryBytes * 2 / 5;
   }

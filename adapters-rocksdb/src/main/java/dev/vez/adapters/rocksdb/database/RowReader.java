@@ -65,9 +65,9 @@ public final class RowReader implements AutoCloseable {
   }
 
   /**
-   * The payloads of messages that were enqueued one after another. Stops when their size reaches
+   * The payloads of messages that were published one after another. Stops when their size reaches
    * {@code bytesMax}. Thread-safe. Moves from row to row, which costs a fraction of a search. May
-   * lack rows that RocksDB could not read; {@link #payload} then reports the error.
+   * omit rows that RocksDB could not read; {@link #payload} then reports the error.
    */
   public Map<MessagePosition, Bytes> payloadsInOrder(
       QueueId queue, SortedSet<MessagePosition> published, long bytesMax)
@@ -143,7 +143,7 @@ public final class RowReader implements AutoCloseable {
         limit);
   }
 
-  /** Reads messages of a queue that wait for their keys, starting at {@code from}. */
+  /** Reads messages of a queue that are waiting to be rekeyed, starting at {@code from}. */
   public List<UnkeyedMessageRecord> unkeyed(QueueId queue, MessagePosition from, int limit)
       throws RocksDBException, DamagedRowException {
     return page(

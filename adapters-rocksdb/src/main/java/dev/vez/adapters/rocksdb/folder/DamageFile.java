@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Remembers that a store is damaged, so that it is not opened again. */
+/** Records that a store is damaged, so that it is not opened again. */
 public final class DamageFile {
 
   private final Path file;
@@ -25,7 +25,7 @@ public final class DamageFile {
     }
   }
 
-  /** Writes down what was found. */
+  /** Records the damage. */
   public void write(DamagedStoreException damage) throws IOException {
     Throwable cause = damage.getCause();
     Files.writeString(

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The folder of the group. Its store is in a subfolder with a number. To replace the store, a new
- * one is written completely to the subfolder {@code new}, which then gets the next number. So the
- * store with the highest number is complete at any time.
+ * The folder of the group. The store is in a numbered subfolder. To replace the store, a new one is
+ * written completely to the subfolder {@code new}, which then gets the next number. So the store
+ * with the highest number is complete at any time.
  */
 public final class GroupFolder {
 
@@ -53,7 +53,7 @@ public final class GroupFolder {
     deleteOthers();
   }
 
-  /** Deletes what an interrupted replacement has left. */
+  /** Deletes the leftovers of an interrupted replacement. */
   public void deleteOthers() throws IOException {
     StoreFolders.deleteAll(folder.resolve(NEW));
     Optional<Path> current = current();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file is overwritten in place, within one disk sector. It is not synced, so its index may
  * be too low after a power failure. Then less damage is detected, but an intact store is never
- * rejected. The file is mapped into memory, because system calls would prolong each sync. If the
+ * rejected. The file is mapped into memory, because system calls would slow down each sync. If the
  * process is killed while it writes one of the two slots, the other one is intact.
  */
 public final class IndexFile {
@@ -65,7 +65,7 @@ public final class IndexFile {
 
   /**
    * An index that the Raft log has reached. After a crash, a store that relies on this log lacks
-   * its latest batches, and cannot tell from its own contents that the log ever had them.
+   * its latest writes, and cannot tell from its own contents that the log ever had them.
    *
    * @throws DamagedStoreException if the file is missing or damaged
    */
@@ -98,7 +98,7 @@ public final class IndexFile {
           file = opened.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 2 * SLOT_BYTES);
         }
       }
-      // The slot with the present index remains valid until the other one is written.
+      // The slot with the current index remains valid until the other one is written.
       put(file, get(file, 0) == index ? SLOT_BYTES : 0, next);
       index = next;
     }

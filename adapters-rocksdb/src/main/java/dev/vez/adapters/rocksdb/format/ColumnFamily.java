@@ -38,7 +38,7 @@ public enum ColumnFamily {
     return familyName;
   }
 
-  /** The memtable may use one part in this many of the memory for all memtables. */
+  /** The memtable may use 1/N of the memory for all memtables. */
   public int writeBufferShare() {
     return writeBufferShare;
   }

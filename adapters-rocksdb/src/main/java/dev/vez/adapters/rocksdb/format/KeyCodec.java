@@ -253,8 +253,8 @@ public final class KeyCodec {
   }
 
   /**
-   * The key of a queue's record that has a text as its key, or the common prefix of those that
-   * belong to a tenant.
+   * The key of a queue's record that is keyed by a string, or the common prefix of a tenant's
+   * records.
    */
   public static byte[] ofText(RecordKey.Type type, QueueId queue, String text) {
     var key = ByteBuffer.allocate(QUEUE_PREFIX_BYTES + OrderedText.sizeMax(text));
@@ -270,7 +270,7 @@ public final class KeyCodec {
     return key.array();
   }
 
-  /** The key of a message that waits for its keys. */
+  /** The key of a message that is waiting to be rekeyed. */
   public static byte[] ofUnkeyed(QueueId queue, MessagePosition place) {
     return ofPublish(RecordKey.Type.UNKEYED, queue, place);
   }

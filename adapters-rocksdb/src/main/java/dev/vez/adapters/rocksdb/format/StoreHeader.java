@@ -5,7 +5,7 @@ import dev.vez.ports.storage.AppliedPosition;
 import java.nio.ByteBuffer;
 
 /**
- * The header row of a store. Every batch updates it.
+ * The header row of a store. Every write updates it.
  *
  * @param group ID of the group
  * @param position position of the last applied entry

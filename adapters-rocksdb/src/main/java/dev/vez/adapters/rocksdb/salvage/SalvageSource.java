@@ -23,8 +23,9 @@ import org.rocksdb.SstFileWriter;
 
 /**
  * A working copy of a damaged database, in which RocksDB can read everything that is left. RocksDB
- * reads no table of which one file is missing. So the copy has an empty file of the same size in
- * its place. The damaged database is not changed; most files are hard links to it.
+ * cannot read a table with a missing file, so the copy replaces each missing file with a
+ * placeholder of the same size. The damaged database is not changed; most files are hard links to
+ * it.
  */
 public final class SalvageSource {
 

@@ -57,14 +57,14 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Copies a damaged store of a standalone node into a new one. A message is copied only if all of it
- * is intact. Everything that depends on the number of messages is calculated again.
+ * is intact. Everything that depends on the number of messages is recalculated.
  *
  * <p>If a deletion was in a damaged block, the deleted row is visible again. Such a row is not
  * copied: a message has rows in two tables, and only one of them comes back.
  */
 public final class StoreSalvage {
 
-  /** Small records without which the others have no meaning. */
+  /** Small records that all other records depend on. */
   private static final List<RecordKey.Type> ESSENTIAL =
       List.of(
           RecordKey.Type.GROUP,
@@ -132,7 +132,7 @@ public final class StoreSalvage {
   private final Database target;
   private final boolean hasMissingFiles;
   private final Consumer<String> losses;
-  private final MutationWriter batches;
+  private final MutationWriter mutationWriter;
   private final RecordCodec codec = new RecordCodec();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final Map<QueueId, String> queues = new HashMap<>();
@@ -153,14 +153,14 @@ public final class StoreSalvage {
     this.target = target;
     this.hasMissingFiles = hasMissingFiles;
     this.losses = losses;
-    this.batches = new MutationWriter(target);
+    this.mutationWriter = new MutationWriter(target);
   }
 
   /**
    * Copies the store.
    *
    * @return position of the new store, one after that of the damaged one
-   * @throws DamagedStoreException if a record is damaged without which the messages cannot be used
+   * @throws DamagedStoreException if a record that the messages depend on is damaged
    */
   public AppliedPosition run() {
     try (var reader = new DamagedReader(source)) {
@@ -439,8 +439,8 @@ public final class StoreSalvage {
   }
 
   /**
-   * Writes the flows in the order of their keys. None waits for a limit: if it is still at its
-   * limit, scheduling lets it wait again. All timers are due at once, so that they are set again.
+   * Writes the flows in key order. No flow waits for a limit: the scheduler blocks a flow again if
+   * it is still at its limit. All timers are due at once, so that they are set again.
    */
   private void writeFlows(AppliedPosition position) {
     int ordinal = 0;
@@ -520,7 +520,7 @@ public final class StoreSalvage {
 
   private void put(StateRecord record) {
     try (var batch = new WriteBatch()) {
-      batches.add(new Mutation.Put(record), batch);
+      mutationWriter.add(new Mutation.Put(record), batch);
       target.db().write(unlogged, batch);
     } catch (RocksDBException e) {
       throw new StoreException("The new store could not be written", e);

@@ -1,4 +1,4 @@
-/** Copies what is readable of a damaged store into a new one, and lists what is lost. */
+/** Copies the readable parts of a damaged store into a new store, and lists what is lost. */
 @NullMarked
 package dev.vez.adapters.rocksdb.salvage;
 

@@ -2,7 +2,7 @@ package dev.vez.domain.queue.stats;
 
 import dev.vez.domain.id.QueueId;
 
-/** Learns what happens to messages while an entry is applied. It cannot affect the state. */
+/** Observes message events while an entry is applied. Cannot affect the state. */
 @FunctionalInterface
 public interface ActivityListener {
 

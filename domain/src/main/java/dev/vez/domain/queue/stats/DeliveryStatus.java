@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the messages of a queue wait, according to the rules by which it is scheduled. Describes the
- * state after the last entry and is not a forecast.
+ * Why the scheduler is not delivering a queue's messages. Describes the state after the last entry
+ * and is not a forecast.
  *
  * @param state whether the queue delivers messages
  * @param consumers number of attached consumers
- * @param pending number of messages that wait to be delivered
+ * @param pending number of pending messages
  * @param leased number of messages with a lease
  * @param deadLetters number of messages in its dead-letter queue
  * @param waiting number of tenants with pending messages, by what they wait for
@@ -38,9 +38,9 @@ public record DeliveryStatus(
     PAUSED,
     /** No consumer is attached. */
     NO_CONSUMER,
-    /** The queue or its group has reached its limit of messages in flight. */
+    /** The queue or its group has reached its lease limit. */
     LEASE_LIMIT,
-    /** All consumers have as many messages as they accept. */
+    /** No consumer has credit left. */
     NO_CREDIT
   }
 
@@ -50,18 +50,18 @@ public record DeliveryStatus(
     NO_MESSAGES,
     /** All messages are delayed. */
     DELAY,
-    /** The key waits for its turn. */
+    /** The tenant waits for its turn. */
     TURN,
     /**
-     * The key has used more worker time than its share. Its next turn comes after others have used
-     * as much.
+     * The tenant has used more worker time than its share. Its next turn comes once the others have
+     * caught up.
      */
     WORKER_TIME,
-    /** The key has reached its concurrency limit. */
+    /** The tenant has reached its concurrency limit. */
     CONCURRENCY,
-    /** The key is paused, by the configuration or by a script. */
+    /** The tenant is paused, by the configuration or by a script. */
     PAUSED,
-    /** The key has reached its own rate limit. */
+    /** The tenant has reached its own rate limit. */
     TENANT_RATE_LIMIT,
     /** The next message lacks a token of a shared limit. */
     RATE_LIMIT,
@@ -69,7 +69,7 @@ public record DeliveryStatus(
     SHARED_LIMIT_CONCURRENCY,
     /** A shared limit is paused. */
     SHARED_LIMIT_PAUSED,
-    /** All pending messages of the key are in lanes that are paused or at a limit. */
+    /** All pending messages of the tenant are in lanes that are paused or at a limit. */
     LANES,
     /** The lane has reached its concurrency limit. */
     LANE_CONCURRENCY,
@@ -80,22 +80,22 @@ public record DeliveryStatus(
   }
 
   /**
-   * Number of keys that wait for the same.
+   * Number of tenants that wait for the same reason.
    *
-   * @param reason {@link WaitReason#CONCURRENCY} includes all keys that wait for limits of their
-   *     own
-   * @param limit the limit of the shared limit for which they wait; {@link LimitStatus#NONE} if
-   *     they do not wait for one
+   * @param reason {@link WaitReason#CONCURRENCY} includes all tenants that wait for their own
+   *     limits
+   * @param limit the shared limit they wait for; {@link LimitStatus#NONE} if they do not wait for
+   *     one
    */
   public record WaitingTenants(WaitReason reason, LimitStatus limit, long tenants) {}
 
   /**
-   * Status of the limit of a shared limit.
+   * Status of a shared limit.
    *
-   * @param sharedLimit the key, or empty
+   * @param sharedLimit its name, or empty
    * @param tokens whole tokens that it has; negative if it is in debt
-   * @param inFlight number of messages in flight that count towards {@code concurrencyMax}
-   * @param concurrencyMax maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit
+   * @param inFlight number of leased messages that count towards {@code concurrencyMax}
+   * @param concurrencyMax maximum number of leased messages, {@link Long#MAX_VALUE} for no limit
    */
   public record LimitStatus(String sharedLimit, long tokens, long inFlight, long concurrencyMax) {
 
@@ -108,19 +108,19 @@ public record DeliveryStatus(
    *
    * @param leased number of messages with a lease
    * @param delayed number of scheduled and retrying messages
-   * @param concurrencyMax maximum number of messages in flight, {@link Long#MAX_VALUE} for no limit
+   * @param concurrencyMax maximum number of leased messages, {@link Long#MAX_VALUE} for no limit
    * @param waitMicros log time until the reason ends if nothing else happens, in microseconds; 0 if
    *     that is unknown or depends on leases
-   * @param limit the limit of a shared limit for which it waits; {@link LimitStatus#NONE} if it
-   *     does not wait for one
+   * @param limit the shared limit it waits for; {@link LimitStatus#NONE} if it does not wait for
+   *     one
    * @param weight its share is proportional to its weight
-   * @param sinceMillis since when its next message can be delivered, as wall clock in epoch
+   * @param sinceMillis when its next message became deliverable, as wall clock in epoch
    *     milliseconds; 0 if there is none, or if it was not asked for
-   * @param scarceLimit a shared limit that it has used up, even if it waits for its turn just now;
+   * @param scarceLimit a shared limit that it has used up, even if it waits for its turn right now;
    *     empty for none, or if {@code sinceMillis} is 0
-   * @param recentLimit a limit of its own that it has reached in the last seconds, even if it waits
-   *     for its turn just now: {@link WaitReason#CONCURRENCY}, {@link WaitReason#TENANT_RATE_LIMIT}
-   *     or null
+   * @param recentLimit a tenant limit that it reached in the last few seconds, even if it waits for
+   *     its turn right now: {@link WaitReason#CONCURRENCY}, {@link WaitReason#TENANT_RATE_LIMIT} or
+   *     null
    */
   public record TenantStatus(
       String tenant,

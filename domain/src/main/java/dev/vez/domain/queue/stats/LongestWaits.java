@@ -3,7 +3,7 @@ package dev.vez.domain.queue.stats;
 import java.util.List;
 
 /**
- * The flows that wait longest, for metrics.
+ * The longest-waiting flows, for metrics.
  *
  * @param perQueue the flow that waits longest in each queue with pending messages, ordered by queue
  * @param overall the flows that wait longest in all queues but dead-letter queues, the longest wait

@@ -14,7 +14,7 @@ import dev.vez.domain.message.RowKind;
  * @param cursor where to start reading so that this message is the first
  * @param tenant its tenant
  * @param position its position in its lane, or else in its flow; for a delayed message, the
- *     position that orders it among those with the same end of their delay
+ *     tiebreaker among messages with the same due time
  * @param message the message without its payload
  * @param untilMicros log time in microseconds at which its lease expires; without a lease, {@link
  *     Place#micros}

@@ -3,14 +3,14 @@ package dev.vez.domain.queue.stats;
 import java.util.List;
 
 /**
- * What is needed to find the problems of a queue. The cost of reading it does not depend on the
- * number of messages or tenants.
+ * The data needed to diagnose a queue. The cost of reading this data does not depend on the number
+ * of messages or tenants.
  *
  * @param deadLetters number of messages in its dead-letter queue
  * @param chosenDeadLetterQueue its setting {@code dead_letter_queue}; empty if that is not set
  * @param isDeadLetterQueue whether it receives the dead letters of another queue
  * @param oldestJobTenant tenant of the job that has been running longest; empty if none is running
- * @param oldestJobMillis for how long that job has been running
+ * @param oldestJobMillis how long that job has been running
  * @param tenants some tenants with pending messages, including one that a limit holds back. A
  *     tenant with a blocked lane may appear a second time, with the wait of that lane
  */

@@ -1,7 +1,7 @@
 package dev.vez.domain.queue.stats;
 
 /**
- * What a queue demands of its workers.
+ * A queue's demand for workers.
  *
  * @param workersWanted number of jobs that would be running with unlimited workers, given all
  *     limits and pauses; an estimate if the queue has thousands of tenants
