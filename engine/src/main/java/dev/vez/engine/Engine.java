@@ -370,10 +370,8 @@ public final class Engine {
 
   private static String problem(Throwable cause) {
     return cause instanceof StoreException
-        ? "the store of this node has failed: the operator must read the node's log, correct the"
-            + " cause (such as a full or broken disk) and restart the node"
-        : "this node has stopped after an internal error: the operator must read its log and restart"
-            + " it";
+        ? "this node's store has failed: the operator must check the node's log, fix the cause (such as a full or faulty disk) and restart the node"
+        : "this node stopped after an internal error: the operator must check the node's log and restart the node";
   }
 
   private void openOnceReady() {

@@ -164,7 +164,7 @@ final class ClusterProcessIT extends ClusterProcesses {
         node(leader).terminate();
         node(leader).awaitExit();
         assertThat(node(leader).lines())
-            .anyMatch(line -> line.contains("Transferred the leadership to node"));
+            .anyMatch(line -> line.contains("Transferred leadership to node"));
         enqueueOrNotKnow(other);
         goesOn.set(false);
         assertThat(calls).succeedsWithin(PATIENCE_NANOS, TimeUnit.NANOSECONDS);

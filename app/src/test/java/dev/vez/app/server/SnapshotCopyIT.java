@@ -69,7 +69,8 @@ final class SnapshotCopyIT {
       Conditions.await(() -> healthOf(joining) == ServingStatus.SERVING);
       assertThat(joining.process().output())
           .containsPattern("Node 2 is catching up with the leader, copying a snapshot: .* MB/s")
-          .doesNotContain("hears no leader", "No data for snapshot reader", "term_unmatched");
+          .doesNotContain(
+              "has no contact with a leader", "No data for snapshot reader", "term_unmatched");
       assertThat(leader.process().output())
           .contains("Completed: make node 2 a voter")
           .doesNotContain("another membership change is in progress");

@@ -181,7 +181,7 @@ final class VezServerIT {
   })
   void shouldRejectMisspeltSettings(String key, String value, String meant) {
     assertThat(vez("config", "set", key, value))
-        .isEqualTo(failed("key: Unknown setting; did you mean \"" + meant + "\"?"));
+        .isEqualTo(failed("key: unknown setting; did you mean \"" + meant + "\"?"));
 
     assertThat(
             join(client.call(

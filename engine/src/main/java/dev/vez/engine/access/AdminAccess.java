@@ -32,7 +32,7 @@ final class AdminAccess {
 
   private static final Rejection TOO_LATE =
       new Rejection.ResourceExhausted(
-          "admin_calls", "earlier administrative calls of this client took too long", 1_000);
+          "admin_calls", "timed out waiting for this client's earlier admin calls", 1_000);
 
   private final AccessControl access;
   private final Clock clock;

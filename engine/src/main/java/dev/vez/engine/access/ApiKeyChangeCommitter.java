@@ -63,11 +63,10 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
       case CreateApiKey.TooManyKeys() ->
           new Rejection.ResourceExhausted(
               "api_keys",
-              "there are too many API keys, or too many of this client; revoke some first, or remove"
-                  + " permissions",
+              "too many API keys, in total or for this client; revoke some keys or remove permissions",
               RETRY_AFTER_MILLIS);
       case RevokeApiKey.SuperadminRequired() ->
-          new Rejection.PermissionDenied("only a superadmin can revoke the key of a superadmin");
+          new Rejection.PermissionDenied("only a superadmin can revoke a superadmin key");
       case SetApiKeyGrants.OutOfScope(var grant)
           when change instanceof SetApiKeyGrants set && set.grants().contains(grant) ->
           new Rejection.PermissionDenied(
@@ -76,22 +75,20 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
       // The caller may not learn what the other key is permitted to do.
       case SetApiKeyGrants.OutOfScope _ ->
           new Rejection.PermissionDenied(
-              "the key to change has permissions outside the scope of this API key's admin"
-                  + " permissions, and replacing them needs a global admin");
+              "the target key has permissions outside the scope of this API key's admin permissions; only a global admin can replace them");
       case SetApiKeyGrants.KeyOfOthers() ->
           new Rejection.PermissionDenied(
-              "only a superadmin can change the permissions of a superadmin key, and only a global"
-                  + " admin or its creator those of a new key");
+              "only a superadmin can change the permissions of a superadmin key; a new key's permissions can be set only by its creator or a global admin");
       case SetApiKeyGrants.OnlyProduce() ->
           new Rejection.InvalidArgument(
               "permissions",
-              "Expected only produce permissions, because the key is bound to a tenant");
+              "an API key that is bound to a tenant can have only produce permissions");
       case CommandOutcome.CallerRevoked() ->
           new Rejection.Unauthenticated(
-              "the caller has no API key, or it was revoked before the change took effect");
+              "the caller has no API key, or the key was revoked before the change took effect");
       case CommandOutcome.CallerNotPermitted() ->
           new Rejection.PermissionDenied(
-              "this API key lost the permission for the call before it took effect");
+              "this API key lost the required permission before the change took effect");
       case CommandOutcome.ApiKeyNotFound() -> new Rejection.ApiKeyNotFound(idOf(change));
       default -> null;
     };

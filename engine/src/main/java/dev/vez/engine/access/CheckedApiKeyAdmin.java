@@ -62,14 +62,13 @@ record CheckedApiKeyAdmin(
 
   private static @Nullable Rejection checkTenant(String tenant, boolean isSuperadmin) {
     return isSuperadmin && !tenant.isEmpty()
-        ? new Rejection.InvalidArgument(
-            "tenant", "Expected no tenant for a superadmin, who may do everything")
+        ? new Rejection.InvalidArgument("tenant", "a superadmin key cannot be bound to a tenant")
         : RequestValidator.tenant(tenant);
   }
 
   private static @Nullable Rejection checkName(String name) {
     if (name.isBlank()) {
-      return new Rejection.InvalidArgument("name", "Expected a name, but got none");
+      return new Rejection.InvalidArgument("name", "must not be blank");
     }
     return RequestValidator.size("name", name, NAME_BYTES_MAX);
   }
@@ -138,12 +137,12 @@ record CheckedApiKeyAdmin(
 
   private static @Nullable Rejection checkId(String keyId) {
     if (keyId.isEmpty()) {
-      return new Rejection.InvalidArgument("key_id", "Expected the ID of an API key, but got none");
+      return new Rejection.InvalidArgument("key_id", "must not be empty");
     }
     return keyId.length() > ID_LENGTH_MAX
         ? new Rejection.InvalidArgument(
             "key_id",
-            "Expected at most " + ID_LENGTH_MAX + " characters, but got " + keyId.length())
+            "at most " + ID_LENGTH_MAX + " characters are allowed, but got " + keyId.length())
         : null;
   }
 

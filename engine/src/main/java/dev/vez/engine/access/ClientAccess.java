@@ -118,7 +118,7 @@ public final class ClientAccess {
                     timers.schedule(RETRY_NANOS, this::requireEverywhere);
                   } else {
                     LOG.info(
-                        "API keys are required. Nodes that cannot be reached now follow later");
+                        "API keys are now required. Unreachable nodes will require them once they reconnect");
                   }
                 });
   }

@@ -56,9 +56,9 @@ final class ChangeRequest extends PendingRequest<Done> {
     return new Rejection.InvalidArgument(
         "place",
         switch (action) {
-          case RETRY -> "Expected a scheduled or retrying message";
-          case REDRIVE -> "Expected a dead letter whose original queue exists";
-          case DELETE -> "Expected a message that is not running. Stop a running job instead";
+          case RETRY -> "only a scheduled or retrying message can be retried";
+          case REDRIVE -> "only a dead letter whose original queue still exists can be redriven";
+          case DELETE -> "a running job cannot be deleted; stop the job instead";
         });
   }
 
@@ -88,7 +88,7 @@ final class ChangeRequest extends PendingRequest<Done> {
           refused(
               new Rejection.ResourceExhausted(
                   "dead_letter_moves",
-                  "too many dead letters are moving at once",
+                  "too many dead letters are being moved at once",
                   RETRY_AFTER_MILLIS));
     }
   }

@@ -140,14 +140,13 @@ public final class CheckpointService implements Checkpoints {
           Result.rejected(
               new Rejection.InvalidArgument(
                   "id",
-                  "the checkpoint does not exist any more: another backup has begun, or another node"
-                      + " has become the leader")));
+                  "the checkpoint no longer exists: another backup has started, or the leader has changed")));
       return;
     }
     if (open.files().stream().noneMatch(each -> each.name().equals(file)) || offset < 0) {
       answer.complete(
           Result.rejected(
-              new Rejection.InvalidArgument("file", "expected a file of the checkpoint")));
+              new Rejection.InvalidArgument("file", "no such file or offset in the checkpoint")));
       return;
     }
     lastReadNanos = clock.monotonicNanos();
@@ -225,6 +224,6 @@ public final class CheckpointService implements Checkpoints {
   }
 
   private static Rejection failed(Throwable cause) {
-    return new Rejection.NodeFailed("the checkpoint has failed: " + cause.getMessage());
+    return new Rejection.NodeFailed("the checkpoint failed: " + cause.getMessage());
   }
 }

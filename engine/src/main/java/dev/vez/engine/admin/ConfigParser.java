@@ -32,7 +32,7 @@ final class ConfigParser {
 
   private static final String QUEUE_PREFIX = "queue.";
   private static final String IDEMPOTENCY_PREFIX = "idempotency.";
-  private static final String OR_EMPTY = ", or an empty value to remove the entry";
+  private static final String OR_EMPTY = ", or empty to remove the entry";
 
   /** First words of the keys that the broker uses. */
   private static final List<String> FIRST_WORDS =
@@ -75,7 +75,7 @@ final class ConfigParser {
                 || (meant.startsWith(QUEUE_PREFIX)
                     && key.chars().filter(each -> each == '.').count() > 1));
     return isMistake
-        ? invalid("key", "Unknown setting; did you mean \"" + meant + "\"?")
+        ? invalid("key", "unknown setting; did you mean \"" + meant + "\"?")
         : new Text();
   }
 
@@ -105,13 +105,13 @@ final class ConfigParser {
       return ofGroup(key, value);
     }
     if (key.equals(ConfigView.LATEST_BACKUP)) {
-      return text(value, SECONDS, "Expected seconds since 1970" + OR_EMPTY);
+      return text(value, SECONDS, "must be a Unix time in seconds" + OR_EMPTY);
     }
     if (key.equals(ConfigView.BACKUP_BROKER)) {
       return text(
           value,
           ConfigView.BROKER_NAME,
-          "Expected up to 64 letters, digits, dots, hyphens and underscores");
+          "must be up to 64 letters, digits, dots, hyphens and underscores");
     }
     // The table has "concurrency.%s/*" before "concurrency.%s", and each rate before its burst.
     for (Setting setting : Setting.all()) {
@@ -151,18 +151,18 @@ final class ConfigParser {
     }
     if (target.kind() == Target.Kind.TENANT && target.key().contains("*")) {
       return invalid(
-          "key", "Expected one tenant without \"*\"; use vez tenant set if its name contains one");
+          "key", "the tenant must not contain \"*\"; use vez tenant set for such a tenant");
     }
     // Only Fila's shared limits may contain a slash.
     if (target.kind() == Target.Kind.LIMIT
         && setting != Setting.RATE
         && (hasSlash || setting.configKey(target) == null)) {
-      return invalid("key", "Expected QUEUE/TENANT after \"" + setting.path() + ".\"");
+      return invalid("key", "must have QUEUE/TENANT after \"" + setting.path() + ".\"");
     }
     Setting burst = setting.burst();
     Settings values = value.isEmpty() ? Settings.NONE : values(setting, value.strip());
     if (values == null) {
-      return invalid("value", "Expected " + expected(setting) + OR_EMPTY);
+      return invalid("value", "must be " + expected(setting) + OR_EMPTY);
     }
     List<Setting> named = burst == null ? List.of(setting) : List.of(setting, burst);
     return new OfSetting(
@@ -199,9 +199,9 @@ final class ConfigParser {
     return switch (setting.type().kind()) {
       case BOOLEAN -> "\"true\"";
       case DECIMAL ->
-          "<rate>,<burst> of a token bucket: two decimal numbers from 0 to "
+          "<rate>,<burst>: two decimal numbers from 0 to "
               + setting.type().format(setting.type().max())
-              + ", in tokens per second and in tokens";
+              + " (tokens per second, and tokens)";
       default -> setting.type().expected();
     };
   }
@@ -213,7 +213,7 @@ final class ConfigParser {
           Stream.of(DynamicGroupSetting.values()).map(DynamicGroupSetting::key).toList();
       return invalid(
           "key",
-          "Expected %s, because the key starts with \"%s\""
+          "must be %s, the only keys that start with \"%s\""
               .formatted(String.join(" or ", keys), IDEMPOTENCY_PREFIX));
     }
     long number =
@@ -222,7 +222,7 @@ final class ConfigParser {
         ? new Text()
         : invalid(
             "value",
-            "Expected a whole number from %d to %d, or an empty value for the default of %d"
+            "must be a whole number from %d to %d, or empty for the default of %d"
                 .formatted(setting.min(), setting.max(), setting.defaultValue()));
   }
 

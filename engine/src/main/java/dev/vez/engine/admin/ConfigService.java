@@ -71,7 +71,7 @@ public final class ConfigService implements ConfigAdmin {
 
   private static Rejection.@Nullable InvalidArgument checkKey(String key) {
     return key.isEmpty()
-        ? new Rejection.InvalidArgument("key", "Expected a key, but got none")
+        ? new Rejection.InvalidArgument("key", "must not be empty")
         : RequestValidator.size("key", key, ScriptConfig.KEY_BYTES_MAX);
   }
 
@@ -133,7 +133,7 @@ public final class ConfigService implements ConfigAdmin {
     return new Rejection.ResourceExhausted(
         isEntries ? "config_entries" : "config_bytes",
         isRestricted
-            ? "an admin of some queues may use at most as much of the %s for settings as it leaves to others; remove some settings, or ask an admin of all queues to do it"
+            ? "a queue admin's settings cannot use more of the %s than would remain free; remove some settings, or ask an admin of all queues to make the change"
                 .formatted(all)
             : "settings and runtime configuration would exceed " + all + "; remove some first",
         RETRY_AFTER_MILLIS);

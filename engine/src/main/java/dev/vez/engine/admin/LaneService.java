@@ -66,13 +66,13 @@ final class LaneService {
   CompletionStage<Result<Done>> pause(String name, String tenant, String lane, long millis) {
     Rejection problem = check(name, tenant, lane);
     if (problem == null && lane.isEmpty()) {
-      problem = new Rejection.InvalidArgument("lane", "Expected the name of a lane, but got none");
+      problem = new Rejection.InvalidArgument("lane", "must not be empty");
     }
     if (problem == null && (millis < 0 || millis > NackVerdict.Retry.DELAY_MILLIS_MAX)) {
       problem =
           new Rejection.InvalidArgument(
               "duration_ms",
-              "Expected 0 to %d milliseconds (7 days), but got %d"
+              "must be 0 to %d milliseconds (7 days), but is %d"
                   .formatted(NackVerdict.Retry.DELAY_MILLIS_MAX, millis));
     }
     return withQueue(
@@ -143,7 +143,7 @@ final class LaneService {
             refused(
                 new Rejection.ResourceExhausted(
                     "fairness_key_bytes",
-                    "queue \"%s\" has too many different tenants for another one"
+                    "queue \"%s\" has too many different tenants to accept a new one"
                         .formatted(queue.name()),
                     RETRY_AFTER_MILLIS));
         case CommandOutcome.QueueNotFound() -> refused(new Rejection.QueueNotFound(queue.name()));

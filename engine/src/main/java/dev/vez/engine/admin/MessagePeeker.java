@@ -72,17 +72,17 @@ final class MessagePeeker {
       problem = RequestValidator.laneOf(peek.tenant(), peek.lane());
     }
     if (problem == null && !peek.lane().isEmpty() && !(peek.name() + peek.place()).isEmpty()) {
-      problem = new InvalidArgument("lane", "Expected no lane together with a name or a place");
+      problem = new InvalidArgument("lane", "cannot be combined with name or place");
     }
     if (problem == null && (peek.limit() < 0 || peek.limit() > Peek.LIMIT_MAX)) {
       problem =
           new InvalidArgument(
               "limit",
-              "Expected 1 to "
+              "must be 1 to "
                   + Peek.LIMIT_MAX
-                  + " messages, or 0 for "
+                  + " messages, or 0 for the default of "
                   + Peek.LIMIT_DEFAULT
-                  + ", but got "
+                  + ", but is "
                   + peek.limit());
     }
     if (problem == null
@@ -92,7 +92,7 @@ final class MessagePeeker {
     }
     return problem == null && !peek.pageToken().isEmpty() && !isValid(peek.pageToken(), checks)
         ? new InvalidArgument(
-            "page_token", "Expected a token from the previous response, but got something else")
+            "page_token", "invalid token; pass the token from the previous response")
         : problem;
   }
 

@@ -26,8 +26,7 @@ record MessagePlace(
     String lane) {
 
   static final Rejection INVALID =
-      new Rejection.InvalidArgument(
-          "place", "Expected the place of a listed message, but got something else");
+      new Rejection.InvalidArgument("place", "invalid place; pass the place of a listed message");
 
   static MessagePlace of(MessageView view) {
     long micros = view.state() == MessageState.LEASED ? 0 : view.untilMicros();

@@ -87,7 +87,7 @@ public final class MonitoringService implements Monitoring {
             ? null
             : new Rejection.InvalidArgument(
                 "limit",
-                "Expected 1 to %d queues, or 0 for %d, but got %d"
+                "must be 1 to %d queues, or 0 for the default of %d, but is %d"
                     .formatted(ROWS_MAX, ROWS_DEFAULT, limit));
     long rows = limit == 0 ? ROWS_DEFAULT : limit;
     return calls.admit(

@@ -41,7 +41,7 @@ final class PurgeService {
     }
     return problem == null && purge.olderThanMillis() < 0
         ? new Rejection.InvalidArgument(
-            "older_than_ms", "Expected 0 or more milliseconds, but got " + purge.olderThanMillis())
+            "older_than_ms", "must not be negative, but is " + purge.olderThanMillis())
         : problem;
   }
 

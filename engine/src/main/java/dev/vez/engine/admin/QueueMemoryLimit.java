@@ -57,13 +57,13 @@ final class QueueMemoryLimit {
     }
     return new Rejection.ResourceExhausted(
         "queue_bytes",
-        "all queues and scripts use %d bytes, and this needs %d more, but %s; %s"
+        "all queues and scripts use %d bytes, and this change needs %d more, but %s; %s"
             .formatted(
                 used,
                 growth,
                 reason(isRestricted, clientId),
                 isRestricted
-                    ? "delete some, or ask an admin of all queues to do it"
+                    ? "delete some, or ask an admin of all queues to make the change"
                     : "delete some, or raise the limit on all nodes"),
         RETRY_AFTER_MILLIS);
   }
@@ -73,7 +73,7 @@ final class QueueMemoryLimit {
       return "the limit is " + bytesMax;
     }
     return clientId.isEmpty()
-        ? "admins of some queues may enlarge this one only up to half of " + bytesMax
-        : "those of this client may use at most as many as they leave of " + bytesMax;
+        ? "a queue admin can grow this queue only while usage is within half of " + bytesMax
+        : "this client's queues cannot use more than would remain free of " + bytesMax;
   }
 }

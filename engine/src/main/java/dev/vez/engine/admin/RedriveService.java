@@ -40,13 +40,13 @@ final class RedriveService {
     if (problem == null && !redrive.destination().isEmpty()) {
       problem =
           redrive.destination().equals(redrive.deadLetterQueue())
-              ? new Rejection.InvalidArgument("destination", "Expected another queue")
+              ? new Rejection.InvalidArgument(
+                  "destination", "must differ from the dead-letter queue")
               : RequestValidator.existingQueue("destination", redrive.destination());
     }
     if (problem == null && redrive.count() < 0) {
       problem =
-          new Rejection.InvalidArgument(
-              "count", "Expected 0 or more messages, but got " + redrive.count());
+          new Rejection.InvalidArgument("count", "must not be negative, but is " + redrive.count());
     }
     if (problem == null
         && (redrive.ratePerSecond() < 0
@@ -54,9 +54,9 @@ final class RedriveService {
       problem =
           new Rejection.InvalidArgument(
               "rate_per_second",
-              "Expected 0 to "
+              "must be 0 to "
                   + SweepTask.Redrive.RATE_PER_SECOND_MAX
-                  + " messages per second, but got "
+                  + " messages per second, but is "
                   + redrive.ratePerSecond());
     }
     String error = redrive.error();
@@ -66,9 +66,9 @@ final class RedriveService {
       problem =
           new Rejection.InvalidArgument(
               "error",
-              "Expected at most "
+              "must be at most "
                   + NackMessage.ERROR_BYTES_MAX
-                  + " bytes, and no error in a dry run, which does not read the messages");
+                  + " bytes, and cannot be used in a dry run, which does not read the messages");
     }
     return problem;
   }
@@ -128,9 +128,11 @@ final class RedriveService {
         ? null
         : new Rejection.InvalidArgument(
             "dead_letter_queue",
-            "Expected the name of a dead-letter queue, which ends in "
+            "must be a dead-letter queue, whose name ends in "
                 + Catalogue.DEAD_LETTER_SUFFIX
-                + (redrive.requiresSuffix() ? "" : " or is named by a queue, or a destination"));
+                + (redrive.requiresSuffix()
+                    ? ""
+                    : " or which is set as a queue's dead-letter queue; otherwise, specify a destination"));
   }
 
   private void count(

@@ -43,8 +43,7 @@ final class ScriptCheck {
       return null;
     }
     if (!scripts.isEnabled()) {
-      return new InvalidArgument(
-          field, "Expected no script, because this node cannot compile it: " + ScriptRunner.OFF);
+      return new InvalidArgument(field, "cannot compile the script: " + ScriptRunner.OFF);
     }
     try {
       return switch (compile.apply(source)) {

@@ -309,7 +309,7 @@ public final class SettingsService implements SettingsAdmin {
     } else if (slash < 0 && !pageToken.isEmpty()) {
       problem =
           new Rejection.InvalidArgument(
-              "page_token", "Expected the next_page_token of a response, or an empty one");
+              "page_token", "must be empty, or the next_page_token of the previous response");
     }
     Target first =
         slash < 0

@@ -39,9 +39,7 @@ final class SettingsValidator {
       if (problem == null && !setting.appliesTo(target.kind())) {
         problem = new InvalidArgument("clear", notApplicable(setting, target));
       } else if (problem == null && change.settings().has(setting)) {
-        problem =
-            new InvalidArgument(
-                "clear", "Expected " + setting.path() + " either here or in settings, not both");
+        problem = new InvalidArgument("clear", setting.path() + " cannot be both set and cleared");
       }
     }
     return problem == null ? clearEntries(change) : problem;
@@ -50,7 +48,7 @@ final class SettingsValidator {
   private static @Nullable InvalidArgument clearEntries(SettingsChange change) {
     if (change.clearEntries().size() > TextMap.ENTRIES_MAX) {
       return new InvalidArgument(
-          "clear", "Expected at most " + TextMap.ENTRIES_MAX + " entries of maps");
+          "clear", "at most " + TextMap.ENTRIES_MAX + " map entries are allowed");
     }
     for (String entry : change.clearEntries()) {
       String[] parts = entry.split("\\.", 2);
@@ -59,7 +57,7 @@ final class SettingsValidator {
         return new InvalidArgument("clear", notApplicable(map, change.target()));
       }
       if (change.settings().map(map).containsKey(parts[1])) {
-        return new InvalidArgument("clear", "Expected a key either here or in settings, not both");
+        return new InvalidArgument("clear", "a map entry cannot be both set and cleared");
       }
     }
     return RequestValidator.size(
@@ -78,7 +76,7 @@ final class SettingsValidator {
     }
     if (setting == Setting.DEAD_LETTER_QUEUE) {
       return Catalogue.isDeadLetterName(change.target().queue())
-          ? new InvalidArgument(field, "Expected no dead-letter queue for a NAME.dlq")
+          ? new InvalidArgument(field, "a NAME.dlq queue cannot have a dead-letter queue")
           : RequestValidator.queueName(field, change.settings().text(setting));
     }
     return setting.isScript() ? checks.script(field, change.settings().text(setting)) : null;
@@ -86,11 +84,11 @@ final class SettingsValidator {
 
   private static String notApplicable(Setting setting, Target target) {
     Setting perTenant = setting.perTenant();
-    return "Expected a setting of a %s, but %s is a setting of a %s%s"
+    return "%s is a setting of a %s, not of a %s%s"
         .formatted(
-            noun(target.kind()),
             setting.path(),
             String.join(" or ", setting.targets().stream().map(SettingsValidator::noun).toList()),
+            noun(target.kind()),
             perTenant != null && target.kind() == Target.Kind.QUEUE
                 ? "; did you mean " + perTenant.path() + "?"
                 : "");
@@ -110,7 +108,7 @@ final class SettingsValidator {
       Setting burst = rate.burst();
       if (burst != null && change.settings().has(burst) && !effective.has(rate)) {
         return new InvalidArgument(
-            fieldOf(change, burst), "Expected " + rate.path() + " too, but none is set");
+            fieldOf(change, burst), "requires " + rate.path() + ", which is not set");
       }
     }
     return null;
@@ -125,11 +123,12 @@ final class SettingsValidator {
     if (target.kind() == Target.Kind.LIMIT) {
       if (target.key().contains(SettingType.TENANT_PLACEHOLDER)) {
         return new InvalidArgument(
-            "target.limit", "Expected a prefix such as customer:* for the limits of all tenants");
+            "target.limit",
+            "must not contain {tenant}; use a prefix such as customer:* to cover all tenants");
       }
       return ofName(target.key()).equals(target)
           ? key("target.limit", target)
-          : new InvalidArgument("target.limit", "Expected a name without a slash");
+          : new InvalidArgument("target.limit", "must not contain a slash");
     }
     // A dead-letter queue may have a longer name than a queue can be created with.
     Rejection problem =
@@ -145,16 +144,16 @@ final class SettingsValidator {
   static @Nullable InvalidArgument key(String field, Target target) {
     String key = target.key();
     if (key.isEmpty()) {
-      return new InvalidArgument(field, "Expected the name of a shared limit, but got none");
+      return new InvalidArgument(field, "the shared limit name is empty");
     }
     if (target.kind() == Target.Kind.TENANT && key.equals(TenantSettings.EACH_TENANT)) {
       return new InvalidArgument(
-          field, "Expected one tenant, not \"*\"; per_tenant limits each tenant of a queue");
+          field, "must be one tenant, not \"*\"; use per_tenant to limit every tenant");
     }
     return target.kind() == Target.Kind.TENANT || LimitName.parse(key).isValid()
         ? RequestValidator.size(field, key, EnqueueHookOutput.NAME_BYTES_MAX)
         : new InvalidArgument(
-            field, "Expected \"*\" alone after the first \":\", as in customer:*");
+            field, "\"*\" must stand alone after the first \":\", as in customer:*");
   }
 
   /** Returns the tenant if a name has the form QUEUE/TENANT, and otherwise the shared limit. */

@@ -175,7 +175,7 @@ public final class DiskReserve {
     boolean refusing = refusal != null;
     if (!refusing && leftBytes < 0) {
       LOG.warn(
-          "New messages are rejected and redrives pause: the disk has {} bytes left, less than the"
+          "New messages are rejected and redrives are paused: the disk has {} bytes left, less than the"
               + " reserve of {} (storage.disk_reserve_bytes). Consume or delete messages, or free"
               + " other disk space",
           freeBytes,

@@ -65,11 +65,13 @@ public final class DiskShares {
                 "Rejected new messages for the largest queues: the disk is nearly full, and their"
                     + " messages occupy more than the {} bytes that are left above the reserve"
                     + " (storage.disk_reserve_bytes). Consume or delete messages, or free other disk"
-                    + " space ({} more since the last message)",
+                    + " space ({} similar warnings suppressed)",
                 threshold,
                 leftOut));
     return DiskReserve.rejection(
-        "the disk is nearly full, and your messages occupy " + bytes + " bytes, more than is left");
+        "the disk is nearly full, and your messages occupy "
+            + bytes
+            + " bytes, more than the space left");
   }
 
   /** Whether space is scarce. */

@@ -88,12 +88,12 @@ public final class RequestValidator {
       return null;
     }
     if (retry.key().isEmpty()) {
-      return new InvalidArgument("retry.key", "Expected a random text, but got none");
+      return new InvalidArgument("retry.key", "must not be empty; use a random string");
     }
     if (retry.windowMillis() < 1 || retry.windowMillis() > PublishInput.RETRY_WINDOW_MILLIS_MAX) {
       return new InvalidArgument(
           "retry.window_ms",
-          "Expected 1 to %d, but got %d"
+          "must be 1 to %d, but is %d"
               .formatted(PublishInput.RETRY_WINDOW_MILLIS_MAX, retry.windowMillis()));
     }
     boolean isValid = retry.positions().isEmpty() || retry.positions().size() == messages;
@@ -106,7 +106,7 @@ public final class RequestValidator {
         ? size("retry.key", retry.key(), PublishInput.IDEMPOTENCY_KEY_BYTES_MAX)
         : new InvalidArgument(
             "retry.positions",
-            "Expected none, or one for each message, ascending and below "
+            "must be empty, or have one position per message, ascending and below "
                 + PublishInput.MESSAGES_MAX);
   }
 
@@ -126,15 +126,14 @@ public final class RequestValidator {
     for (String header : headers.keySet()) {
       long name = Utf8.sizeOf(header);
       if (name > limits.headerNameBytesMax()) {
-        return exceeded(
-            "headers", "bytes in the name of a header", limits.headerNameBytesMax(), name);
+        return exceeded("headers", "bytes per header name", limits.headerNameBytesMax(), name);
       }
     }
     int bytes = message.content().encoded().size();
     if (bytes > limits.messageBytesMax()) {
       return exceeded(
           "payload",
-          "bytes of headers and payload (server.max_message_bytes, less what a delivery adds)",
+          "bytes of headers and payload (server.max_message_bytes, minus the delivery overhead)",
           limits.messageBytesMax(),
           bytes);
     }
@@ -155,7 +154,7 @@ public final class RequestValidator {
   /** Checks a tenant as producers send it; empty for none. */
   public static @Nullable InvalidArgument tenant(String tenant) {
     return tenant.equals(TenantSettings.EACH_TENANT)
-        ? new InvalidArgument("tenant", "Expected one tenant, but \"*\" stands for all tenants")
+        ? new InvalidArgument("tenant", "must not be \"*\", which stands for all tenants")
         : size("tenant", tenant, PublishInput.TENANT_BYTES_MAX);
   }
 
@@ -168,8 +167,7 @@ public final class RequestValidator {
   public static @Nullable InvalidArgument laneOf(@Nullable String tenant, String lane) {
     return tenant == null && !lane.isEmpty()
         ? new InvalidArgument(
-            "tenant",
-            "Expected the tenant of the lane, or \"default\" for messages without one, but got none")
+            "tenant", "is required with lane; use \"default\" for messages without a tenant")
         : lane(lane);
   }
 
@@ -180,13 +178,12 @@ public final class RequestValidator {
     for (Map.Entry<String, Integer> each : amounts.entrySet()) {
       long name = Utf8.sizeOf(each.getKey());
       if (name > limits.nameBytesMax()) {
-        return exceeded(
-            "limits", "bytes in the name of a shared limit", limits.nameBytesMax(), name);
+        return exceeded("limits", "bytes per shared limit name", limits.nameBytesMax(), name);
       }
       if (each.getValue() < 1 || each.getValue() > LimitAmount.MAX) {
         return new InvalidArgument(
             "limits",
-            "Expected an amount from 1 to %d, but got %d"
+            "an amount must be 1 to %d, but is %d"
                 .formatted(LimitAmount.MAX, Integer.toUnsignedLong(each.getValue())));
       }
     }
@@ -204,12 +201,11 @@ public final class RequestValidator {
     if (problem == null && timing.maxDelayMillis() != 0) {
       problem =
           timing.name().isEmpty()
-              ? new InvalidArgument(
-                  "max_delay_ms", "Expected a name for a message with a maximum delay")
+              ? new InvalidArgument("max_delay_ms", "requires the message to have a name")
               : timing.maxDelayMillis() < timing.delayMillis()
                   ? new InvalidArgument(
                       "max_delay_ms",
-                      "Expected at least delay_ms (%d), but got %d"
+                      "must be at least delay_ms (%d), but is %d"
                           .formatted(timing.delayMillis(), timing.maxDelayMillis()))
                   : duration("max_delay_ms", timing.maxDelayMillis());
     }
@@ -227,7 +223,7 @@ public final class RequestValidator {
 
   private static @Nullable InvalidArgument keep(RequestedTiming timing) {
     if (timing.name().isEmpty()) {
-      return new InvalidArgument("keep_ms", "Expected a name for a message whose outcome is kept");
+      return new InvalidArgument("keep_ms", "requires the message to have a name");
     }
     return timing.keepMillis() > Timing.KEEP_MILLIS_MAX
         ? exceeded("keep_ms", "milliseconds (7 days)", Timing.KEEP_MILLIS_MAX, timing.keepMillis())
@@ -237,33 +233,31 @@ public final class RequestValidator {
   /** The cron expression and the zone are checked when the first time is computed. */
   private static @Nullable InvalidArgument schedule(RequestedTiming timing, Recurrence rule) {
     if (timing.name().isEmpty()) {
-      return new InvalidArgument("repeat", "Expected a name for a schedule");
+      return new InvalidArgument("repeat", "a schedule must have a name");
     }
     if (timing.delayMillis() > 0 || timing.maxDelayMillis() != 0 || timing.keepMillis() != 0) {
       return new InvalidArgument(
-          "repeat", "Expected a schedule without delay_ms, max_delay_ms and keep_ms");
+          "repeat", "cannot be combined with delay_ms, max_delay_ms or keep_ms");
     }
     if (timing.batch() != null || timing.batchTimeoutMillis() != 0) {
-      return new InvalidArgument(
-          "repeat", "Expected a schedule without batch and batch_timeout_ms");
+      return new InvalidArgument("repeat", "cannot be combined with batch or batch_timeout_ms");
     }
     if (rule.isInterval() != rule.cron().isEmpty()) {
-      return new InvalidArgument("repeat", "Expected either every_ms or cron");
+      return new InvalidArgument("repeat", "set either every_ms or cron, but not both");
     }
     if (!rule.isInterval()) {
       InvalidArgument problem = size("repeat.cron", rule.cron(), RULE_BYTES_MAX);
       return problem == null ? size("repeat.zone", rule.zone(), RULE_BYTES_MAX) : problem;
     }
     if (!rule.zone().isEmpty()) {
-      return new InvalidArgument(
-          "repeat.zone", "Expected a zone only with cron, not with every_ms");
+      return new InvalidArgument("repeat.zone", "applies only to cron, not to every_ms");
     }
     return rule.everyMillis() >= Recurrence.EVERY_MILLIS_MIN
             && rule.everyMillis() <= Timing.MILLIS_MAX
         ? null
         : new InvalidArgument(
             "repeat.every_ms",
-            "Expected %d to %d milliseconds (ten years), but got %d"
+            "must be %d to %d milliseconds (ten years), but is %d"
                 .formatted(Recurrence.EVERY_MILLIS_MIN, Timing.MILLIS_MAX, rule.everyMillis()));
   }
 
@@ -296,12 +290,12 @@ public final class RequestValidator {
 
   private static @Nullable InvalidArgument followUp(RequestedTiming timing) {
     if (timing.name().isEmpty()) {
-      return new InvalidArgument("name", "Expected a name for the follow-up of a batch");
+      return new InvalidArgument("name", "the follow-up of a batch must have a name");
     }
     return timing.delayMillis() > 0 || timing.ttlMillis() > 0 || timing.maxDelayMillis() > 0
         ? new InvalidArgument(
             "batch_timeout_ms",
-            "Expected no delay_ms, max_delay_ms or ttl_ms for the follow-up of a batch")
+            "the follow-up of a batch cannot have delay_ms, max_delay_ms or ttl_ms")
         : duration("batch_timeout_ms", timing.batchTimeoutMillis());
   }
 
@@ -313,7 +307,7 @@ public final class RequestValidator {
     }
     return problem == null && MessageId.parse(batch.messageId()).isEmpty()
         ? new InvalidArgument(
-            "batch.message_id", "Expected the ID of the follow-up, which is a UUID with hyphens")
+            "batch.message_id", "must be the ID of the follow-up, a UUID with hyphens")
         : problem;
   }
 
@@ -323,14 +317,13 @@ public final class RequestValidator {
     }
     return new InvalidArgument(
         field,
-        "Expected a duration of 0 to %d milliseconds (ten years), but got %d"
-            .formatted(Timing.MILLIS_MAX, millis));
+        "must be 0 to %d milliseconds (ten years), but is %d".formatted(Timing.MILLIS_MAX, millis));
   }
 
   /** Checks the names of messages to cancel. */
   public static @Nullable InvalidArgument names(String field, List<String> names) {
     if (names.isEmpty() || names.contains("")) {
-      return new InvalidArgument(field, "Expected the name of a message, but got none");
+      return new InvalidArgument(field, "a message name is required");
     }
     if (names.size() > CancelRequest.NAMES_MAX) {
       return exceeded(field, "names", CancelRequest.NAMES_MAX, names.size());
@@ -359,7 +352,7 @@ public final class RequestValidator {
   public @Nullable InvalidArgument effectiveTenant(String tenant) {
     return tenant.isEmpty()
         ? new InvalidArgument(
-            "tenant", "Expected a tenant, or \"default\" for messages without one, but got none")
+            "tenant", "must not be empty; use \"default\" for messages without a tenant")
         : size("tenant", tenant, limits.nameBytesMax());
   }
 
@@ -411,9 +404,9 @@ public final class RequestValidator {
         ? null
         : new InvalidArgument(
             field,
-            "Expected 1 to "
+            "must be 1 to "
                 + Setting.VISIBILITY_TIMEOUT.type().max()
-                + " milliseconds, but got "
+                + " milliseconds, but is "
                 + millis);
   }
 
@@ -422,9 +415,9 @@ public final class RequestValidator {
     if (patterns.size() > ApiKeyAdmin.GRANTS_MAX) {
       return new InvalidArgument(
           "permissions",
-          "Expected at most "
+          "at most "
               + ApiKeyAdmin.GRANTS_MAX
-              + " permissions, but got "
+              + " permissions are allowed, but got "
               + patterns.size());
     }
     return patterns.stream()
@@ -447,13 +440,13 @@ public final class RequestValidator {
     return new InvalidArgument(
         "permissions",
         stem.isEmpty() || queueName("pattern", stem) != null
-            ? "invalid pattern: expected *, the name of a queue, or a prefix such as orders.*"
+            ? "invalid pattern: use *, a queue name, or a prefix such as orders.*"
             : "invalid pattern: did you mean \"" + stem + ".*\"?");
   }
 
   private static @Nullable InvalidArgument queueName(String field, String name, int lengthMax) {
     if (name.isEmpty()) {
-      return new InvalidArgument(field, "Expected the name of a queue, but got none");
+      return new InvalidArgument(field, "the queue name is empty");
     }
     if (name.length() > lengthMax) {
       return exceeded(field, "characters", lengthMax, name.length());
@@ -463,9 +456,8 @@ public final class RequestValidator {
       if (!isWordCharacter(c) && (i == 0 || (c != '.' && c != '-' && c != ':'))) {
         return new InvalidArgument(
             field,
-            "Expected letters, digits and any of . _ - :, beginning with a letter, digit or _,"
-                + " but found another character at position "
-                + (i + 1));
+            "invalid character at position %d; use letters, digits and any of . _ - :, beginning with a letter, digit or _"
+                .formatted(i + 1));
       }
     }
     return null;
@@ -477,6 +469,6 @@ public final class RequestValidator {
 
   private static InvalidArgument exceeded(String field, String what, long max, long actual) {
     return new InvalidArgument(
-        field, "Expected at most " + max + " " + what + ", but got " + actual);
+        field, "at most " + max + " " + what + " are allowed, but got " + actual);
   }
 }

@@ -73,7 +73,7 @@ public final class LogEntryCodec {
     try {
       return CommandCodec.decode(bytes).getFirst();
     } catch (RecordFormatException | NoSuchElementException unknown) {
-      throw new IllegalArgumentException("Expected a command that this version knows", unknown);
+      throw new IllegalArgumentException("This version does not support the command", unknown);
     }
   }
 }

@@ -66,9 +66,7 @@ final class ClockJumpWarnings {
         logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis() - clockOffsetMillis);
     if (behindMicros >= JUMP_MICROS_MIN) {
       LOG.warn(
-          "This machine's clock is {} behind the last log entry. Delays and leases keep their"
-              + " durations, but cron schedules follow this clock. Check the clock, unless it was ahead"
-              + " before and has been corrected",
+          "This machine's clock is {} behind the last log entry. Delays and leases are unaffected, but cron schedules follow this clock. Check the clock, unless it was recently corrected after running ahead",
           text(behindMicros));
     }
   }
@@ -98,9 +96,7 @@ final class ClockJumpWarnings {
     if (jumpMicros > 0) {
       LOG.atLevel(expired > 0 || hadMessages ? Level.WARN : Level.INFO)
           .log(
-              "{} have passed since the last log entry, and {} messages have expired so far; more"
-                  + " can follow. If the broker was not down or idle for that"
-                  + " long, correct this machine's clock, which shows {}",
+              "The last log entry is {} old, and {} messages have expired so far; more may expire. If the broker was not down or idle for that long, this machine's clock is wrong: it reads {}",
               text(jumpMicros),
               expired,
               Instant.ofEpochSecond(TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis())));

@@ -128,7 +128,7 @@ final class ConsumerSessionRegistry {
         clock.monotonicNanos(),
         _ ->
             LOG.warn(
-                "A lease in queue {} expired before it could be sent, because this node stalled or"
+                "A lease in queue {} expired before its message could be sent, because this node stalled or"
                     + " the worker is not reading. The message will be delivered again. If this"
                     + " recurs, check the disk's latency or raise visibility_timeout_ms (logged at"
                     + " most once per minute)",

@@ -183,7 +183,7 @@ final class ConsumerSubscription implements Subscription {
     try {
       output.deliver(delivery);
     } catch (RuntimeException faulty) {
-      LOG.warn("Worker {} is disconnected because its transport failed", id, faulty);
+      LOG.warn("Disconnected worker {} because its transport failed", id, faulty);
       close();
     }
   }

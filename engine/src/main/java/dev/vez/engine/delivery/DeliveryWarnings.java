@@ -47,7 +47,7 @@ final class DeliveryWarnings {
         if (isFull.test(last)) {
           warn(
               pauses,
-              "Delivery from queue {} pauses until a running job is settled or its lease"
+              "Delivery from queue {} is paused until a running job is settled or its lease"
                   + " expires: the limit on running jobs is reached (queue.max_in_flight;"
                   + " logged at most once per minute)",
               last);
@@ -55,7 +55,7 @@ final class DeliveryWarnings {
       } else if (effect instanceof DeadLetterQueueMissing(var queue, _)) {
         warn(
             retries,
-            "Queue {} has no dead-letter queue, so a message that should move there is retried"
+            "Queue {} has no dead-letter queue, so a message is retried instead of dead-lettered"
                 + " (logged at most once per minute)",
             queue);
       }

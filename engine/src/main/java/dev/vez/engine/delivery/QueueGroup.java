@@ -401,7 +401,7 @@ public final class QueueGroup {
               throw new IllegalStateException(
                   "Expected payload and failures in the store for message "
                       + message
-                      + ", which is in flight");
+                      + ", which is leased");
             }
             then.run();
           });
@@ -426,8 +426,7 @@ public final class QueueGroup {
     private void compare(GroupSettings settings) {
       if (!settings.equals(initialSettings)) {
         LOG.warn(
-            "The configured settings differ from those with which the store was created, which"
-                + " remain in effect: {}. Only a new store would use {}",
+            "The configured settings apply only to a new store. This store keeps the settings it was created with: {}. Configured: {}",
             settings,
             initialSettings);
       }
@@ -460,7 +459,7 @@ public final class QueueGroup {
       nameWaiters.wakeAll();
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
-              "the leader has changed. The new leader completes the purge or redrive,"
+              "the leader has changed. The new leader will finish the purge or redrive,"
                   + " so there is no need to repeat it; a second purge would also delete newer"
                   + " messages"));
     }

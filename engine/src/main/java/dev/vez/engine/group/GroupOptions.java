@@ -57,14 +57,14 @@ public record GroupOptions(
     requireNotNegative("lingerMillis", lingerMillis);
     if (unappliedBytesMax > UNAPPLIED_BYTES_LIMIT) {
       throw new IllegalArgumentException(
-          "Expected unappliedBytesMax of at most "
+          "unappliedBytesMax must be at most "
               + UNAPPLIED_BYTES_LIMIT
-              + ", but got "
+              + ", but is "
               + unappliedBytesMax);
     }
     if (unappliedEntriesMax < entriesInFlightMax) {
       throw new IllegalArgumentException(
-          "Expected unappliedEntriesMax of at least entriesInFlightMax, but got "
+          "unappliedEntriesMax must be at least entriesInFlightMax, but they are "
               + unappliedEntriesMax
               + " and "
               + entriesInFlightMax);

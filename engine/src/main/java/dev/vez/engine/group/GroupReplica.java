@@ -326,7 +326,7 @@ public final class GroupReplica<M extends StateMachine> {
   /** Replaces the state with a snapshot of another node, which is at a later index. */
   private AppliedPosition replaceState(Path checkpoint) {
     if (leader != null) {
-      throw new IllegalStateException("Expected no snapshot while this node is the leader");
+      throw new IllegalStateException("Cannot install a snapshot while this node is the leader");
     }
     opened().close();
     ports.stores().restore(number(), checkpoint);
@@ -345,7 +345,7 @@ public final class GroupReplica<M extends StateMachine> {
   private StateStore opened() {
     StateStore current = store;
     if (current == null) {
-      throw new IllegalStateException("Expected an open store");
+      throw new IllegalStateException("The store is not open");
     }
     return current;
   }
@@ -438,7 +438,7 @@ public final class GroupReplica<M extends StateMachine> {
     StateStore currentStore = store;
     M current = machine;
     if (currentGroupCommit == null || currentStore == null || current == null) {
-      throw new IllegalStateException("Expected entries only after the start");
+      throw new IllegalStateException("Received an entry before the replica started");
     }
     // After a failure, entries may still be queued until the replica ends. Applying them would skip
     // the one that failed.
@@ -525,7 +525,7 @@ public final class GroupReplica<M extends StateMachine> {
     M current = machine;
     ConsensusGroup proposesTo = consensus;
     if (current == null || proposesTo == null) {
-      throw new IllegalStateException("Expected a leader only after the start");
+      throw new IllegalStateException("Became the leader before the replica started");
     }
     if (leader != null && leader.term() >= term) {
       return;
@@ -588,7 +588,7 @@ public final class GroupReplica<M extends StateMachine> {
     if (current != null) {
       current.stepDown(
           new Rejection.OutcomeUnknown(
-              "this node stopped leading the group while the entry was being committed"),
+              "this node lost leadership while the entry was being committed"),
           ofWaiting);
     }
     inbox.rejectWaiting(ofWaiting);

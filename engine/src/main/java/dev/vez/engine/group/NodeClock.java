@@ -121,8 +121,7 @@ final class NodeClock {
         clock.monotonicNanos(),
         suppressed ->
             LOG.warn(
-                "This machine's clock stepped {} by {} s, perhaps after a suspend. Delays,"
-                    + " leases and expiry keep their durations ({} similar warnings suppressed)",
+                "This machine's clock stepped {} by {} s, perhaps after a suspend. Delays, leases and expiry are unaffected ({} similar warnings suppressed)",
                 step.isNegative() ? "back" : "forward",
                 step.abs().plusMillis(500).toSeconds(),
                 suppressed));
@@ -149,8 +148,7 @@ final class NodeClock {
           clock.monotonicNanos(),
           suppressed ->
               LOG.warn(
-                  "Cannot save the clock offset, and will retry. A restart would miscount its"
-                      + " downtime; check the disk ({} similar warnings suppressed)",
+                  "Cannot save the clock offset; will retry. A restart would miscalculate the downtime; check the disk ({} similar warnings suppressed)",
                   suppressed,
                   failure));
     }

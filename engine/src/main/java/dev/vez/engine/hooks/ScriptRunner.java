@@ -91,8 +91,7 @@ public final class ScriptRunner {
             nowNanos,
             _ ->
                 LOG.warn(
-                    "Queue {}: the {} script failed, so {} (logged at most once per"
-                        + " minute for each script): {}",
+                    "Queue {}: the {} script failed, so {} (logged at most once per minute per script): {}",
                     script.queue(),
                     script.function(),
                     consequence(script.kind(), failed.cause()),

@@ -194,7 +194,7 @@ final class EnqueueHookStage {
       Rejection.@Nullable InvalidArgument problem = checks.verdict(output);
       if (problem != null) {
         return new HookResult.Failed<>(
-            "the script chose a " + problem.field() + ": " + problem.problem());
+            "the script returned an invalid " + problem.field() + ": " + problem.problem());
       }
     }
     return result;

@@ -117,7 +117,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.scriptKeys =
         new FairQuota<>(
             "script_key_bytes",
-            "bytes for tenants and shared limits that scripts have chosen",
+            "bytes of tenant and shared limit names returned by scripts",
             hookOptions.nameBytesMax(),
             KEY_SHARES);
     this.clock = clock;
@@ -332,7 +332,8 @@ public final class MessagingService implements Messaging, FailureJudge {
   private @Nullable Rejection check(Settlement.AckAndPublish.Next next) {
     if (!next.idempotencyKey().isEmpty()) {
       return new Rejection.InvalidArgument(
-          "idempotency_key", "Expected none, because an ack publishes its messages only once");
+          "idempotency_key",
+          "must be empty, because an ack already publishes its messages only once");
     }
     Rejection problem = RequestValidator.queueName("queue", next.queue());
     return problem == null

@@ -141,7 +141,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
             rejectNext(
                 new Rejection.InvalidArgument(
                     "name",
-                    "Expected another name than the follow-up of the batch has, because the member would replace the follow-up"));
+                    "a member cannot have the same name as its follow-up, which it would replace"));
             return;
           }
           timing = timing.withBatch(ref, timing.batchTimeoutMillis());
@@ -179,7 +179,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       rejectNext(
           new Rejection.ResourceExhausted(
               "server.max_message_bytes",
-              "with its tenants and shared limits, the batch would exceed " + bytesMax + " bytes",
+              "with its tenants and shared limits, the request would exceed " + bytesMax + " bytes",
               1));
       return;
     }
@@ -329,7 +329,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   Rejection tooManyTenants() {
     return new Rejection.ResourceExhausted(
         "fairness_key_bytes",
-        "the messages in queue \"%s\" and its dead-letter queue have too many different tenants for another one: all queues together may use %d bytes of memory for them"
+        "queue \"%s\" and its dead-letter queue have too many different tenants to accept a new one: the tenants of all queues are limited to %d bytes of memory"
             .formatted(queue.name(), tenantBytesMax),
         BACKLOG_RETRY_AFTER_MILLIS);
   }

@@ -43,19 +43,18 @@ record PublishRules(Settings settings, String boundTenant) {
         && settings.flag(Setting.REQUIRE_TENANT)
         && tenant.equals(EnqueueHookOutput.DEFAULT_TENANT)) {
       return new Rejection.InvalidArgument(
-          "tenant",
-          "Expected a tenant, because the queue has the setting require_tenant, but got none");
+          "tenant", "is required, because the queue has require_tenant set");
     }
     for (String name : limits.keySet()) {
       if (!sharedLimits().allows(tenant, name)) {
         return new Rejection.InvalidArgument(
             "limits",
-            "Expected a name that the queue's setting shared_limits allows (%s), but got \"%s\""
+            "\"%s\" is not allowed by the queue's shared_limits setting (%s)"
                 .formatted(
+                    name,
                     settings.has(Setting.SHARED_LIMITS)
                         ? String.join(", ", sharedLimits().entries())
-                        : "it is not set",
-                    name));
+                        : "not set"));
       }
     }
     return null;

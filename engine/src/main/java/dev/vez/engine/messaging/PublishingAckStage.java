@@ -163,8 +163,7 @@ final class PublishingAckStage {
       MessageContent content = next.content();
       if (!content.requestedTenant().equals(ofJob)) {
         if (!content.requestedTenant().isEmpty()) {
-          return new Rejection.InvalidArgument(
-              "tenant", "Expected no tenant or the tenant of the job, but got another one");
+          return new Rejection.InvalidArgument("tenant", "must be empty or match the job's tenant");
         }
         content = content.withRequestedTenant(ofJob);
       }
@@ -194,7 +193,7 @@ final class PublishingAckStage {
           ? null
           : new Rejection.InvalidArgument(
               "messages",
-              "Expected at most %d bytes in total, including tenants and shared limits"
+              "must be at most %d bytes in total, including tenants and shared limits"
                   .formatted(PendingPublish.bytesMax(limits)));
     }
 
@@ -207,7 +206,7 @@ final class PublishingAckStage {
           ? Result.rejected(
               new Rejection.InvalidArgument(
                   "batch",
-                  "Expected the batch of the job, or a batch that an earlier message of this ack opens"))
+                  "must be the job's batch, or a batch opened by an earlier message in this ack"))
           : Result.accepted(found);
     }
 

@@ -274,8 +274,7 @@ final class ScheduleRunner {
           clock.monotonicNanos(),
           suppressed ->
               LOG.warn(
-                  "Schedule \"{}\" of queue \"{}\" cannot start its run, and is retried every 10"
-                      + " seconds ({} similar warnings suppressed): {}",
+                  "Schedule \"{}\" of queue \"{}\" cannot start its run; retrying every 10 seconds ({} similar warnings suppressed): {}",
                   ScopedName.nameOf(question.message().lifetime().name()),
                   queue.name(),
                   suppressed,

@@ -83,12 +83,12 @@ final class ScheduleTimes {
     } catch (DateTimeException unknown) {
       return invalid(
           "repeat.zone",
-          "Expected an IANA time zone such as Europe/Berlin, but got \"" + rule.zone() + "\"");
+          "unknown time zone \"" + rule.zone() + "\"; use an IANA time zone such as Europe/Berlin");
     }
     String[] fields = rule.cron().split(" ", -1);
     try {
       if (fields.length != FIELDS) {
-        throw new IllegalArgumentException("it has " + fields.length);
+        throw new IllegalArgumentException("found " + fields.length + " fields");
       }
       Instant after = Instant.ofEpochMilli(question.minute() * MINUTE_MILLIS);
       return Result.accepted(
@@ -96,7 +96,7 @@ final class ScheduleTimes {
     } catch (IllegalArgumentException problem) {
       return invalid(
           "repeat.cron",
-          "Expected five fields (minute, hour, day of month, month, day of week) such as \"0 2 * * *\", but got \"%s\": %s"
+          "invalid expression \"%s\": %s; use five fields (minute, hour, day of month, month, day of week) such as \"0 2 * * *\""
               .formatted(rule.cron(), problem.getMessage()));
     }
   }

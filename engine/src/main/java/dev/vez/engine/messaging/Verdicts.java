@@ -40,9 +40,9 @@ final class Verdicts {
         ? null
         : new InvalidArgument(
             field,
-            "Expected 0 to "
+            "must be 0 to "
                 + NackVerdict.Retry.DELAY_MILLIS_MAX
-                + " milliseconds (7 days), but got "
+                + " milliseconds (7 days), but is "
                 + millis);
   }
 
@@ -50,9 +50,8 @@ final class Verdicts {
   static InvalidArgument unknownLimit(String limit) {
     return new InvalidArgument(
         "pause.limit",
-        "Expected a shared limit of the message, or none to pause its tenant, but got \""
-            + limit
-            + "\"");
+        "\"%s\" is not one of the message's shared limits; omit the limit to pause the tenant"
+            .formatted(limit));
   }
 
   /** Converts the valid verdict of a worker for the log. */

@@ -76,7 +76,7 @@ class ConfigParserTest {
             it -> {
               assertThat(it.problem().field()).isEqualTo("value");
               assertThat(it.problem().problem())
-                  .startsWith("Expected <rate>,<burst>")
+                  .startsWith("must be <rate>,<burst>")
                   .contains("from 0 to 1000000000");
             });
   }
@@ -117,7 +117,7 @@ class ConfigParserTest {
             ConfigParser.Invalid.class,
             it -> {
               assertThat(it.problem().field()).isEqualTo("value");
-              assertThat(it.problem().problem()).startsWith("Expected a whole number from 0");
+              assertThat(it.problem().problem()).startsWith("must be a whole number from 0");
             });
   }
 
@@ -144,7 +144,7 @@ class ConfigParserTest {
     assertThat(ConfigParser.parse("backup.latest", "yesterday"))
         .isInstanceOfSatisfying(
             ConfigParser.Invalid.class,
-            it -> assertThat(it.problem().problem()).startsWith("Expected seconds since 1970"));
+            it -> assertThat(it.problem().problem()).startsWith("must be a Unix time in seconds"));
   }
 
   @ParameterizedTest
@@ -189,7 +189,7 @@ class ConfigParserTest {
     "idempotency.window_ms, 999, value, from 1000 to 86400000",
     "idempotency.window_ms, 86400001, value, from 1000 to 86400000",
     "idempotency.window_ms, 10m, value, from 1000 to 86400000",
-    "idempotency.windowms, 1000, key, Expected idempotency.window_ms"
+    "idempotency.windowms, 1000, key, must be idempotency.window_ms"
   })
   void shouldSayWhatItExpectsOfTheSettingsOfIdempotencyKeys(
       String key, String value, String field, String expected) {
@@ -233,33 +233,33 @@ class ConfigParserTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "concurrency.jobs/a | -1 | value | Expected a whole number from 0 to 1000000,",
-        "concurrency.jobs/a | 1000001 | value | or an empty value to remove the entry",
+        "concurrency.jobs/a | -1 | value | must be a whole number from 0 to 1000000,",
+        "concurrency.jobs/a | 1000001 | value | or empty to remove the entry",
         "concurrency.jobs/a | 1.5 | value | whole number",
         "concurrency.jobs/a | 99999999999999999999 | value | whole number",
         "concurrency.jobs/a | \u0661 | value | whole number",
         "concurrency.jobs/a | ' ' | value | whole number",
         "backlog.jobs/* | 1000000000001 | value | from 0 to 1000000000000",
         "weight.jobs/a | 0 | value | from 1 to 2147483647",
-        "paused.jobs | yes | value | Expected \"true\"",
-        "paused.jobs/a | 1 | value | Expected \"true\"",
-        "concurrency.llm | many | value | Expected a whole number from 0 to 1000000,",
-        "concurrency. | 20 | key | Expected the name of a shared limit",
-        "concurrency.jobs/ | 20 | key | Expected QUEUE/TENANT",
-        "concurrency./a | 20 | key | xpected",
-        "concurrency.a b/a | 20 | key | xpected",
-        "concurrency.jobs/acme* | 20 | key | Expected one tenant",
-        "concurrency.tenant:a* | 20 | key | Expected \"*\" alone",
-        "concurrency.* | 20 | key | Expected \"*\" alone",
-        "concurrency.a:b:* | 20 | key | Expected \"*\" alone",
-        "throttle.tenant* | 1,1 | key | Expected \"*\" alone",
-        "throttle.jobs/*/a | 1,1 | key | Expected one tenant",
-        "backlog.jobs | 20 | key | Expected QUEUE/TENANT",
-        "weight.jobs/* | 20 | key | Expected one tenant",
-        "paused.jobs/* | true | key | Expected one tenant",
-        "queue.jobs.fair_by | seconds | value | Expected \"messages\" or \"time\"",
-        "queue.jobs.fair_by | TIME | value | or an empty value to remove the entry",
-        "queue.jobs.fair_by | ' ' | value | Expected \"messages\"",
+        "paused.jobs | yes | value | must be \"true\"",
+        "paused.jobs/a | 1 | value | must be \"true\"",
+        "concurrency.llm | many | value | must be a whole number from 0 to 1000000,",
+        "concurrency. | 20 | key | the shared limit name is empty",
+        "concurrency.jobs/ | 20 | key | must have QUEUE/TENANT",
+        "concurrency./a | 20 | key | must have QUEUE/TENANT",
+        "concurrency.a b/a | 20 | key | must have QUEUE/TENANT",
+        "concurrency.jobs/acme* | 20 | key | the tenant must not contain",
+        "concurrency.tenant:a* | 20 | key | \"*\" must stand alone",
+        "concurrency.* | 20 | key | \"*\" must stand alone",
+        "concurrency.a:b:* | 20 | key | \"*\" must stand alone",
+        "throttle.tenant* | 1,1 | key | \"*\" must stand alone",
+        "throttle.jobs/*/a | 1,1 | key | the tenant must not contain",
+        "backlog.jobs | 20 | key | must have QUEUE/TENANT",
+        "weight.jobs/* | 20 | key | must be one tenant",
+        "paused.jobs/* | true | key | must be one tenant",
+        "queue.jobs.fair_by | seconds | value | must be \"messages\" or \"time\"",
+        "queue.jobs.fair_by | TIME | value | or empty to remove the entry",
+        "queue.jobs.fair_by | ' ' | value | must be \"messages\"",
         "queue..fair_by | time | key | name",
       })
   void shouldSayWhatItExpectsOfTheSettingsOfTenants(

@@ -145,7 +145,8 @@ class PurgeTest {
                 node.rejected(queues.explain(QUEUE, key)),
                 node.rejected(maintenance.peek(new Peek(QUEUE, null, key, "", "", 1, false)))))
         .containsOnly(
-            new Rejection.InvalidArgument("tenant", "Expected at most 1024 bytes, but got 1025"));
+            new Rejection.InvalidArgument(
+                "tenant", "at most 1024 bytes are allowed, but got 1025"));
     assertThat(
             node.rejected(
                 maintenance.peek(

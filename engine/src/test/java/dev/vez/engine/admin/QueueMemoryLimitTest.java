@@ -92,7 +92,7 @@ class QueueMemoryLimitTest {
     assertThat(larger.rejected(larger.change(update.restrictedTo("a"))))
         .isInstanceOfSatisfying(
             Rejection.ResourceExhausted.class,
-            it -> assertThat(it.problem()).contains("up to half of 32768"));
+            it -> assertThat(it.problem()).contains("within half of 32768"));
     larger.accepted(larger.engine().admin().deleteQueue("q6"));
     larger.accepted(larger.change(update.restrictedTo("a")));
   }

@@ -78,7 +78,7 @@ class SettingsServiceTest {
         .isEqualTo(new Rejection.QueueNotFound(QUEUE));
     node.createQueue(QUEUE);
     assertInvalid(merge(tags(""), List.of()), "settings.tags", "empty key");
-    assertInvalid(merge(tags("a"), List.of(), "tags.a"), "clear", "not both");
+    assertInvalid(merge(tags("a"), List.of(), "tags.a"), "clear", "cannot be both set and cleared");
 
     node.process().pause("group-loop");
     var first = merge(tags("a".repeat(20_000)), List.of());
@@ -291,7 +291,8 @@ class SettingsServiceTest {
           "entry 2");
     }
     assertInvalid(override(ORDERS, valid, Setting.WEIGHT), "clear", "setting of a tenant");
-    assertInvalid(override(ORDERS, valid, Setting.DELAY), "clear", "not both");
+    assertInvalid(
+        override(ORDERS, valid, Setting.DELAY), "clear", "cannot be both set and cleared");
     assertInvalid(declare(Target.ofQueue("a b"), valid), "target.queue", "letters");
     assertInvalid(declare(Target.ofQueue("a".repeat(255) + ".dlq"), valid), "target.queue", "255");
     assertInvalid(

@@ -57,7 +57,7 @@ class RequestValidatorTest {
       many.put("n" + i, "");
     }
     assertThat(problemOf(check(many, 0))).contains("at most 3 headers").contains("got 4");
-    assertThat(problemOf(check(Map.of("n12345", ""), 0))).contains("in the name of a header");
+    assertThat(problemOf(check(Map.of("n12345", ""), 0))).contains("per header name");
     assertThat(problemOf(check(Map.of("n", "v".repeat(100)), 0)))
         .contains("server.max_message_bytes");
     assertThat(problemOf(check(Map.of("n", "v"), 91)))

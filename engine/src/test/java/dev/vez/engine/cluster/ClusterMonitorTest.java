@@ -60,8 +60,8 @@ class ClusterMonitorTest {
     cluster.freeSpace.leave(1);
     assertThat(problemsAt(1))
         .containsExactly(
-            "The cluster has no leader, because a majority of its nodes is not reachable",
-            "The disk of node 1 is nearly full",
+            "The cluster has no leader, because a majority of its nodes is unreachable",
+            "The disk on node 1 is nearly full",
             "Node 2 is down",
             "Node 3 is down");
   }
@@ -80,8 +80,7 @@ class ClusterMonitorTest {
     assertThat(hasFoundDivergence(1)).isTrue();
     assertThat(cluster.status(2).group().divergedNodes()).containsExactly(3L);
     assertThat(problemsAt(2))
-        .containsExactly(
-            "The replicas have diverged: nodes [3] have different data than the others");
+        .containsExactly("The replicas have diverged: nodes [3] differ from the others");
 
     cluster.lead(2);
     cluster.scheduler.advanceMillis(3_000);

@@ -104,7 +104,7 @@ class ClusterTest {
     }
 
     assertThat(log.toString(StandardCharsets.UTF_8))
-        .contains("WARN MembershipReconciler: Node 2 hears no leader")
+        .contains("WARN MembershipReconciler: Node 2 has no contact with a leader")
         .doesNotContain("Node 3");
   }
 
@@ -552,7 +552,7 @@ class ClusterTest {
     assertThat(cluster.join(2, "another folder"))
         .isInstanceOfSatisfying(
             JoinClient.Outcome.Refused.class,
-            it -> assertThat(it.why()).contains("node 2", "another data folder", "remove 2"));
+            it -> assertThat(it.why()).contains("node 2", "a different data folder", "remove 2"));
     assertThat(cluster.join(2, "folder-2"))
         .isEqualTo(new JoinClient.Outcome.Joined(TestCluster.CLUSTER_ID));
   }

@@ -45,7 +45,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofMinutes(125)))
         .singleElement()
         .asString()
-        .startsWith("WARN ClockJumpWarnings: 2 h 5 min have passed since the last log entry")
+        .startsWith("WARN ClockJumpWarnings: The last log entry is 2 h 5 min old")
         .contains(" " + messages + " messages have expired");
   }
 
@@ -57,8 +57,8 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
         .asString()
-        .startsWith("WARN ClockJumpWarnings: 2 h 0 min have passed")
-        .contains("more can follow");
+        .startsWith("WARN ClockJumpWarnings: The last log entry is 2 h 0 min old")
+        .contains("more may expire");
   }
 
   @Test
@@ -66,7 +66,7 @@ class ClockJumpWarningsTest {
     assertThat(restartWithClockAhead(Duration.ofHours(2)))
         .singleElement()
         .asString()
-        .startsWith("INFO ClockJumpWarnings: 2 h 0 min have passed");
+        .startsWith("INFO ClockJumpWarnings: The last log entry is 2 h 0 min old");
   }
 
   @Test

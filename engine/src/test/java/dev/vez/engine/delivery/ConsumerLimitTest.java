@@ -119,7 +119,7 @@ class ConsumerLimitTest {
     assertThat(node.rejected(node.engine().config().setConfig(key("orders"), value)))
         .isInstanceOfSatisfying(
             Rejection.InvalidArgument.class,
-            it -> assertThat(it.problem()).startsWith("Expected a whole number from 1 to 999999"));
+            it -> assertThat(it.problem()).startsWith("must be a whole number from 1 to 999999"));
   }
 
   private RecordingSink consume() {

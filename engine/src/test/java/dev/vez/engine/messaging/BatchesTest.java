@@ -173,7 +173,7 @@ class BatchesTest {
     RequestedTiming sameName = new RequestedTiming(0, 0, "import", 0).withBatch(batch, 0);
 
     assertThat(node.rejected(publish("mail", "acme", sameName)).toString())
-        .contains("field=name", "would replace the follow-up");
+        .contains("field=name", "same name as its follow-up");
     node.accepted(publish("rows", "acme", sameName));
     assertThat(ack(last(), List.of(next("mail", sameName))).toString())
         .contains("field=publish.name");

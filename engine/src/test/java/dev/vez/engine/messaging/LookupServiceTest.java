@@ -193,10 +193,10 @@ class LookupServiceTest {
         .containsExactly(
             Result.rejected(
                 new Rejection.InvalidArgument(
-                    "result", "Expected at most 65536 bytes, but got 65537")),
+                    "result", "at most 65536 bytes are allowed, but got 65537")),
             Result.rejected(
                 new Rejection.InvalidArgument(
-                    "progress", "Expected at most 1024 bytes, but got 1025")),
+                    "progress", "at most 1024 bytes are allowed, but got 1025")),
             Result.accepted(Settled.APPLIED));
     settle(ack(job, Bytes.wrap(new byte[65_536])));
     assertThat(status().result().size()).isEqualTo(65_536);

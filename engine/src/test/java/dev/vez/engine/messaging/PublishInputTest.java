@@ -219,7 +219,7 @@ class PublishInputTest {
                 assertThat(refused.reason())
                     .isEqualTo(
                         new Rejection.InvalidArgument(
-                            "idempotency_key", "Expected at most 128 bytes, but got 129")));
+                            "idempotency_key", "at most 128 bytes are allowed, but got 129")));
     assertThat(results.get(1)).isEqualTo(first.get(0));
     assertThat(results.get(2)).isInstanceOf(Result.Accepted.class);
     assertThat(node.summary("orders").depth()).isEqualTo(2);

@@ -90,7 +90,7 @@ class TenantsTest {
     node.scheduler.advanceMillis(100);
 
     assertThat(sink.deliveries()).extracting(each -> each.tenant()).containsExactly("ab");
-    assertThat(problem(of("*"))).startsWith("tenant: Expected one tenant");
+    assertThat(problem(of("*"))).startsWith("tenant: must not be \"*\"");
   }
 
   @Test
@@ -147,7 +147,7 @@ class TenantsTest {
     node.createQueue(
         QUEUE, Settings.of(Setting.REQUIRE_TENANT, true).with(Setting.ON_ENQUEUE, "from size"));
 
-    assertThat(problem(of(""))).startsWith("tenant: Expected a tenant").contains("require_tenant");
+    assertThat(problem(of(""))).startsWith("tenant: is required").contains("require_tenant");
     publish(of("acme"), TestNode.message(Map.of(), TestNode.bytes("body")));
 
     assertThat(peek(null, "")).extracting(PeekedMessage::tenant).containsExactly("acme", "big");
@@ -213,18 +213,18 @@ class TenantsTest {
             "llm:token", "customer:zenith", "customer:{tenant}", "endpoint:", "endpoint:*", "")) {
       assertThat(problem(of("acme", Map.of(name, 1))))
           .isEqualTo(
-              "limits: Expected a name that the queue's setting shared_limits allows (llm:tokens, customer:{tenant}, endpoint:*), but got \"%s\"",
+              "limits: \"%s\" is not allowed by the queue's shared_limits setting (llm:tokens, customer:{tenant}, endpoint:*)",
               name);
     }
     assertThat(problem(of("\u00e9".repeat(65))))
-        .isEqualTo("tenant: Expected at most 128 bytes, but got 130");
+        .isEqualTo("tenant: at most 128 bytes are allowed, but got 130");
     assertThat(problem(of("a", Map.of("llm:tokens", 0))))
-        .isEqualTo("limits: Expected an amount from 1 to 1000000000, but got 0");
-    assertThat(problem(of("a", Map.of("llm:tokens", -1)))).endsWith("but got 4294967295");
+        .isEqualTo("limits: an amount must be 1 to 1000000000, but is 0");
+    assertThat(problem(of("a", Map.of("llm:tokens", -1)))).endsWith("but is 4294967295");
     assertThat(problem(of("a", Map.of("endpoint:" + "x".repeat(1_016), 1))))
         .contains("at most 1024 bytes");
     assertThat(problem(of("a", endpoints(17))))
-        .isEqualTo("limits: Expected at most 16 shared limits, but got 17");
+        .isEqualTo("limits: at most 16 shared limits are allowed, but got 17");
     assertThat(problem(of("a", endpoints(15)))).contains("together, but got 17");
     assertThat(node.summary(QUEUE).depth()).isZero();
     publish(of("\u00e9".repeat(64), endpoints(14)));
@@ -234,7 +234,7 @@ class TenantsTest {
   void shouldRejectLimitsInAQueueThatHasNone() {
     node.createQueue(QUEUE);
 
-    assertThat(problem(of("acme", Map.of("llm:tokens", 1)))).contains("it is not set");
+    assertThat(problem(of("acme", Map.of("llm:tokens", 1)))).contains("(not set)");
   }
 
   @Test
@@ -424,7 +424,7 @@ class TenantsTest {
 
     for (Grant.Kind kind : List.of(Grant.Kind.CONSUME, Grant.Kind.VIEW, Grant.Kind.ADMIN)) {
       assertThat(text(node.rejected(keys.setGrants(id, List.of(produce, new Grant(kind, QUEUE))))))
-          .startsWith("permissions: Expected only produce");
+          .startsWith("permissions: an API key that is bound to a tenant can have only produce");
     }
     assertThat(text(node.rejected(keys.create("root", 0, true, "acme")))).startsWith("tenant: ");
     assertThat(text(node.rejected(keys.create("long", 0, false, "x".repeat(129)))))

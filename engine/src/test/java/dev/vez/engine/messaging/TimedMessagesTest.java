@@ -136,8 +136,8 @@ class TimedMessagesTest {
   void shouldExplainThatADelayIsNoPointInTime() {
     assertThat(node.rejected(node.publish(QUEUE, message("m", 1_766_500_000_000L, 0, "", 0), 1)))
         .hasToString(
-            "InvalidArgument[field=delay_ms, problem=Expected a duration of 0 to 315360000000"
-                + " milliseconds (ten years), but got 1766500000000]");
+            "InvalidArgument[field=delay_ms, problem=must be 0 to 315360000000"
+                + " milliseconds (ten years), but is 1766500000000]");
   }
 
   @Test

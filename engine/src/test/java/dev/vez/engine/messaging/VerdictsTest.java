@@ -127,8 +127,8 @@ class VerdictsTest {
   }
 
   static Stream<Arguments> invalid() {
-    String range = "Expected 0 to 604800000 milliseconds";
-    String limit = "Expected a shared limit of the message";
+    String range = "must be 0 to 604800000 milliseconds";
+    String limit = "is not one of the message's shared limits";
     return Stream.of(
         Arguments.of(new Verdict.RetryAfter(WEEK_MILLIS + 1), "retry_after.delay_ms", range),
         Arguments.of(new Verdict.Snooze(Long.MAX_VALUE), "snooze.delay_ms", range),

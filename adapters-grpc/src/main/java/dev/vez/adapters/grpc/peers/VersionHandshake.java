@@ -77,9 +77,7 @@ public final class VersionHandshake implements ServerInterceptor {
         "incompatible versions: %s runs %s, but %s runs %s. Install the same version on all nodes (see docs/clustering.md#upgrade)"
             .formatted(
                 other,
-                version == null
-                    ? "an older version of Vez that does not report its number"
-                    : version.describe(),
+                version == null ? "an older version of Vez (release unknown)" : version.describe(),
                 self,
                 own.describe());
     rejections.log(System.nanoTime(), _ -> LOG.error("Cannot work with a node; {}", error));

@@ -66,7 +66,7 @@ final class ClusterStatusCommand extends ClusterSubcommand {
     print(status, this::printForPeople);
     if (hasDiverged(status)) {
       throw new CommandFailure(
-          "the replicas have diverged: nodes %s have different data than the others at the same log index; see docs/operations.md#vezreplicasdiverged"
+          "the replicas have diverged: nodes %s differ from the others at the same log index; see docs/operations.md#vezreplicasdiverged"
               .formatted(status.getGroup().getDivergedNodesList()));
     }
   }

@@ -124,7 +124,7 @@ public final class BrokerSession implements AutoCloseable {
           && cause.code() == VezException.Code.UNIMPLEMENTED)) {
         throw failure;
       }
-      release = "an older version of Vez that does not report its number (or another program)";
+      release = "an older version of Vez (release unknown) or another program";
     }
     throw new CommandFailure(
         "incompatible versions: the broker at %s runs %s, but this command line is %s. Use the command line of the broker's version"

@@ -45,8 +45,7 @@ public final class LeadershipTransfer {
             .thenAccept(
                 done -> {
                   if (!done) {
-                    LOG.warn(
-                        "The leadership was not transferred; the other nodes must elect a leader");
+                    LOG.warn("Could not transfer leadership; the other nodes will elect a leader");
                   }
                 })
         : CompletableFuture.completedFuture(null);
@@ -82,7 +81,7 @@ public final class LeadershipTransfer {
               if (!(result instanceof ChangeResult.Done)) {
                 return toFirst(voters);
               }
-              LOG.info("Transferred the leadership to node {}", node);
+              LOG.info("Transferred leadership to node {}", node);
               return CompletableFuture.completedFuture(true);
             });
   }

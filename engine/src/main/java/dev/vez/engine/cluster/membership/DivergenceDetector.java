@@ -60,16 +60,19 @@ public final class DivergenceDetector {
         .isPresent();
   }
 
+  /** Describes a divergence for operators. */
+  public static String summary(List<Long> diverged) {
+    return "The replicas have diverged: nodes " + diverged + " differ from the others";
+  }
   /** Compares the replicas, and logs an error if they have diverged. */
+
   void check(Map<Long, NodeState> states) {
     List<Long> diverged = divergedNodes(states);
     long before = failedChecks;
     if (!diverged.isEmpty() && before % CHECKS_PER_ERROR == 0) {
       LOG.error(
-          "The replicas have diverged: nodes {} have different data than the others at the same log"
-              + " index. A leader change can lose or repeat messages. See"
-              + " docs/operations.md#vezreplicasdiverged",
-          diverged);
+          "{} at the same log index. A leader change can lose or duplicate messages. See docs/operations.md#vezreplicasdiverged",
+          summary(diverged));
     }
     failedChecks = diverged.isEmpty() ? 0 : before + 1;
   }

@@ -149,7 +149,7 @@ public final class JoinClient {
     return existing.address().equals(self.address())
         ? "node "
             + self.nodeId()
-            + " is already a member with another data folder; if that folder is lost, first remove"
+            + " is already a member with a different data folder; if that folder is lost, first remove"
             + " the node: vez cluster remove "
             + self.nodeId()
         : "node "

@@ -132,7 +132,7 @@ public final class MembershipReconciler {
   }
 
   private void onFailure(Throwable failure) {
-    LOG.warn("Membership check failed; next attempt in {} ms", CALM_MILLIS, failure);
+    LOG.warn("Membership check failed; retrying in {} ms", CALM_MILLIS, failure);
     again(CALM_MILLIS);
   }
 
@@ -205,14 +205,11 @@ public final class MembershipReconciler {
       LOG.info(
           "Node {} is waiting for the leader to add it. Nodes are added one at a time. If vez"
               + " cluster status shows no node that is copying, check that the cluster has a leader"
-              + " that can reach this node's cluster.advertise_addr. If it does not list this node,"
-              + " the node was removed: start it with an empty data folder",
+              + " that can reach this node's cluster.advertise_addr. If the status does not list this node, the node was removed: start it with an empty data folder",
           setup.nodeId());
     } else {
       LOG.warn(
-          "Node {} hears no leader of the cluster. Most other nodes are down or unreachable, or the"
-              + " cluster has removed this node, or has another cluster.advertise_addr for it."
-              + " To join again after a removal or at another address, start the node with an"
+          "Node {} has no contact with a leader. Either most other nodes are down or unreachable, or the cluster has removed this node or knows it by a different cluster.advertise_addr. To rejoin after a removal or an address change, start the node with an"
               + " empty data folder and cluster.peers",
           setup.nodeId());
     }
@@ -288,9 +285,9 @@ public final class MembershipReconciler {
     switch (result) {
       case ChangeResult.Done() -> LOG.info("Completed: {}", step);
       case ChangeResult.NotLeader() ->
-          LOG.debug("Skipped, because the group has another leader: {}", step);
+          LOG.debug("Skipped because the leader has changed: {}", step);
       case ChangeResult.Behind(var entries) ->
-          LOG.debug("Postponed, because the node is {} entries behind: {}", entries, step);
+          LOG.debug("Postponed because the node is {} entries behind: {}", entries, step);
       case ChangeResult.Failed(var why) -> {
         if (result.equals(NO_RESULT)) {
           LOG.info("Still in progress after {} ms: {}; see vez cluster status", STEP_MILLIS, step);

@@ -54,14 +54,13 @@ public final class MembershipService {
               case RemoveMember.MemberNotFound() -> Result.rejected(unknown(nodeId));
               case RemoveMember.LastVoter() ->
                   Result.rejected(
-                      new Rejection.InvalidArgument(
-                          "node_id", "Expected a node other than the last voter"));
+                      new Rejection.InvalidArgument("node_id", "the last voter cannot be removed"));
             });
   }
 
   static Rejection unknown(long nodeId) {
     return new Rejection.InvalidArgument(
-        "node_id", "Expected a member of the cluster, but got " + nodeId);
+        "node_id", "node " + nodeId + " is not a member of the cluster");
   }
 
   private <T> CompletionStage<Result<T>> submit(

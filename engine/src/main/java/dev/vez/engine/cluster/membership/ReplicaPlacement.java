@@ -43,7 +43,7 @@ public final class ReplicaPlacement {
       /** For log messages. */
       @Override
       public String toString() {
-        return "transfer the leadership to node " + nodeId;
+        return "transfer leadership to node " + nodeId;
       }
     }
   }

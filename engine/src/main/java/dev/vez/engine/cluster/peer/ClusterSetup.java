@@ -16,7 +16,7 @@ public record ClusterSetup(String clusterId, MemberRecord self, boolean founder,
 
   public ClusterSetup {
     if (clusterId.isEmpty()) {
-      throw new IllegalArgumentException("Expected a cluster ID, but got an empty string");
+      throw new IllegalArgumentException("The cluster ID is empty");
     }
   }
 

@@ -95,8 +95,7 @@ public final class PeerClient {
       }
       case PeerResponse.NotTaken _, PeerResponse.Incompatible _ ->
           Result.rejected(new Rejection.LeaderUnknown());
-      case PeerResponse.Unknown(var why) ->
-          unknown("the node that was asked did not answer: " + why);
+      case PeerResponse.Unknown(var why) -> unknown("the other node did not answer: " + why);
     };
   }
 

@@ -34,7 +34,7 @@ public final class PeerCodec {
     try {
       return PeerRequest.parseFrom(wire(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("Expected a request from another node", e);
+      throw new IllegalArgumentException("Malformed request from another node", e);
     }
   }
 
@@ -43,7 +43,7 @@ public final class PeerCodec {
     try {
       return PeerReply.parseFrom(wire(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("Expected a response from another node", e);
+      throw new IllegalArgumentException("Malformed response from another node", e);
     }
   }
 

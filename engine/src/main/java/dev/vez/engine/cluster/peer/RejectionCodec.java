@@ -35,7 +35,8 @@ public final class RejectionCodec {
           new Rejection.InvalidArgument(
               answer.getInvalidArgument().getField(), answer.getInvalidArgument().getProblem());
       case KIND_NOT_SET ->
-          new Rejection.OutcomeUnknown("the other node sent an answer of an unsupported version");
+          new Rejection.OutcomeUnknown(
+              "the other node sent an answer that this version does not support");
     };
   }
 }

@@ -79,13 +79,12 @@ public final class ClusterAdminService implements ClusterAdmin {
     if (!hasMajority || !states.containsKey(view.leaderNodeId())) {
       String summary =
           "The cluster has no leader"
-              + (hasMajority ? "" : ", because a majority of its nodes is not reachable");
+              + (hasMajority ? "" : ", because a majority of its nodes is unreachable");
       problems.add(new Problem(Problem.Kind.NO_LEADER, true, summary, 0));
     }
     List<Long> diverged = DivergenceDetector.divergedNodes(states);
     if (!diverged.isEmpty()) {
-      String summary =
-          "The replicas have diverged: nodes " + diverged + " have different data than the others";
+      String summary = DivergenceDetector.summary(diverged);
       problems.add(new Problem(Problem.Kind.REPLICAS_DIVERGED, true, summary, 0));
     }
     for (long node : nodes) {
@@ -93,7 +92,7 @@ public final class ClusterAdminService implements ClusterAdmin {
       if (state == null) {
         problems.add(new Problem(Problem.Kind.NODE_DOWN, true, "Node " + node + " is down", 0));
       } else if (state.isDiskNearlyFull()) {
-        String summary = "The disk of node " + node + " is nearly full";
+        String summary = "The disk on node " + node + " is nearly full";
         problems.add(new Problem(Problem.Kind.DISK_NEARLY_FULL, true, summary, 0));
       }
     }
@@ -110,12 +109,12 @@ public final class ClusterAdminService implements ClusterAdmin {
     if (members.find(nodeId) == null) {
       return LeaderRouter.rejected(
           new Rejection.InvalidArgument(
-              "node_id", "Expected a member of the cluster, but got " + nodeId));
+              "node_id", "node " + nodeId + " is not a member of the cluster"));
     }
     return nodes(control.viewHere(), GroupMember.Role.VOTER).contains(nodeId)
         ? control.transfer(nodeId).thenApply(result -> settled(result, nodeId))
         : LeaderRouter.rejected(
-            new Rejection.InvalidArgument("node_id", "Expected a voter, but got " + nodeId));
+            new Rejection.InvalidArgument("node_id", "node " + nodeId + " is not a voter"));
   }
 
   private static Result<Done> settled(ChangeResult result, long nodeId) {

@@ -49,9 +49,7 @@ public final class OutstandingCallTracker {
                 answer.complete(
                     Result.rejected(
                         new Rejection.OutcomeUnknown(
-                            "node "
-                                + node
-                                + " did not answer before the group got another leader"))));
+                            "node " + node + " did not answer before the leader changed"))));
     CompletionStage<Result<T>> _ =
         sent.whenComplete(
             (result, failure) -> {

@@ -76,7 +76,7 @@ public final class PeerRequestHandler implements PeerService {
               .thenApply(
                   state -> PeerReply.newBuilder().setNodeState(PeerCodec.nodeState(state)).build());
       case KIND_NOT_SET ->
-          throw new IllegalArgumentException("Expected a request that this version supports");
+          throw new IllegalArgumentException("This version does not support the request");
     };
   }
 
@@ -84,7 +84,7 @@ public final class PeerRequestHandler implements PeerService {
     if (LogEntryCodec.decodeCommand(PeerCodec.bytes(encoded)) instanceof CatalogueCommand change) {
       return done(leaders.ifHere(() -> apiKeys.commit(change)));
     }
-    throw new IllegalArgumentException("Expected a change of API keys");
+    throw new IllegalArgumentException("The command is not an API key change");
   }
 
   /**
@@ -96,12 +96,12 @@ public final class PeerRequestHandler implements PeerService {
     if (!isFrom(caller, request)) {
       if (wasSenderWrong.compareAndSet(false, true)) {
         LOG.error(
-            "Rejected a request of node {} with the certificate of node {}. Give each node its own"
+            "Rejected a request from node {}, which presented the certificate of node {}. Give each node its own"
                 + " certificate",
             request.getFromNodeId(),
             caller);
       }
-      throw new IllegalArgumentException("Expected a request from the node of the certificate");
+      throw new IllegalArgumentException("The sender does not match its certificate");
     }
     boolean isNewcomer = request.hasJoin() && request.getClusterId().isEmpty();
     if (!isNewcomer && !request.getClusterId().equals(setup.clusterId())) {
@@ -116,7 +116,7 @@ public final class PeerRequestHandler implements PeerService {
             setup.clusterId(),
             setup.nodeId());
       }
-      throw new IllegalArgumentException("Expected a request from a node of this cluster");
+      throw new IllegalArgumentException("The sender belongs to a different cluster");
     }
     return request;
   }
