@@ -4,8 +4,8 @@ package dev.vez.engine;
 public final class DataFormat {
 
   /**
-   * Changes with every change of the format. A node does not start with a data folder of another
-   * format: it would take the data for damaged.
+   * Changes whenever the format does. A node refuses to start on a data folder with a different
+   * format, because it would mistake the data for corrupt.
    */
   public static final String ID = "7f9e7f77";
 

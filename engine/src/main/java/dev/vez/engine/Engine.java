@@ -137,8 +137,8 @@ public final class Engine {
   }
 
   /**
-   * Calls a listener with the addresses of all nodes of the cluster for other nodes, whenever they
-   * change. Must be called before {@link #start}.
+   * Calls a listener with the peer addresses of all nodes whenever they change. Must be called
+   * before {@link #start}.
    *
    * @param listener called on a thread of the group
    */
@@ -158,8 +158,8 @@ public final class Engine {
   }
 
   /**
-   * Transfers the leadership if this node has it and another node can take it. Called before the
-   * node stops, while it still accepts calls.
+   * Transfers leadership if this node is the leader and another node can take over. Called before
+   * the node stops, while it still accepts calls.
    *
    * @return completes when the transfer has succeeded or failed; never exceptionally
    */
@@ -236,8 +236,8 @@ public final class Engine {
   }
 
   /**
-   * Whether this node follows a leader whose address it does not know, so that it cannot relay
-   * calls. A new node learns the addresses with the data that it copies.
+   * Whether this node follows a leader whose address it does not know yet, and so cannot relay
+   * calls. A new node learns the addresses from the data that it copies.
    */
   public boolean isJoining() {
     return status.get() instanceof GroupStatus.Following(var leader)
@@ -370,8 +370,10 @@ public final class Engine {
 
   private static String problem(Throwable cause) {
     return cause instanceof StoreException
-        ? "this node's store has failed: the operator must check the node's log, fix the cause (such as a full or faulty disk) and restart the node"
-        : "this node stopped after an internal error: the operator must check the node's log and restart the node";
+        ? "this node's store has failed: the operator must check the node's log, fix the cause"
+            + " (such as a full or faulty disk) and restart the node"
+        : "this node stopped after an internal error: the operator must check the node's log and"
+            + " restart the node";
   }
 
   private void openOnceReady() {

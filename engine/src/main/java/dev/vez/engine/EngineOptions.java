@@ -15,7 +15,7 @@ import dev.vez.engine.hooks.HookOptions;
  *
  * @param group limits of the replica
  * @param payloadCacheBytesMax heap for cached payloads of new messages, 0 or greater
- * @param limits limits of single requests
+ * @param limits per-request limits
  * @param hooks limits of running scripts
  * @param admin options of administration
  * @param initialSettings settings of a new store; ignored if the store already exists
@@ -64,7 +64,7 @@ public record EngineOptions(
   /**
    * Returns the settings of a new store.
    *
-   * @param inFlightMax maximum number of messages in flight, of one queue and of all together
+   * @param inFlightMax maximum number of leased messages, per queue and in total
    */
   public static GroupSettings settings(int inFlightMax, int maxAttempts) {
     return new GroupSettings(
@@ -77,7 +77,7 @@ public record EngineOptions(
         maxAttempts);
   }
 
-  /** Returns the same options with another newest machine version. */
+  /** Returns a copy with a different newest machine version. */
   public EngineOptions withNewestMachineVersion(int version) {
     return new EngineOptions(
         group,

@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of an engine. Each one is created from those before it. The group also uses later
- * parts, but only when they are started.
+ * The components of an engine, in dependency order. The group also uses later components, but only
+ * once they have started.
  */
 final class EngineParts {
 

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Authenticates callers by their API keys, and tells the transport when to check its open streams
  * again.
  *
- * <p>Each node finds keys in its own copy of the catalogue, which may be out of date. That is safe:
- * what callers do needs a log entry, which only the leader can commit, and the copy of the leader
- * has every committed change. A call that needs no entry is executed only after this node has
- * learned of all changes made before ({@link #confirmed}).
+ * <p>Each node looks up keys in its own copy of the catalogue, which may be stale. That is safe: a
+ * write needs a log entry, which only the leader can commit, and the leader's copy has every
+ * committed change. A call that needs no entry runs only after this node has caught up with all
+ * earlier changes ({@link #confirmed}).
  */
 public final class AccessControl implements Authentication {
 
@@ -50,8 +50,8 @@ public final class AccessControl implements Authentication {
    * Creates the authentication of one node. Call {@link #start} next.
    *
    * @param refresh completes when this node has applied every change of the catalogue that was made
-   *     before the call; rejected if there is no leader. Many calls at once must cost no more than
-   *     few, because anybody can cause them.
+   *     before the call; rejected if there is no leader. Concurrent calls must be coalesced,
+   *     because anyone can trigger them.
    */
   public AccessControl(
       ApiKeyView keys,
@@ -105,7 +105,7 @@ public final class AccessControl implements Authentication {
     return bootstrapKey != null || keys.isRequired();
   }
 
-  /** Returns who may write scripts, besides the permission for the queue. */
+  /** Returns the role required to write scripts, in addition to the queue permission. */
   RequiredRole scriptAuthors() {
     return scriptAuthors;
   }
@@ -196,15 +196,15 @@ public final class AccessControl implements Authentication {
 
   private boolean isExpired(ApiKeyView.Key key) {
     ApiKeyRecord record = key.record();
-    // Most keys never expire, and need not read the clock.
+    // Most keys never expire, so the clock is read only for those that do.
     return record.expiresAtMillis() != 0
         && record.isExpired(clock.wallMillis(), keys.logTimeMicros());
   }
 
   /**
-   * Runs a call that may need no log entry, after this node has learned of all changes that were
-   * made before. Without a leader, only calls of the bootstrap key and of clusters that require no
-   * keys are executed, so that an operator can find out what is wrong.
+   * Runs a call that may need no log entry, after this node has caught up with all earlier changes.
+   * Without a leader, the call runs only for the bootstrap key or if the cluster requires no keys,
+   * so that an operator can diagnose the problem.
    */
   <T> CompletionStage<Result<T>> confirmed(
       Caller caller, Supplier<CompletionStage<Result<T>>> call) {

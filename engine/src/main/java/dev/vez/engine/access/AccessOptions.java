@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapKey the bootstrap key of this node; null if it has none
  * @param secrets creates API keys; must be cryptographically secure
  * @param keysMax maximum number of API keys, 1 or greater
- * @param scriptAuthors who may write scripts, besides the permission for the queue
+ * @param scriptAuthors role required to write scripts, in addition to the queue permission
  */
 public record AccessOptions(
     @Nullable TokenHash bootstrapKey,

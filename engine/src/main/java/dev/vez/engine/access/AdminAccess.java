@@ -15,13 +15,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs administrative calls of permitted callers, such that no client delays those of others for
- * long: only a few calls of each client run at once, and its further ones wait. Callers without an
- * API key cannot be told apart, so they never wait here.
+ * Runs authorized admin calls so that no client can delay the others for long: each client runs
+ * only a few calls at once, and the rest wait. Callers without an API key are indistinguishable, so
+ * they never wait here.
  */
 final class AdminAccess {
 
-  /** Calls of one client at once. One of them may read MiBs of messages or compile scripts. */
+  /**
+   * Concurrent calls per client. A single call may read megabytes of messages or compile scripts.
+   */
   private static final int CALLS_MAX = 4;
 
   /**
@@ -88,7 +90,9 @@ final class AdminAccess {
                 : lasting(caller, check, call));
   }
 
-  /** Runs a call that may take hours, but only little work at a time. It never waits. */
+  /**
+   * Runs a call that may take hours but does little work at a time. Such a call is never queued.
+   */
   <T> CompletionStage<Result<T>> lasting(
       Caller caller,
       Function<Permissions, @Nullable Rejection> check,

@@ -34,7 +34,7 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
         new PendingCatalogueCommand<>(
             change,
             FIXED_BYTES + textBytes(change),
-            // A key must be revocable while clients use up the inbox.
+            // A key must be revocable even while clients flood the inbox.
             /* isOfNode= */ true,
             (answered, outcome) -> {
               Rejection refusal = refusal(change, outcome);
@@ -63,7 +63,8 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
       case CreateApiKey.TooManyKeys() ->
           new Rejection.ResourceExhausted(
               "api_keys",
-              "too many API keys, in total or for this client; revoke some keys or remove permissions",
+              "too many API keys, in total or for this client; revoke some keys or remove"
+                  + " permissions",
               RETRY_AFTER_MILLIS);
       case RevokeApiKey.SuperadminRequired() ->
           new Rejection.PermissionDenied("only a superadmin can revoke a superadmin key");
@@ -72,13 +73,15 @@ public final class ApiKeyChangeCommitter implements ApiKeyChanges {
           new Rejection.PermissionDenied(
               "the permission %s:%s is outside the scope of this API key's admin permissions"
                   .formatted(grant.kind().name().toLowerCase(Locale.ROOT), grant.pattern()));
-      // The caller may not learn what the other key is permitted to do.
+      // The caller must not learn the other key's permissions.
       case SetApiKeyGrants.OutOfScope _ ->
           new Rejection.PermissionDenied(
-              "the target key has permissions outside the scope of this API key's admin permissions; only a global admin can replace them");
+              "the target key has permissions outside the scope of this API key's admin"
+                  + " permissions; only a global admin can replace them");
       case SetApiKeyGrants.KeyOfOthers() ->
           new Rejection.PermissionDenied(
-              "only a superadmin can change the permissions of a superadmin key; a new key's permissions can be set only by its creator or a global admin");
+              "only a superadmin can change the permissions of a superadmin key; a new key's"
+                  + " permissions can be set only by its creator or a global admin");
       case SetApiKeyGrants.OnlyProduce() ->
           new Rejection.InvalidArgument(
               "permissions",

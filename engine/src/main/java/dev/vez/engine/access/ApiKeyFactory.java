@@ -10,8 +10,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Creates API keys. A token consists of {@code vez_}, by which scanners find leaked keys, and 256
- * random bits in base64url.
+ * Creates API keys. A token is the prefix {@code vez_}, which lets secret scanners find leaked
+ * keys, followed by 256 random bits in base64url.
  */
 public final class ApiKeyFactory {
 

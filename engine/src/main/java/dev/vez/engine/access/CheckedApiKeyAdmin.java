@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Administration of API keys by one caller. */
+/** API key administration, with one caller's permissions enforced. */
 record CheckedApiKeyAdmin(
     AdminAccess access,
     Caller caller,

@@ -7,7 +7,7 @@ import dev.vez.ports.api.RequiredRole;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
-/** Checkpoints for one caller. They contain all messages, so it must be a superadmin. */
+/** Checkpoints for one caller, who must be a superadmin because they contain all messages. */
 record CheckedCheckpoints(AdminAccess access, Caller caller, Checkpoints checkpoints)
     implements Checkpoints {
 

@@ -8,7 +8,7 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
-/** Administration of the cluster by one caller. */
+/** Cluster administration, with one caller's permissions enforced. */
 record CheckedClusterAdmin(AdminAccess access, Caller caller, ClusterAdmin admin)
     implements ClusterAdmin {
 

@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runtime configuration by one caller. */
+/** Runtime configuration, with one caller's permissions enforced. */
 record CheckedConfigAdmin(AdminAccess access, Caller caller, ConfigAdmin config)
     implements ConfigAdmin {
 
   /**
-   * Keys of settings of a queue, whose name is in one of the groups. Other keys, such as {@code
+   * Matches the keys of queue settings, and captures the queue name. Other keys, such as {@code
    * queue.NAME.KEY}, are for scripts, and their values may be secret.
    */
   private static final Pattern OF_QUEUE =
@@ -39,7 +39,7 @@ record CheckedConfigAdmin(AdminAccess access, Caller caller, ConfigAdmin config)
         () -> config.getConfig(key));
   }
 
-  /** Who does not administer all queues gets only the settings of queues that it may view. */
+  /** Callers other than global admins get only the settings of queues that they may view. */
   @Override
   public CompletionStage<Result<List<ConfigEntry>>> listConfig(String prefix, String startAfter) {
     return access.run(

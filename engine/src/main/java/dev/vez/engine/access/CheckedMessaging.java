@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Producing and consuming by one caller. */
+/** Producing and consuming, with one caller's permissions enforced. */
 record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging {
 
   @Override
@@ -35,7 +35,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
             messaging.publish(caller.tenant().isEmpty() ? input : input.boundTo(caller.tenant())));
   }
 
-  /** A member of a batch of jobs also needs the permission for the queue of the follow-up. */
+  /** Publishing a batch member also requires permission for the follow-up's queue. */
   private static @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
     Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
     for (PublishInput.Message message : input.messages()) {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Administration of queues by one caller. */
+/** Queue administration, with one caller's permissions enforced. */
 record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues, QueueAdmin admin)
     implements QueueAdmin {
 
@@ -89,7 +89,7 @@ record CheckedQueueAdmin(AdminAccess access, Caller caller, CatalogueView queues
     return viewing(queue, () -> visible(queue, admin.explainLongestWaits(queue)));
   }
 
-  /** Errors can contain data of messages, so only admins of the queue see them. */
+  /** Errors can contain message data, so only admins of the queue see them. */
   private CompletionStage<Result<Explanation>> visible(
       String queue, CompletionStage<Result<Explanation>> explanation) {
     return caller.permissions().allows(Grant.Kind.ADMIN, queue)

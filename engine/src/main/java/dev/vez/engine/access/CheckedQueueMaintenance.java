@@ -17,13 +17,13 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
-/** Repairs of queues by one caller, who needs admin permission for the queue. */
+/** Queue repairs for one caller, who needs admin permission for the queue. */
 record CheckedQueueMaintenance(AdminAccess access, Caller caller, QueueMaintenance maintenance)
     implements QueueMaintenance {
 
   /**
-   * Whoever reads the bodies of messages needs the permission to receive them, too. Who may only
-   * view the queue also gets no headers.
+   * Reading message bodies also requires consume permission. View-only callers get no headers
+   * either.
    */
   @Override
   public CompletionStage<Result<PeekedMessages>> peek(Peek peek) {

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reading and changing settings by one caller. */
+/** Reads and changes settings, with one caller's permissions enforced. */
 record CheckedSettingsAdmin(
     AdminAccess access, Caller caller, CatalogueView queues, SettingsAdmin settings)
     implements SettingsAdmin {

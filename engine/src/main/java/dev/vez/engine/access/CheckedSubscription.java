@@ -12,7 +12,7 @@ import dev.vez.ports.result.Result;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The subscription of one caller, whose acks can only publish to queues that it may produce to. */
+/** One caller's subscription. Acks can publish only to queues that the caller may produce to. */
 record CheckedSubscription(Caller caller, Subscription subscription) implements Subscription {
 
   /** Marks the acks that publish without permission. They do not affect other settlements. */

@@ -16,7 +16,7 @@ import dev.vez.ports.api.UseCases;
 import dev.vez.ports.runtime.Clock;
 import java.util.Optional;
 
-/** All use cases, with the checks of their callers' permissions. */
+/** All use cases, wrapped in permission checks. */
 public final class CheckedUseCases implements UseCases {
 
   /** The use cases without checks. */

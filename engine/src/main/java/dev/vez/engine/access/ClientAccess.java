@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The access of clients to this node: who they are, and what they may do. */
+/** Authentication and authorization of this node's clients. */
 public final class ClientAccess {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientAccess.class);
@@ -27,7 +27,7 @@ public final class ClientAccess {
   private volatile boolean isStopped;
 
   /**
-   * Creates the access to a node. Call {@link #start} next.
+   * Creates the access layer of a node. Call {@link #start} next.
    *
    * @param changes commits that the whole cluster requires API keys
    */
@@ -39,7 +39,7 @@ public final class ClientAccess {
     this.timers = timers;
   }
 
-  /** Finds out who makes a call. */
+  /** Identifies the caller. */
   public Authentication authentication() {
     return control;
   }
@@ -118,7 +118,8 @@ public final class ClientAccess {
                     timers.schedule(RETRY_NANOS, this::requireEverywhere);
                   } else {
                     LOG.info(
-                        "API keys are now required. Unreachable nodes will require them once they reconnect");
+                        "API keys are now required. Unreachable nodes will require them once they"
+                            + " reconnect");
                   }
                 });
   }

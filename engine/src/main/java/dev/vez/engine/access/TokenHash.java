@@ -24,7 +24,7 @@ public final class TokenHash {
   /**
    * Returns the hash with this {@link #text}.
    *
-   * @throws IllegalArgumentException if it is no hash
+   * @throws IllegalArgumentException if the text is not a hash
    */
   static TokenHash parse(String text) {
     return new TokenHash(HexFormat.of().parseHex(text));

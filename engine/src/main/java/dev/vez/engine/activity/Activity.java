@@ -24,7 +24,7 @@ public final class Activity implements ActivityListener {
   /** Maximum number of tenants that are measured, in all queues. */
   static final int TENANTS_MAX = 5_000;
 
-  /** Once all queues together have this many error groups, a new group evicts one of its queue. */
+  /** Once there are this many error groups in total, a new group evicts one from the same queue. */
   static final int ERROR_GROUPS_MAX = 2_000;
 
   private final Map<QueueId, OfQueue> queues = new HashMap<>();
@@ -38,7 +38,7 @@ public final class Activity implements ActivityListener {
 
   /**
    * @param logTimeMicros log time of the entry that is being applied
-   * @param sinceMillis log time at which this node has become the leader
+   * @param sinceMillis log time at which this node became the leader
    */
   public Activity(LongSupplier logTimeMicros, long sinceMillis) {
     this.sinceMillis = sinceMillis;

@@ -27,7 +27,7 @@ final class ActivityMeter {
   /** With fewer starts in the last minute, trends and estimates use the whole window. */
   private static final int STARTS_ENOUGH = 30;
 
-  /** Fewer events are no basis for a trend or an estimate. */
+  /** Minimum number of events for a trend or an estimate. */
   private static final int EVENTS_MIN = 3;
 
   private static final int FAILURES_MIN = 5;
@@ -93,7 +93,7 @@ final class ActivityMeter {
     }
   }
 
-  /** With little traffic, it could take days until successes have displaced the old failures. */
+  /** With little traffic, successes could take days to displace the old failures. */
   private boolean hasRecovered(long nowMillis) {
     return outcomes != 0 && (outcomes & 1) == 0 && hasNoRecentFailure(nowMillis);
   }
@@ -124,7 +124,8 @@ final class ActivityMeter {
   }
 
   /**
-   * Returns for how long most attempts have been failing; -1 if they are not, or no longer matter.
+   * Returns how long most attempts have been failing; -1 if they are not, or the failures are
+   * stale.
    */
   long failingMillis(long backlog, long nowMillis) {
     return failingSinceMillis < 0
@@ -197,7 +198,7 @@ final class ActivityMeter {
   }
 
   /**
-   * @param noise the more of these events, the more the backlog varies by chance
+   * @param noise the event whose count determines the random variation of the backlog
    */
   private Trend trendSince(long from, long backlog, Event noise, long nowMillis) {
     long change = backlog - (at(from, BACKLOG) - 1);
@@ -208,10 +209,10 @@ final class ActivityMeter {
   }
 
   /**
-   * Estimates when the last of some pending messages will start. Returns null without a basis.
+   * Estimates when the last pending message will start. Returns null if there is too little data.
    *
-   * @param waitedMillis for how long messages have been pending without a break. Before that, the
-   *     number of starts showed the demand, and not the capacity
+   * @param waitedMillis how long there has been a continuous backlog. Before that, the number of
+   *     starts reflected demand rather than capacity
    */
   @Nullable Estimate lastStart(long pending, long waitedMillis, long nowMillis) {
     long from = Math.max(windowStart(), (nowMillis - waitedMillis) / PERIOD_MILLIS);

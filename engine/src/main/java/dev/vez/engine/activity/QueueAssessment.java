@@ -120,7 +120,7 @@ public final class QueueAssessment {
 
   /**
    * Estimates when the last pending message of a tenant will start, or returns null. The range
-   * reaches from the tenant's current rate to the rate that it gets as the others finish.
+   * extends from the tenant's current rate to the rate that it gets as the others finish.
    *
    * @param flows the tenants with pending messages, or the first of them
    * @param wallMillis the wall clock

@@ -3,7 +3,7 @@ package dev.vez.engine.admin;
 import dev.vez.domain.config.ConfigLimits;
 
 /**
- * Options of administration on this node.
+ * Admin options of this node.
  *
  * @param nodeId this node's id, shown in statistics
  * @param config limits of the runtime configuration

@@ -13,7 +13,7 @@ import dev.vez.ports.storage.StateStoreFactory;
 import java.util.function.IntSupplier;
 
 /**
- * The services that execute the calls of administrators on this node. They do not forward anything.
+ * The services that execute admin calls on this node. They never forward a call.
  *
  * @param queues manages queues
  * @param maintenance repairs queues

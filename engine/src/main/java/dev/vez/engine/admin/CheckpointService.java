@@ -33,7 +33,7 @@ public final class CheckpointService implements Checkpoints {
 
   private static final int PART_BYTES = 1 << 20;
 
-  /** How long a checkpoint is kept after it was last read. It keeps deleted files on the disk. */
+  /** How long a checkpoint is kept after its last read. A checkpoint pins deleted files on disk. */
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final AdminCalls calls;
@@ -140,7 +140,8 @@ public final class CheckpointService implements Checkpoints {
           Result.rejected(
               new Rejection.InvalidArgument(
                   "id",
-                  "the checkpoint no longer exists: another backup has started, or the leader has changed")));
+                  "the checkpoint no longer exists: another backup has started, or the leader has"
+                      + " changed")));
       return;
     }
     if (open.files().stream().noneMatch(each -> each.name().equals(file)) || offset < 0) {
@@ -160,7 +161,7 @@ public final class CheckpointService implements Checkpoints {
       ByteBuffer part = ByteBuffer.allocate((int) Math.min(PART_BYTES, left));
       channel.position(offset);
       while (part.hasRemaining() && channel.read(part) >= 0) {
-        // Reads on.
+        // Keep reading.
       }
       answer.complete(Result.accepted(Bytes.wrap(part.array(), 0, part.position())));
     }
@@ -185,7 +186,7 @@ public final class CheckpointService implements Checkpoints {
                 }));
   }
 
-  /** Deletes the checkpoint, and what an interrupted one has left. */
+  /** Deletes the checkpoint, and any leftovers of an interrupted one. */
   private void delete() {
     current = null;
     try {

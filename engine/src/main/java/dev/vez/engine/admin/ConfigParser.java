@@ -71,7 +71,7 @@ final class ConfigParser {
     boolean isMistake =
         ofMeant != null
             && (!(ofMeant instanceof Invalid)
-                // Nobody names an entry for scripts like this, whatever its value.
+                // No script entry would have such a name, whatever the value.
                 || (meant.startsWith(QUEUE_PREFIX)
                     && key.chars().filter(each -> each == '.').count() > 1));
     return isMistake
@@ -79,7 +79,7 @@ final class ConfigParser {
         : new Text();
   }
 
-  /** Replaces the first word of a key, and the last one of a queue setting, by similar ones. */
+  /** Corrects the spelling of a key's first word, and of the last word of a queue setting. */
   private static String corrected(String key) {
     int dot = key.indexOf('.');
     if (dot < 0) {

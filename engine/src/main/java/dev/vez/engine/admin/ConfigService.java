@@ -56,7 +56,7 @@ public final class ConfigService implements ConfigAdmin {
     };
   }
 
-  /** Returns why {@link #setConfig} rejects an entry whatever the state is, or null. */
+  /** Returns why {@link #setConfig} would reject an entry regardless of state, or null. */
   public static Rejection.@Nullable InvalidArgument check(String key, String value) {
     return parse(key, value) instanceof ConfigParser.Invalid(var invalid) ? invalid : null;
   }

@@ -45,7 +45,7 @@ final class MessagePeeker {
   /** Maximum size of a response, unless it contains only one message. */
   private static final long BYTES_MAX = 1 << 20;
 
-  /** Size of a message without its content and keys. */
+  /** Size of a message without its content, tenant and shared limits. */
   private static final int MESSAGE_BYTES = 256;
 
   /** Maximum number of tenants in which one call looks for a name. */
@@ -122,7 +122,7 @@ final class MessagePeeker {
   /**
    * Messages in the state machine.
    *
-   * @param holders the consumers of those that are leased, by message
+   * @param holders the consumers of the leased messages, by message
    * @param statuses of the named messages, by message
    */
   private record Found(
@@ -328,7 +328,7 @@ final class MessagePeeker {
     private PeekedMessage shown(MessageView view, StoredMessage stored, Found found) {
       MessageId id = view.message().id();
       JobStatus status = found.statuses.getOrDefault(id, JobStatus.UNKNOWN);
-      // Messages that wait for a new key have no end of their delay.
+      // Messages that are waiting for a rekey have no due time.
       boolean hasEnd = view.state() != MessageState.PENDING && view.untilMicros() != Long.MAX_VALUE;
       Lifetime lifetime = view.message().lifetime();
       FailedAttempt failure = stored.failure();

@@ -51,7 +51,7 @@ record MessagePlace(
     return id + "." + new PageToken(state, cursor()).encode();
   }
 
-  /** Decodes a place. Returns null if {@link #encode} has not created it. */
+  /** Decodes a place. Returns null if the text did not come from {@link #encode}. */
   static @Nullable MessagePlace decode(String text, RequestValidator checks) {
     int end = text.indexOf('.');
     MessageId id = end < 0 ? null : MessageId.parse(text.substring(0, end)).orElse(null);

@@ -8,16 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where the next page of messages begins. Clients receive it as a text that they must not
- * interpret.
- */
+/** Where the next page of messages begins. Clients receive it as an opaque token. */
 record PageToken(MessageState state, MessageCursor cursor) {
 
   private static final String SEPARATOR = ".";
   private static final int PARTS = 5;
 
-  /** Returns {@code STATE.MICROS.INDEX.ORDINAL[:LANE][.KEY]}, with the lane in hexadecimal. */
+  /** Returns {@code STATE.MICROS.INDEX.ORDINAL[:LANE][.TENANT]}, with the lane in hexadecimal. */
   String encode() {
     MessagePosition position = cursor.position();
     String numbers =
@@ -34,7 +31,7 @@ record PageToken(MessageState state, MessageCursor cursor) {
     return cursor.tenant() == null ? numbers : numbers + SEPARATOR + cursor.tenant();
   }
 
-  /** Decodes a token. Returns null if {@link #encode} has not created it. */
+  /** Decodes a token. Returns null if the text did not come from {@link #encode}. */
   static @Nullable PageToken decode(String text) {
     String[] parts = text.split("\\.", PARTS);
     if (parts.length < PARTS - 1) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Removes messages of queues. */
+/** Removes messages from queues. */
 final class PurgeService {
 
   private final QueueGroup group;

@@ -9,11 +9,10 @@ import dev.vez.ports.result.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory for queues and their scripts, which every node keeps in its heap. Without a
- * limit, whoever may create queues could prevent all nodes from starting. The queues of a client
- * that administers only some queues can use at most as much as is left for others. It can enlarge
- * the scripts of queues without a client only while half of the memory is left. Changes in progress
- * do not count yet. Their number is limited too.
+ * Limits the heap that every node uses for queues and their scripts. Without a limit, anyone who
+ * may create queues could keep all nodes from starting. A client that administers only some queues
+ * cannot use more memory than remains free, and can grow the scripts of unowned queues only while
+ * half of the memory is free. Changes in progress are not counted, but their number is bounded.
  */
 final class QueueMemoryLimit {
 
@@ -28,7 +27,7 @@ final class QueueMemoryLimit {
   }
 
   /**
-   * Returns the rejection of a change of a queue, null if there is room or the queue does not grow.
+   * Returns why a queue change is rejected; null if there is room or the queue does not grow.
    *
    * @param next the settings after the change
    */

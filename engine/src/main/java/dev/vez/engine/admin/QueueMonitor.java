@@ -28,7 +28,7 @@ public final class QueueMonitor {
   /** Maximum number of tenants per queue. */
   private static final int TENANTS_PER_QUEUE_MAX = 10;
 
-  /** Maximum number of queues with tenants. */
+  /** Maximum number of queues whose tenants are reported. */
   private static final int QUEUES_WITH_TENANTS_MAX = 100;
 
   private final CatalogueView catalogue;

@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
 /** Combines data of the catalogue and of the state machine into queue statistics. */
 final class QueueStatsReader {
 
-  /** Maximum number of keys in an answer to {@link #explainLongestWaits}. */
+  /** Maximum number of tenants in an answer to {@link #explainLongestWaits}. */
   private static final int LONGEST_WAITS_MAX = 100;
 
-  /** How long such an answer is used again. */
+  /** How long such an answer is cached. */
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final CatalogueView catalogue;
@@ -122,7 +122,7 @@ final class QueueStatsReader {
             .thenAccept(answer::complete);
   }
 
-  /** Looks at all keys of a queue, but at most once a second. */
+  /** Scans all tenants of a queue, at most once per second. */
   void explainLongestWaits(String queue, CompletableFuture<Result<Explanation>> answer) {
     QueueDescriptor entry = catalogue.find(queue);
     if (entry == null) {
@@ -267,15 +267,15 @@ final class QueueStatsReader {
 
   static List<SharedLimitStats> throttles(QueueQueries queries, long nowMicros) {
     return queries.sharedLimits(QueueStats.SHARED_LIMITS_MAX).stream()
-        .map(bucket -> throttle(bucket, nowMicros - queries.logTimeMicros()))
+        .map(bucket -> statsOf(bucket, nowMicros - queries.logTimeMicros()))
         .toList();
   }
 
   /**
-   * State of a bucket, including the tokens added since the last entry. On an idle node that entry
-   * may be old.
+   * State of a shared limit, including the tokens added since the last entry. On an idle node that
+   * entry may be old.
    */
-  private static SharedLimitStats throttle(TokenBucketLevel bucket, long sinceMicros) {
+  private static SharedLimitStats statsOf(TokenBucketLevel bucket, long sinceMicros) {
     double gained = bucket.rateMicros() * (Math.max(0, sinceMicros) / 1e6);
     double tokens = Math.min((double) bucket.burstMicros(), bucket.tokensMicros() + gained);
     return new SharedLimitStats(

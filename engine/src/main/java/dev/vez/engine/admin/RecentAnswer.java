@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * A briefly cached answer that callers share, so that it is computed only once. The answer may not
  * be complete yet.
  *
- * @param untilNanos monotonic time at which it is too old
+ * @param untilNanos monotonic time at which the answer expires
  */
 record RecentAnswer<T>(long untilNanos, CompletableFuture<Result<T>> answer) {
 

@@ -26,7 +26,7 @@ public final class RedrivePauses {
   }
 
   /**
-   * Pauses all redrives, or prolongs their pauses. Must be called once per second for as long as
+   * Pauses all redrives, or extends their pauses. Must be called once per second for as long as
    * redrives should pause.
    */
   public void renew() {

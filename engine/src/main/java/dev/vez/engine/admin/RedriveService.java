@@ -132,7 +132,8 @@ final class RedriveService {
                 + Catalogue.DEAD_LETTER_SUFFIX
                 + (redrive.requiresSuffix()
                     ? ""
-                    : " or which is set as a queue's dead-letter queue; otherwise, specify a destination"));
+                    : " or which is set as a queue's dead-letter queue; otherwise, specify a"
+                        + " destination"));
   }
 
   private void count(

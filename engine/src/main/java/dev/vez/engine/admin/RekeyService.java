@@ -39,7 +39,7 @@ final class RekeyService {
   /** Size of the payloads after which a preview ends. */
   private static final long PREVIEW_BYTES_MAX = 4 << 20;
 
-  /** After so many runs that exceed their limits, a preview ends. */
+  /** A preview ends after this many script runs have exceeded their limits. */
   private static final int OVERRUNS_MAX = 3;
 
   private final CatalogueView catalogue;
@@ -108,7 +108,7 @@ final class RekeyService {
    */
   private record Sample(List<MessageView> messages, long depth) {}
 
-  /** Returns the first ready messages of each tenant, so that no key hides the others. */
+  /** Returns the first pending messages of each tenant, so that no tenant crowds out the others. */
   private static Sample sample(QueueQueries queries, QueueId queue) {
     List<FlowCounts> flows = queries.flows(queue, ScriptPreview.MESSAGES_MAX);
     int ofEach = ScriptPreview.MESSAGES_MAX / Math.max(1, flows.size());
@@ -128,7 +128,7 @@ final class RekeyService {
             .orElse(0L));
   }
 
-  /** Shows what a new script would decide about some ready messages of a queue. */
+  /** Shows what a new script would decide about some pending messages of a queue. */
   void preview(
       String name,
       String script,

@@ -115,7 +115,7 @@ public final class SettingsService implements SettingsAdmin {
         (_, answer) -> commit(change, answer, _ -> answer.complete(Result.accepted(queue.name()))));
   }
 
-  /** Checks a change, and continues with the record that it would result in now. */
+  /** Validates a change, and continues with the record that the change would produce now. */
   private <T> CompletionStage<Result<T>> prepared(
       SettingsChange change, BiConsumer<SettingsRecord, CompletableFuture<Result<T>>> then) {
     return calls.admit(

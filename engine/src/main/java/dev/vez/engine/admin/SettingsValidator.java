@@ -130,7 +130,7 @@ final class SettingsValidator {
           ? key("target.limit", target)
           : new InvalidArgument("target.limit", "must not contain a slash");
     }
-    // A dead-letter queue may have a longer name than a queue can be created with.
+    // A dead-letter queue's name may exceed the length limit for new queues.
     Rejection problem =
         mayBeNew
             ? RequestValidator.queueName("target.queue", target.queue())

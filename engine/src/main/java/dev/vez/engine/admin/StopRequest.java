@@ -13,7 +13,7 @@ import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a running job to stop. */
+/** Asks a running job to stop. */
 final class StopRequest extends PendingRequest<Done> {
 
   private final QueueDescriptor queue;

@@ -49,8 +49,8 @@ final class SweepRequest<T> extends PendingRequest<T> {
 
   @Override
   public int bytes() {
-    String key = task.tenant();
-    return COMMAND_BYTES + (key == null ? 0 : key.length());
+    String tenant = task.tenant();
+    return COMMAND_BYTES + (tenant == null ? 0 : tenant.length());
   }
 
   @Override

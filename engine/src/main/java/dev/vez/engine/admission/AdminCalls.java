@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Lets administrative calls begin only while the node accepts calls, and counts the open ones. */
+/** Admits admin calls only while the node accepts calls, and counts the calls in progress. */
 public final class AdminCalls {
 
   private final Admission admission;
@@ -59,7 +59,9 @@ public final class AdminCalls {
     return reply;
   }
 
-  /** Completes once all open calls have their replies. For a node that admits no more calls. */
+  /**
+   * Completes once all open calls are answered. Called after the node has stopped admitting calls.
+   */
   public CompletionStage<Void> close() {
     leave();
     return closed;

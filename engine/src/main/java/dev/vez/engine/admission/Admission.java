@@ -4,9 +4,7 @@ import dev.vez.ports.result.Rejection;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Whether this node accepts calls at all. It does not before it is ready, nor while it is stopping.
- */
+/** Whether this node accepts calls at all: not until it is ready, and not while it is stopping. */
 public final class Admission {
 
   private static final Rejection NOT_READY = new Rejection.LeaderUnknown();

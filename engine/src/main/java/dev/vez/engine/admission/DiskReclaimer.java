@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees the disk space of deleted messages in the background, while the disk is nearly full. In a
  * cluster, the last snapshot shares files with the store, and the log is kept until there is a
- * newer snapshot, so this class also takes one.
+ * newer snapshot, so this class also takes a snapshot.
  */
 public final class DiskReclaimer {
 

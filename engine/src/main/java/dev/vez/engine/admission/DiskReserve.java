@@ -18,20 +18,20 @@ import org.slf4j.LoggerFactory;
  * Reserves free disk space for operations that free disk space. While less than the reserve is
  * free, new messages are rejected and redrives pause. Acks, nacks and deletions continue, and the
  * space of deleted messages is reclaimed. The free space is measured once per second, or up to ten
- * times while it is scarce.
+ * times per second while space is scarce.
  *
  * <p>{@link DiskShares} keeps a single client from using all space above the reserve.
  *
  * <p>New messages are accepted again once the free space exceeds the reserve by a sixteenth, so
  * that a full disk does not alternate between accepting and rejecting. If the disk never had twice
- * the reserve free, the sixteenth is taken of the space above the reserve: otherwise a small disk
- * would never accept messages again.
+ * the reserve free, the margin is a sixteenth of the space above the reserve; otherwise a small
+ * disk would never accept messages again.
  */
 public final class DiskReserve {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
-  /** If the disk is full of messages that nobody consumes, the node must not be kept busy. */
+  /** Keeps the node from reclaiming constantly when the disk is full of unconsumed messages. */
   private static final long RECLAIM_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,7 +46,7 @@ public final class DiskReserve {
   private final DiskShares shares;
   private final DiskReclaimer reclaimer;
 
-  /** When space was reclaimed last. Only accessed on the executor. */
+  /** When space was last reclaimed. Only accessed on the executor. */
   private long reclaimNanos;
 
   private volatile @Nullable Rejection refusal;
@@ -54,12 +54,11 @@ public final class DiskReserve {
   private volatile boolean isNearlyFull;
 
   /**
-   * Most free space above the reserve so far, at most the reserve itself. Only accessed on the
-   * executor.
+   * Peak free space above the reserve, capped at the reserve size. Only accessed on the executor.
    */
   private long headroomBytesMax;
 
-  /** Whether messages are accepted, but there is less space than before. */
+  /** Whether messages are accepted, but free space is shrinking. */
   private boolean isFillingUp;
 
   /** Whether the last measurement failed. Only accessed on the executor. */
@@ -175,7 +174,8 @@ public final class DiskReserve {
     boolean refusing = refusal != null;
     if (!refusing && leftBytes < 0) {
       LOG.warn(
-          "New messages are rejected and redrives are paused: the disk has {} bytes left, less than the"
+          "New messages are rejected and redrives are paused: the disk has {} bytes left, less"
+              + " than the"
               + " reserve of {} (storage.disk_reserve_bytes). Consume or delete messages, or free"
               + " other disk space",
           freeBytes,

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one client from using the last disk space, which would stop all others. While space is
- * scarce, new messages of each client are rejected whose messages occupy more than is left. Network
+ * scarce, a client cannot publish if its messages already occupy more than the space left. Network
  * switches share their buffers by the same rule (A. K. Choudhury and E. L. Hahne, "Dynamic queue
  * length thresholds for shared-memory packet switches", 1998).
  */
@@ -21,7 +21,7 @@ public final class DiskShares {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskShares.class);
 
-  /** With many queues, measuring takes long. Its share of the time is at most one in ten. */
+  /** Measuring is slow with many queues, so it is limited to a tenth of the time. */
   private static final int PAUSE_FACTOR = 9;
 
   private final Supplier<Map<Client, Long>> messageBytes;
@@ -80,12 +80,12 @@ public final class DiskShares {
   }
 
   /**
-   * Applies the rule to the present free space. While space is scarce, this must be called often:
+   * Applies the rule to the current free space. While space is scarce, this must be called often:
    * it also starts the measurements.
    *
    * @param leftBytes space that messages may still use
-   * @param sharedBytes space is scarce once less than half of this is left, and until three
-   *     quarters are
+   * @param sharedBytes space is scarce from when less than half of this is free until three
+   *     quarters are free
    */
   void update(long leftBytes, long sharedBytes) {
     boolean isScarce = leftBytes < (isScarce() ? sharedBytes / 4 * 3 : sharedBytes / 2);

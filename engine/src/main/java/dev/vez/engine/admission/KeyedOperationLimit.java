@@ -7,8 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Limits how many operations with the same key run at once, for example those of one client. The
- * others wait in the order in which they came.
+ * Limits concurrent operations per key, for example per client. The rest wait in FIFO order.
  *
  * @param <K> key of operations
  */

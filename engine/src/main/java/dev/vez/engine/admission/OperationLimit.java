@@ -3,10 +3,7 @@ package dev.vez.engine.admission;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Limits how many operations run at once, because each of them needs much memory. The others wait
- * in the order in which they came.
- */
+/** Limits the concurrency of memory-hungry operations. The rest wait in FIFO order. */
 public final class OperationLimit {
 
   private final int max;
@@ -61,7 +58,7 @@ public final class OperationLimit {
           synchronized (this) {
             isStarting = false;
           }
-          leave(); // Others must not wait for it.
+          leave(); // Later operations must not wait for the failed one.
         }
       }
     }

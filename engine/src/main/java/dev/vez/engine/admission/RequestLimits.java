@@ -24,7 +24,7 @@ public record RequestLimits(
     long queueBytesMax,
     long tenantBytesMax) {
 
-  /** A message leaves 32 KiB of a request of 4 MiB for what a delivery adds. */
+  /** The message limit leaves 32 KiB of a 4 MiB request for the delivery overhead. */
   public static final RequestLimits DEFAULT =
       of(
           /* messageBytesMax= */ (4 << 20) - (32 << 10),

@@ -75,14 +75,14 @@ public final class RequestValidator {
     return queueName(field, name, QUEUE_NAME_LENGTH_MAX);
   }
 
-  /** Checks the size of a batch of messages. */
+  /** Checks the number of messages in a request. */
   public static @Nullable InvalidArgument batch(String field, int messages) {
     return messages <= PublishInput.MESSAGES_MAX
         ? null
         : exceeded(field, "messages", PublishInput.MESSAGES_MAX, messages);
   }
 
-  /** Checks the retry key of a batch with this many messages; null for none. */
+  /** Checks the retry key of a request with this many messages; null for none. */
   public static @Nullable InvalidArgument retry(@Nullable RetryKey retry, int messages) {
     if (retry == null) {
       return null;
@@ -110,7 +110,7 @@ public final class RequestValidator {
                 + PublishInput.MESSAGES_MAX);
   }
 
-  /** Checks the size of a batch of settlements. */
+  /** Checks the number of settlements in a request. */
   public static @Nullable InvalidArgument settlements(String field, int settlements) {
     return settlements <= SettleInput.SETTLEMENTS_MAX
         ? null
@@ -299,7 +299,7 @@ public final class RequestValidator {
         : duration("batch_timeout_ms", timing.batchTimeoutMillis());
   }
 
-  /** Checks the batch of jobs that a producer joins or closes. */
+  /** Checks the batch that a producer joins or closes. */
   public static @Nullable InvalidArgument batchName(BatchName batch) {
     InvalidArgument problem = queueName("batch.queue", batch.queue());
     if (problem == null) {
@@ -344,8 +344,8 @@ public final class RequestValidator {
   }
 
   /** Checks a tenant; null if the request concerns all. */
-  public @Nullable InvalidArgument tenantFilter(@Nullable String key) {
-    return key == null ? null : size("tenant", key, limits.nameBytesMax());
+  public @Nullable InvalidArgument tenantFilter(@Nullable String tenant) {
+    return tenant == null ? null : size("tenant", tenant, limits.nameBytesMax());
   }
 
   /** Checks a required tenant, which a producer or a script may have chosen. */
@@ -368,7 +368,7 @@ public final class RequestValidator {
         : null;
   }
 
-  /** Checks the keys and the weight that a script has chosen. */
+  /** Checks the output of an {@code on_enqueue} script. */
   public @Nullable InvalidArgument verdict(EnqueueHookOutput output) {
     InvalidArgument problem = tenantFilter(output.tenant());
     if (problem == null && output.lane() != null) {
@@ -381,8 +381,8 @@ public final class RequestValidator {
       return exceeded(
           "throttle_keys", "keys", limits.sharedLimitsMax(), output.sharedLimits().size());
     }
-    for (String key : output.sharedLimits()) {
-      problem = size("throttle_keys", key, limits.nameBytesMax());
+    for (String name : output.sharedLimits()) {
+      problem = size("throttle_keys", name, limits.nameBytesMax());
       if (problem != null) {
         return problem;
       }

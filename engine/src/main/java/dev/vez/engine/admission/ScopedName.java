@@ -2,7 +2,7 @@ package dev.vez.engine.admission;
 
 /**
  * Makes names and idempotency keys unique within a tenant. The state machine only knows strings
- * that are unique in a queue, so they are stored with the tenant in front. The tenant's length
+ * that are unique in a queue, so they are stored with the tenant as a prefix. The tenant's length
  * comes first, so that no two pairs of tenant and name give the same string.
  */
 public final class ScopedName {

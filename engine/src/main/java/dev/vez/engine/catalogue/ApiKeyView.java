@@ -16,10 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The API keys, readable by any thread. A look-up costs the same for any number of keys, and
- * compares hashes in constant time.
- */
+/** The API keys, readable by any thread. A lookup is O(1), and compares hashes in constant time. */
 public final class ApiKeyView {
 
   /** An API key. The object stays the same while the key exists, and shows its current state. */
@@ -44,7 +41,7 @@ public final class ApiKeyView {
       permissions = Permissions.NONE;
     }
 
-    /** The record, as it was last. */
+    /** The latest record, even if the key is revoked. */
     public ApiKeyRecord record() {
       return record;
     }
@@ -60,7 +57,7 @@ public final class ApiKeyView {
     }
   }
 
-  /** First half of a hash. Hashes of random tokens differ in it. */
+  /** First half of a hash, which is enough to distinguish random tokens. */
   private record Head(long high, long low) {
 
     static Head of(byte[] hash) {

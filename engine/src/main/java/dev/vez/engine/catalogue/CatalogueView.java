@@ -29,7 +29,7 @@ public final class CatalogueView {
   /** Approximate heap for a queue without scripts. */
   public static final int QUEUE_BYTES = 1_024;
 
-  /** Greatest heap for an empty script once it runs, with a compiler for restricted scripts. */
+  /** Maximum heap for an empty script once it runs, including a compiler for restricted scripts. */
   private static final int SCRIPT_BYTES = 2_048;
 
   /** Approximate heap for an entry of {@link Setting#SHARED_LIMITS}, with its copies. */
@@ -39,8 +39,8 @@ public final class CatalogueView {
   private static final int ENTRY_BYTES = 128;
 
   /**
-   * Greatest heap for a character of a script and for the code compiled from it. Many empty
-   * functions need most.
+   * Maximum heap per character of a script, including the compiled code. The worst case is many
+   * empty functions.
    */
   private static final int CHARACTER_BYTES = 16;
 
@@ -75,7 +75,9 @@ public final class CatalogueView {
     return names.get(id);
   }
 
-  /** Whether a queue is a {@code NAME.dlq}, or another queue names it. Looks at all queues. */
+  /**
+   * Whether a queue is a {@code NAME.dlq} or another queue's dead-letter queue. Scans all queues.
+   */
   public boolean isDeadLetterQueue(String name) {
     return Catalogue.isDeadLetterName(name)
         || all().stream().anyMatch(each -> each.deadLetterQueue().equals(name));
@@ -86,7 +88,7 @@ public final class CatalogueView {
     return Collections.unmodifiableCollection(byName.values());
   }
 
-  /** Greatest heap for all queues once their scripts run. */
+  /** Maximum heap for all queues once their scripts run. */
   public long bytes() {
     return bytes.get();
   }
@@ -96,7 +98,7 @@ public final class CatalogueView {
     return bytesByClient.getOrDefault(client, 0L);
   }
 
-  /** Greatest heap for a queue with these settings, without its dead-letter queue. */
+  /** Maximum heap for a queue with these settings, without its dead-letter queue. */
   public static long bytesOf(SettingsRecord queue) {
     return QUEUE_BYTES + bytesOf(queue.declared().values()) + bytesOf(queue.overridden().values());
   }

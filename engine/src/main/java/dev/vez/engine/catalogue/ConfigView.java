@@ -28,7 +28,7 @@ public final class ConfigView implements ScriptConfig {
 
   /**
    * Key of the time when the latest complete backup was created, in seconds since 1970. Set by the
-   * program that has completed it.
+   * program that completed the backup.
    */
   public static final String LATEST_BACKUP = "backup.latest";
 
@@ -50,14 +50,16 @@ public final class ConfigView implements ScriptConfig {
     return Optional.ofNullable(entries.get(key));
   }
 
-  /** All entries from a key on, ordered by key. A live view that may change while it is read. */
+  /**
+   * All entries starting at a key, ordered by key. A live view that may change while it is read.
+   */
   public ConcurrentNavigableMap<String, String> from(String key) {
     return entries.tailMap(key, true);
   }
 
   /**
-   * Maximum number of messages in flight to one consumer of the queue, 0 for no limit. Does not
-   * apply to consumers that grant their own credit.
+   * Maximum number of leased messages per consumer of the queue, 0 for no limit. Does not apply to
+   * consumers that grant their own credit.
    */
   public int maxPerConsumer(String queue) {
     return (int)
@@ -70,7 +72,7 @@ public final class ConfigView implements ScriptConfig {
     return record == null ? SettingsRecord.empty(target) : record;
   }
 
-  /** The targets that have settings, from one target on and in order. A live view. */
+  /** The targets that have settings, in order, starting at {@code first}. A live view. */
   public Collection<Target> targetsFrom(Target first) {
     return settings.tailMap(first, true).keySet();
   }

@@ -24,7 +24,7 @@ public final class MemberView {
    */
   private final Map<Long, String> former = new ConcurrentHashMap<>();
 
-  /** Also those that are away. Replaced on each change, never modified. */
+  /** Includes nodes that are away. Replaced on each change, never modified. */
   private volatile NavigableMap<Long, MemberRecord> members = new TreeMap<>();
 
   public MemberView() {}
@@ -40,12 +40,14 @@ public final class MemberView {
     return members.values().stream().filter(each -> !each.isAway()).toList();
   }
 
-  /** All nodes, also those that have lost their data and will join again, ordered by node id. */
+  /**
+   * All nodes, including those that have lost their data and will join again, ordered by node id.
+   */
   public List<MemberRecord> withAway() {
     return List.copyOf(members.values());
   }
 
-  /** Address of a node for other nodes as {@code host:port}, empty if unknown. */
+  /** Peer address of a node as {@code host:port}, empty if unknown. */
   public String addressOf(long nodeId) {
     MemberRecord member = members.get(nodeId);
     return member == null ? former.getOrDefault(nodeId, "") : member.address();

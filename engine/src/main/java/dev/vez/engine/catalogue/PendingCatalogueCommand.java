@@ -19,7 +19,7 @@ public final class PendingCatalogueCommand<T> extends PendingRequest<T> {
   private final BiConsumer<PendingCatalogueCommand<T>, CommandOutcome> onAnswered;
 
   /**
-   * Creates a request of a client that is not submitted yet.
+   * Creates a client request, without submitting it.
    *
    * @param textBytes bytes of the texts in the command
    * @param onAnswered completes the request, now or later
@@ -32,10 +32,10 @@ public final class PendingCatalogueCommand<T> extends PendingRequest<T> {
   }
 
   /**
-   * Creates a request of a client or of a node that is not submitted yet.
+   * Creates a request from a client or a node, without submitting it.
    *
-   * @param isOfNode whether a node needs the request to serve clients; then it does not compete
-   *     with theirs
+   * @param isOfNode whether a node needs the request to serve clients; if so, it does not compete
+   *     with client requests
    */
   public PendingCatalogueCommand(
       Command command,
@@ -48,7 +48,7 @@ public final class PendingCatalogueCommand<T> extends PendingRequest<T> {
     this.onAnswered = onAnswered;
   }
 
-  /** All changes of the catalogue by clients keep their order. */
+  /** Catalogue changes from all clients keep their order. */
   @Override
   public Client client() {
     return isOfNode ? Client.OfCatalogue.NODES : Client.OfCatalogue.ADMINISTRATORS;

@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * The catalogue as this node knows it: queues, runtime configuration, API keys and members,
- * readable by any thread. It contains only durable state. On the leader, it contains every change
- * whose caller has got an answer.
+ * readable by any thread. It contains only durable state. On the leader, it contains every
+ * acknowledged change.
  */
 public final class PublishedCatalogue {
 
@@ -39,7 +39,7 @@ public final class PublishedCatalogue {
     return config;
   }
 
-  /** The limit on attempts of queues that set none, which the group was created with. */
+  /** The attempt limit for queues that set none. Fixed when the group was created. */
   public int defaultMaxAttempts() {
     return defaultMaxAttempts;
   }
@@ -65,8 +65,8 @@ public final class PublishedCatalogue {
   }
 
   /**
-   * Replaces the whole content with that of a recovered state machine. Like {@link #publish}, must
-   * not be called concurrently.
+   * Reloads the whole content from a recovered state machine. Like {@link #publish}, must not be
+   * called concurrently.
    *
    * @param appliedIndex the last entry that the state machine has applied
    */

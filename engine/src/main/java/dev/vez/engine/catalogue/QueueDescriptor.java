@@ -38,7 +38,7 @@ public record QueueDescriptor(
         || layers.isRestricted(Setting.SHARED_LIMITS);
   }
 
-  /** Returns the name of the queue for its dead letters, which may be missing; empty for none. */
+  /** Returns the name of its dead-letter queue, which may not exist; empty for none. */
   public String deadLetterQueue() {
     return settings.has(Setting.DEAD_LETTER_QUEUE) || Catalogue.isDeadLetterName(name)
         ? settings.text(Setting.DEAD_LETTER_QUEUE)

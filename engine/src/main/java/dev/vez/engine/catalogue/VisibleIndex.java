@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The log index up to which the views show the log, with the tasks that wait for a higher one. */
+/** The log index that the views have reached, and the tasks that wait for a higher index. */
 final class VisibleIndex {
 
   private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();

@@ -54,7 +54,7 @@ public final class ClusterNode {
   /** How long another node may take to answer a request. */
   private static final long PEER_TIMEOUT_MILLIS = 10_000;
 
-  /** Time limit for learning of the latest changes of the catalogue. */
+  /** Time limit for catching up with the catalogue. */
   private static final long REFRESH_MILLIS_MAX = 1_000;
 
   private final long nodeId;
@@ -179,7 +179,7 @@ public final class ClusterNode {
     failureDetector.stop();
   }
 
-  /** Closes the executor. To be called when no call is in progress any more. */
+  /** Closes the executor. Call this once no calls are in progress. */
   public void close() {
     executor.close();
   }
@@ -194,7 +194,7 @@ public final class ClusterNode {
     return clusterAdmin;
   }
 
-  /** Returns the problems of all nodes, also if there is no leader. */
+  /** Returns the problems of all nodes, even if there is no leader. */
   public CompletionStage<List<Problem>> problems() {
     return clusterAdmin.problems();
   }
@@ -226,7 +226,7 @@ public final class ClusterNode {
   }
 
   /**
-   * Transfers the leadership if this node has it.
+   * Transfers leadership if this node is the leader.
    *
    * @param limitMillis maximum duration
    */

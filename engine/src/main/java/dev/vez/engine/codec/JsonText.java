@@ -1,18 +1,18 @@
 package dev.vez.engine.codec;
 
-/** Text in JSON. */
+/** Writes JSON strings. */
 public final class JsonText {
 
   private JsonText() {}
 
-  /** Appends a member of an object: its name and a text. */
+  /** Appends an object member with a string value. */
   public static void append(StringBuilder json, String name, String value) {
     append(json, name);
     json.append(':');
     append(json, value);
   }
 
-  /** Appends text in quotes, with the escapes that JSON and terminals need. */
+  /** Appends a quoted string, escaped for both JSON and terminals. */
   public static void append(StringBuilder json, String text) {
     json.append('"');
     text.codePoints().forEach(c -> appendCharacter(json, c));
@@ -39,9 +39,8 @@ public final class JsonText {
   }
 
   /**
-   * Whether a terminal would interpret a character instead of showing it. Besides control
-   * characters, these are the invisible ones, of which some reverse the text that follows. With
-   * them, one name can look like another.
+   * Whether a terminal would interpret a character instead of displaying it: control characters,
+   * and invisible ones such as bidi overrides, which can make one name look like another.
    */
   public static boolean isDeceptive(int codePoint) {
     return switch (Character.getType(codePoint)) {

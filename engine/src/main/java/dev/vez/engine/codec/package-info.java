@@ -1,4 +1,4 @@
-/** Encoding of log entries, and text in JSON. */
+/** Encoding of log entries and JSON strings. */
 @NullMarked
 package dev.vez.engine.codec;
 

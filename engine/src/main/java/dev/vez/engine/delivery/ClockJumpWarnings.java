@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs how far log time has jumped when this node becomes the leader, and how many messages have
- * expired as a result. A node cannot tell a long downtime from a clock that is ahead, but its
- * operator can. Not thread-safe.
+ * When this node becomes the leader, logs how far log time has jumped and how many messages expired
+ * as a result. Only the operator can distinguish a long downtime from a clock that is ahead. Not
+ * thread-safe.
  */
 final class ClockJumpWarnings {
 
@@ -33,7 +33,7 @@ final class ClockJumpWarnings {
   /** Log time of the last entry; 0 if there is none. */
   private long lastMicros;
 
-  /** The jump that is not logged yet; 0 if there is none. */
+  /** Size of the jump that has yet to be logged; 0 if there is none. */
   private long jumpMicros;
 
   private long jumpedToMicros;
@@ -44,7 +44,7 @@ final class ClockJumpWarnings {
     this.clock = clock;
   }
 
-  /** Notes the log time of a recovered store, or of an entry of another leader. */
+  /** Records the log time of a recovered store, or of another leader's entry. */
   void advance(long logMicros) {
     lastMicros = logMicros;
   }
@@ -66,12 +66,14 @@ final class ClockJumpWarnings {
         logMicros - TimeUnit.MILLISECONDS.toMicros(clock.wallMillis() - clockOffsetMillis);
     if (behindMicros >= JUMP_MICROS_MIN) {
       LOG.warn(
-          "This machine's clock is {} behind the last log entry. Delays and leases are unaffected, but cron schedules follow this clock. Check the clock, unless it was recently corrected after running ahead",
+          "This machine's clock is {} behind the last log entry. Delays and leases are unaffected,"
+              + " but cron schedules follow this clock. Check the clock, unless it was recently"
+              + " corrected after running ahead",
           text(behindMicros));
     }
   }
 
-  /** Counts the expired messages of an entry of this node, and logs once nothing is overdue. */
+  /** Counts the messages that expired in this leader's entry, and logs once nothing is overdue. */
   void count(List<Effect> effects, long logMicros) {
     lastMicros = logMicros;
     if (jumpMicros == 0) {
@@ -96,7 +98,9 @@ final class ClockJumpWarnings {
     if (jumpMicros > 0) {
       LOG.atLevel(expired > 0 || hadMessages ? Level.WARN : Level.INFO)
           .log(
-              "The last log entry is {} old, and {} messages have expired so far; more may expire. If the broker was not down or idle for that long, this machine's clock is wrong: it reads {}",
+              "The last log entry is {} old, and {} messages have expired so far; more may expire."
+                  + " If the broker was not down or idle for that long, this machine's clock is"
+                  + " wrong: it reads {}",
               text(jumpMicros),
               expired,
               Instant.ofEpochSecond(TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis())));

@@ -17,7 +17,7 @@ final class CompletionWaiters<I, T> {
 
   private final Map<I, CompletableFuture<Result<T>>> waiters = new ConcurrentHashMap<>();
 
-  /** Why outcomes are unknown at the moment; null while this node leads the group. */
+  /** Why outcomes are currently unknown; null while this node is the leader. */
   private volatile @Nullable Rejection ceased;
 
   void resume() {

@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The deliveries to the transport of one consumer: each one once, and in order. Only used on the
- * delivery thread, but any thread may close it and read its leases.
+ * Passes deliveries to one consumer's transport, once each and in order. Only used on the delivery
+ * thread, but any thread may close it and read its leases.
  */
 final class ConsumerOutput {
 

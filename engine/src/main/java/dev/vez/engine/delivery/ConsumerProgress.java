@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages in flight to a consumer, and which of them it has started. If leases expire or the
- * connection breaks, only the attempts of started messages have failed, and not those of messages
- * that the consumer had only prefetched.
+ * The messages leased to a consumer, and which of them it has started. If leases expire or the
+ * connection breaks, only started messages count as failed attempts; prefetched messages do not.
  *
  * <p>Consumers start messages in the order of delivery. So a consumer has started all messages up
  * to the last one that it has reported as started or has settled. If it does not report starts, it
@@ -39,10 +38,10 @@ final class ConsumerProgress {
   }
 
   /** Messages before the last settled one, in the order of their leases. All are started. */
-  private final LinkedHashMap<LeaseId, InFlight> overtaken = new LinkedHashMap<>();
+  private final LinkedHashMap<LeaseId, Leased> overtaken = new LinkedHashMap<>();
 
   /** Messages after the last settled one, in the order of their leases. */
-  private final LinkedHashMap<LeaseId, InFlight> next = new LinkedHashMap<>();
+  private final LinkedHashMap<LeaseId, Leased> next = new LinkedHashMap<>();
 
   /** What the consumer has reported. */
   private final ConsumerSubscription subscription;
@@ -60,7 +59,7 @@ final class ConsumerProgress {
   private LeaseId stuck = LeaseId.NONE;
 
   /**
-   * The last lease when that of the {@link #stuck} message expired. The consumer had only
+   * The latest lease at the time the {@link #stuck} message's lease expired. The consumer had only
    * prefetched the messages up to here.
    */
   private LeaseId lastPrefetched = LeaseId.NONE;
@@ -72,7 +71,7 @@ final class ConsumerProgress {
   void leaseBegun(Deliver deliver, long nowMicros) {
     next.put(
         deliver.lease(),
-        new InFlight(deliver.message().id(), nowMicros, deliver.deadlineMicros() - nowMicros));
+        new Leased(deliver.message().id(), nowMicros, deliver.deadlineMicros() - nowMicros));
     lastLease = deliver.lease();
   }
 
@@ -85,7 +84,7 @@ final class ConsumerProgress {
 
   /** Removes a message. Returns how its lease has ended. */
   End leaseEnded(LeaseId lease, long nowMicros) {
-    InFlight ended = next.remove(lease);
+    Leased ended = next.remove(lease);
     if (ended == null) {
       // A withdrawn lease is in neither map, and says nothing about the consumer's speed.
       return overtaken.remove(lease) == null ? End.RETURNED : End.SETTLED;
@@ -101,9 +100,9 @@ final class ConsumerProgress {
     lastPrefetched = LeaseId.NONE;
     lastSettled = lease;
     settledMicros = nowMicros;
-    Iterator<Map.Entry<LeaseId, InFlight>> earlier = next.entrySet().iterator();
+    Iterator<Map.Entry<LeaseId, Leased>> earlier = next.entrySet().iterator();
     while (earlier.hasNext()) {
-      Map.Entry<LeaseId, InFlight> each = earlier.next();
+      Map.Entry<LeaseId, Leased> each = earlier.next();
       if (each.getKey().compareTo(lease) > 0) {
         break;
       }
@@ -117,12 +116,12 @@ final class ConsumerProgress {
   }
 
   /**
-   * Returns how long a message must still be leased so that the consumer has its whole visibility
-   * timeout for it, in microseconds: counted from the start of the message, or from the last sign
-   * that the consumer is working. Zero or less if this time is over.
+   * Returns the remaining lease time, in microseconds, that gives the consumer a full visibility
+   * timeout for a message, counted from the message's start or the consumer's last sign of
+   * progress. Zero or less if that time has passed.
    */
   long leftMicros(LeaseId lease, long nowMicros) {
-    InFlight message = find(lease);
+    Leased message = find(lease);
     if (message == null) {
       return 0;
     }
@@ -138,7 +137,7 @@ final class ConsumerProgress {
    * order of deadlines.
    */
   boolean hasStartedExpired(LeaseId lease) {
-    InFlight message = find(lease);
+    Leased message = find(lease);
     if (message == null) {
       return false;
     }
@@ -165,7 +164,7 @@ final class ConsumerProgress {
     boolean isReported = reportsStarts(started);
     List<LeasedMessage> messages = new ArrayList<>(subscription.resumed());
     overtaken.forEach((lease, message) -> messages.add(new LeasedMessage(message.id, lease)));
-    for (Map.Entry<LeaseId, InFlight> each : next.entrySet()) {
+    for (Map.Entry<LeaseId, Leased> each : next.entrySet()) {
       boolean isCertain = each.getKey().compareTo(started) <= 0;
       if (isCertain || !isReported) {
         messages.add(new LeasedMessage(each.getValue().id, each.getKey()));
@@ -200,13 +199,13 @@ final class ConsumerProgress {
     return !started.equals(LeaseId.NONE) && started.compareTo(lastSettled) >= 0;
   }
 
-  private @Nullable InFlight find(LeaseId lease) {
-    InFlight found = next.get(lease);
+  private @Nullable Leased find(LeaseId lease) {
+    Leased found = next.get(lease);
     return found == null ? overtaken.get(lease) : found;
   }
 
   /** A message and its lease. */
-  private static final class InFlight {
+  private static final class Leased {
 
     final MessageId id;
     final long durationMicros;
@@ -217,7 +216,7 @@ final class ConsumerProgress {
     /** Whether its lease ends because it has expired, and not because the message is settled. */
     boolean hasExpired;
 
-    InFlight(MessageId id, long startMicros, long durationMicros) {
+    Leased(MessageId id, long startMicros, long durationMicros) {
       this.id = id;
       this.startMicros = startMicros;
       this.durationMicros = durationMicros;

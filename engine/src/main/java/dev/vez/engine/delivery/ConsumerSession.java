@@ -28,16 +28,15 @@ import org.jspecify.annotations.Nullable;
  * the outcome of the command leads to the next state. The group re-proposes a lost command with
  * current values.
  *
- * <p>If the consumer asked for it, its messages in flight are returned to the queue after it is
- * detached, the last one first. Unless the consumer itself has ended the subscription, it keeps
- * those that it is working on, so that it can continue over another connection.
+ * <p>If the consumer asked for it, its leased messages are returned to the queue after it is
+ * detached, newest first. Unless the consumer itself ended the subscription, it keeps the messages
+ * that it is working on, so that it can continue over another connection.
  */
 final class ConsumerSession implements InternalCommand {
 
   /**
-   * How long a consumer whose connection broke keeps the messages that it is working on at least,
-   * so that it can connect again and extend their leases. Leases that last longer are not
-   * shortened.
+   * Minimum time for which a disconnected consumer keeps its running jobs, so that it can reconnect
+   * and extend their leases. Longer leases are not shortened.
    */
   static final long RECONNECT_MILLIS = 10_000;
 
@@ -53,15 +52,17 @@ final class ConsumerSession implements InternalCommand {
     NEW,
 
     /**
-     * An attach command was proposed. A repeated one must not have other credit: if the first one
-     * was applied after all, the group ignores the second.
+     * An attach command was proposed. A retry must carry the same credit: if the first command was
+     * applied after all, the group ignores the second.
      */
     ATTACHING,
 
-    /** The group delivers messages to it, as many as it has credit for. */
+    /** The group delivers messages to the consumer, up to its credit. */
     ATTACHED,
 
-    /** It was closed and gets no more messages. Those in flight are being returned. */
+    /**
+     * The consumer was closed and gets no more messages. Its leased messages are being returned.
+     */
     DETACHED
   }
 
@@ -100,7 +101,7 @@ final class ConsumerSession implements InternalCommand {
   private boolean isOver;
 
   /**
-   * @param maxPerConsumer the configured limit of the queue on messages in flight, 0 for none
+   * @param maxPerConsumer the queue's limit on leased messages per consumer, 0 for none
    */
   ConsumerSession(
       QueueId queue,
@@ -123,7 +124,7 @@ final class ConsumerSession implements InternalCommand {
     return queue;
   }
 
-  /** Which program it is. */
+  /** Identifies the worker. */
   ConsumerIdentity consumer() {
     return consumer;
   }
@@ -132,7 +133,7 @@ final class ConsumerSession implements InternalCommand {
     return subscription;
   }
 
-  /** Its messages in flight. */
+  /** The consumer's leased messages. */
   ConsumerProgress progress() {
     return progress;
   }

@@ -88,8 +88,8 @@ final class ConsumerSessionRegistry {
   /**
    * Attaches a consumer.
    *
-   * @param maxPerConsumer maximum number of messages in flight to one consumer of the queue, 0 for
-   *     no limit; only for consumers that ask for the limit of the queue
+   * @param maxPerConsumer maximum number of leased messages per consumer of the queue, 0 for no
+   *     limit; only for consumers that ask for the queue's limit
    */
   CompletionStage<Result<Subscription>> attach(
       QueueId queue,
@@ -128,7 +128,8 @@ final class ConsumerSessionRegistry {
         clock.monotonicNanos(),
         _ ->
             LOG.warn(
-                "A lease in queue {} expired before its message could be sent, because this node stalled or"
+                "A lease in queue {} expired before its message could be sent, because this node"
+                    + " stalled or"
                     + " the worker is not reading. The message will be delivered again. If this"
                     + " recurs, check the disk's latency or raise visibility_timeout_ms (logged at"
                     + " most once per minute)",
@@ -145,7 +146,7 @@ final class ConsumerSessionRegistry {
   }
 
   /**
-   * Ends all subscriptions and detaches their consumers. The transports learn it first, so that
+   * Ends all subscriptions and detaches their consumers. The transports are notified first, so that
    * they send no message that a detach returns to its queue.
    *
    * @return completes when the tasks that propose the detach commands are submitted
@@ -186,7 +187,7 @@ final class ConsumerSessionRegistry {
     return session == null || session.isOver() ? null : session;
   }
 
-  /** Returns the first consumers of a queue, in the order in which they have connected. */
+  /** Returns the first consumers of a queue, in the order in which they connected. */
   List<ConsumerIdentity> identities(QueueId queue, int max) {
     return sessions.values().stream()
         .filter(

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The side of a consumer that the transport and the delivery thread use. What happens to each
- * message is only noted here, and the group thread reads it when it needs it. So a client cannot
- * pile up tasks for that thread: they only request more credit, one at a time, or end the {@link
- * ConsumerSession}. Thread-safe.
+ * The side of a consumer that the transport and the delivery thread use. Per-message events are
+ * only recorded here, and the group thread reads them on demand. So a client cannot flood that
+ * thread: its only tasks request more credit, one at a time, or end the {@link ConsumerSession}.
+ * Thread-safe.
  */
 final class ConsumerSubscription implements Subscription {
 
@@ -194,7 +194,7 @@ final class ConsumerSubscription implements Subscription {
     requestRaise();
   }
 
-  /** Tells the consumer that the subscription has ended, unless it knows that. */
+  /** Notifies the consumer that the subscription has ended, unless it already knows. */
   void end(Rejection reason) {
     if (!accepted.complete(Result.rejected(reason))) {
       output.end(reason);
@@ -206,7 +206,7 @@ final class ConsumerSubscription implements Subscription {
   void dismiss(Rejection reason) {
     boolean wasOpen = output.isOpen();
     end(reason);
-    if (wasOpen) { // Otherwise, another thread has closed it and knows how.
+    if (wasOpen) { // Otherwise, another thread has closed the subscription and recorded the reason.
       disconnected();
     }
   }

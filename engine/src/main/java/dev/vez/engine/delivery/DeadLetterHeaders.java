@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Adds the {@link BrokerHeaders}, which tell a consumer how a dead letter has failed. */
+/** Adds the {@link BrokerHeaders}, which describe how a dead letter failed. */
 final class DeadLetterHeaders {
 
   /**

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Credit of one consumer: how many deliveries it may have received in total since it was attached.
- * The consumer grants it, but only some of it is passed on in advance of the transport: the larger
- * the messages, the fewer. This bounds the bytes that wait for the transport. An {@link LeaseLimit}
- * may lower it further.
+ * The consumer grants credit, but the group gets only a window ahead of what the transport has
+ * sent; larger messages shrink the window. This bounds the bytes that wait for the transport. A
+ * {@link LeaseLimit} may lower the credit further.
  *
  * <p>Thread-safe, so that the transport wakes the group thread only when a raise is due, and not
  * for each message.
@@ -34,7 +34,7 @@ final class DeliveryCredit {
   /** Whether the group thread knows that a raise is due, or will learn it. */
   private final AtomicBoolean isRaiseRequested = new AtomicBoolean(true);
 
-  /** The total that the limit on messages in flight allows. Only written by the group thread. */
+  /** The total that the lease limit allows. Only written by the group thread. */
   private volatile long limit;
 
   /** Highest total that was proposed to the group. Only written by the group thread. */
@@ -95,8 +95,8 @@ final class DeliveryCredit {
   }
 
   /**
-   * Returns true if the group should get more credit, which it does when half of it is used. Only
-   * one caller gets true, until {@link #renewRequest}.
+   * Returns true if the group should get more credit, which is when half has been used. Only one
+   * caller gets true, until {@link #renewRequest}.
    */
   boolean requestRaise() {
     long doneNow = done.get();

@@ -97,7 +97,7 @@ final class DeliveryEffectRunner {
         case EntryDeliveries.Step.Close(var consumer, var close) -> close(consumer, close);
       }
     }
-    // A batch has many steps for few consumers, and a second flush has no effect.
+    // An entry has many steps for few consumers, and a second flush has no effect.
     for (EntryDeliveries.Step step : deliveries.steps()) {
       if (step instanceof EntryDeliveries.Step.HandOut(var consumer, _, _)) {
         consumer.output().flush();
@@ -226,7 +226,7 @@ final class DeliveryEffectRunner {
         });
   }
 
-  /** Reacts to a message that is not in the store, although it was in flight. */
+  /** Reacts to a message that is not in the store, although it was leased. */
   @FunctionalInterface
   interface LeaseCheck {
 

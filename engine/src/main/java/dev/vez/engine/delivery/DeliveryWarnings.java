@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs two configuration problems: a queue that has reached its limit of messages in flight, and
- * one without a dead-letter queue. Logs each of the two at most once per minute. Not thread-safe.
+ * Logs two configuration problems, each at most once per minute: a queue that has reached its limit
+ * on running jobs, and a queue without a dead-letter queue. Not thread-safe.
  */
 final class DeliveryWarnings {
 
@@ -37,7 +37,7 @@ final class DeliveryWarnings {
   /**
    * Checks the effects of an entry.
    *
-   * @param isFull whether a queue has reached its limit of messages in flight
+   * @param isFull whether a queue has reached its limit on running jobs
    */
   void check(List<Effect> effects, Predicate<QueueId> isFull) {
     QueueId last = QueueId.NONE;

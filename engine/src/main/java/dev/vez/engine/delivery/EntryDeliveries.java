@@ -97,8 +97,8 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
   }
 
   /**
-   * Whether running the batch is as fast as waking another thread: it has few steps and few bytes,
-   * and needs no read from the store.
+   * Whether running these steps is as fast as waking another thread: they are few and small, and
+   * need no read from the store.
    */
   boolean isBrief() {
     if (steps.size() > BRIEF_STEPS_MAX) {

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what the state machine asks about messages whose consumers have not settled them in time:
- * whether this counts as a failed attempt, and what the queue's script decides.
+ * Decides for the state machine what happens to messages that were not settled in time: whether the
+ * attempt counts as failed, and what verdict the queue's script returns.
  */
 final class FailureEffectRunner {
 
@@ -85,14 +85,14 @@ final class FailureEffectRunner {
     if (holder == null
         && !leaseHolders.hasServedFor(
             TimeUnit.MILLISECONDS.toMicros(ConsumerSession.RECONNECT_MILLIS), logTimeMicros)) {
-      // A consumer of the earlier leader has as much time to return as after a broken connection.
+      // The previous leader's consumers get the same time to reconnect as after a disconnect.
       return null;
     }
     if (overdue.isDisconnected()) {
       return new Decision(queue, FailedAttempt.Kind.DISCONNECTED, 0);
     }
     if (holder == null) {
-      return new Decision(queue, null, 0); // The consumer of an earlier leader did not return.
+      return new Decision(queue, null, 0); // The consumer of an earlier leader did not reconnect.
     }
     ConsumerProgress progress = holder.progress();
     long leftMillis =
@@ -129,6 +129,6 @@ final class FailureEffectRunner {
    */
   private record Decision(QueueId queue, FailedAttempt.@Nullable Kind failure, long keepMillis) {}
 
-  /** If it is lost with the leader, the next leader is asked. */
+  /** If the answer is lost in a leader change, the state machine asks the next leader. */
   private record Answer(Command command, int messages) implements InternalCommand {}
 }

@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer of each message in flight. A lease may end by a call to any node or at its deadline,
- * so this is derived from the mutations of the log entries. Consumers remain here until all their
- * leases have ended. Only used on the group thread.
+ * The consumer of each leased message. A lease may end through a call to any node or at its
+ * deadline, so the mapping is derived from the mutations of log entries. Consumers remain here
+ * until all their leases have ended. Only used on the group thread.
  */
 final class LeaseHolders {
 
@@ -32,10 +32,10 @@ final class LeaseHolders {
 
   private final ConsumerSessionRegistry consumers;
 
-  /** Bounded by the limits on messages in flight. */
+  /** Bounded by the limits on leased messages. */
   private final Map<LeaseId, Holder> messages = new HashMap<>();
 
-  /** The queues with deliveries, the one with the last delivery at the end. */
+  /** The queues with deliveries, in LRU order. */
   private final Map<QueueId, WorkerUseMeter> meters =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
         @Override
@@ -47,27 +47,25 @@ final class LeaseHolders {
   private final long sinceMicros;
 
   /**
-   * @param sinceMicros log time at which this node has become the leader
+   * @param sinceMicros log time at which this node became the leader
    */
   LeaseHolders(ConsumerSessionRegistry consumers, long sinceMicros) {
     this.consumers = consumers;
     this.sinceMicros = sinceMicros;
   }
 
-  /** Whether this node has led the group for this time. */
+  /** Whether this node has been the leader for at least this long. */
   boolean hasServedFor(long micros, long logTimeMicros) {
     return logTimeMicros - micros >= sinceMicros;
   }
 
-  /**
-   * Returns the consumer with this lease, or null if this node has not led the group since then.
-   */
+  /** Returns the consumer that holds a lease, or null if the lease predates this term. */
   @Nullable ConsumerSession holder(LeaseId lease) {
     Holder message = messages.get(lease);
     return message == null ? null : message.session;
   }
 
-  /** Returns who has this lease, for people; empty if {@link #holder} returns null. */
+  /** Describes the holder of a lease for display; empty if {@link #holder} returns null. */
   Optional<PeekedMessages.Holder> describeHolder(LeaseId lease, long nowMicros) {
     return Optional.ofNullable(messages.get(lease))
         .map(
@@ -78,8 +76,8 @@ final class LeaseHolders {
   }
 
   /**
-   * Returns which tenants have occupied the consumers of a queue, up to now. With many messages in
-   * flight, the calculation takes some milliseconds, so it is left to the caller's thread.
+   * Returns which tenants have occupied the consumers of a queue, up to now. With many leased
+   * messages, the calculation takes some milliseconds, so it is left to the caller's thread.
    */
   Supplier<WorkerUse> workerUse(QueueId queue, long nowMicros) {
     WorkerUseMeter meter = meters.get(queue);
@@ -150,7 +148,7 @@ final class LeaseHolders {
   }
 
   /**
-   * A message in flight.
+   * A leased message.
    *
    * @param meter measures its queue
    * @param sinceMicros log time of its delivery

@@ -3,26 +3,26 @@ package dev.vez.engine.delivery;
 import dev.vez.ports.delivery.SubscribeRequest;
 
 /**
- * How many messages one consumer may have in flight. A consumer without credit of its own and
- * without a configured limit is paced: it gets about as many messages as it settles in half of
- * their leases. Only used on the group thread.
+ * Limits the leases of one consumer. A consumer with no credit of its own and no configured limit
+ * is paced: it gets about as many messages as it settles in half a lease duration. Only used on the
+ * group thread.
  */
 final class LeaseLimit {
 
-  /** Messages for a consumer whose speed is not known yet. */
+  /** Limit for a consumer whose speed is not known yet. */
   private static final int PACE_FIRST = 100;
 
   /**
-   * Messages for a consumer whose lease has expired while it worked. Others would only wait there.
+   * Limit for a consumer whose lease expired mid-job. More messages would only sit in its buffer.
    */
   private static final int PACE_STUCK = 1;
 
-  /** Messages for a slow consumer. It may have many handlers. */
+  /** Limit for a slow consumer, which may have many handlers. */
   private static final int PACE_MIN = 10;
 
   private final boolean isPaced;
 
-  /** Maximum number of messages in flight, 0 for no limit. */
+  /** Maximum number of leases, 0 for no limit. */
   private int max;
 
   private long leased;
@@ -65,7 +65,7 @@ final class LeaseLimit {
     return leased - ended;
   }
 
-  /** The highest value that {@link #leased} may have now. */
+  /** The current upper bound for {@link #leased}. */
   long total() {
     return max == 0 ? Long.MAX_VALUE : ended + max;
   }

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for the end of a named message. A waiter is only told to read the name again,
- * so waking it too often is harmless. Thread-safe.
+ * Callers that wait for a named message to finish. A woken waiter just looks up the name again, so
+ * spurious wakeups are harmless. Thread-safe.
  */
 public final class NameWaiters {
 

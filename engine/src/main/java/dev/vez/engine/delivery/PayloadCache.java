@@ -35,7 +35,7 @@ final class PayloadCache {
     this.bytesMax = bytesMax;
   }
 
-  /** Caches the payloads of the messages that an entry enqueues. */
+  /** Caches the payloads of the messages that an entry publishes. */
   @SuppressWarnings("ReferenceEquality") // Counts each array once.
   void add(long index, List<Mutation> mutations) {
     Map<Integer, Bytes> byOrdinal = new HashMap<>();
@@ -50,7 +50,7 @@ final class PayloadCache {
         last = array;
       } else if (mutation instanceof Mutation.Put(DelayedMessageRecord delayed, _)
           && delayed.message().published().index() == index) {
-        byOrdinal.remove(delayed.message().published().ordinal()); // Nobody needs it soon.
+        byOrdinal.remove(delayed.message().published().ordinal()); // Not needed soon.
       }
     }
     if (!byOrdinal.isEmpty() && size <= bytesMax) {

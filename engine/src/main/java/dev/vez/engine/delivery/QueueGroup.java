@@ -108,8 +108,8 @@ public final class QueueGroup {
    * @param meter reports metrics of messages
    * @param onServing called on the group thread whenever this node becomes the leader and accepts
    *     requests
-   * @param maxPerConsumer maximum number of messages in flight to one consumer of a queue, 0 for no
-   *     limit; only for consumers that ask for the limit of the queue
+   * @param maxPerConsumer maximum number of leased messages per consumer of a queue, 0 for no
+   *     limit; only for consumers that ask for the queue's limit
    * @param failureJudge decides about failed attempts that no consumer has reported; first used
    *     when this node becomes the leader
    */
@@ -228,8 +228,8 @@ public final class QueueGroup {
   }
 
   /**
-   * Returns who has a message in flight; empty if that is unknown, because it was delivered by an
-   * earlier leader. Must be called by a query.
+   * Returns the holder of a lease; empty if unknown, because an earlier leader delivered the
+   * message. Must be called by a query.
    */
   public Optional<PeekedMessages.Holder> holder(LeaseId lease) {
     LeaderTerm current = leaderTerm;
@@ -239,8 +239,8 @@ public final class QueueGroup {
   }
 
   /**
-   * Reads the payload of a message in flight. Empty if the lease has ended, or this node does not
-   * lead the group. Unlike all other methods, this one blocks while it reads from the store.
+   * Reads the payload of a leased message. Empty if the lease has ended, or this node does not lead
+   * the group. Unlike all other methods, this one blocks while it reads from the store.
    */
   public Optional<Bytes> readPayload(LeaseRecord lease) {
     LeaderTerm current = leaderTerm;
@@ -343,7 +343,7 @@ public final class QueueGroup {
 
   /**
    * The consumers, and what the leader knows about their messages. A new leader starts without any
-   * of this, also if it is this node again.
+   * of this, even if this node is re-elected.
    */
   private final class LeaderTerm {
 
@@ -426,7 +426,8 @@ public final class QueueGroup {
     private void compare(GroupSettings settings) {
       if (!settings.equals(initialSettings)) {
         LOG.warn(
-            "The configured settings apply only to a new store. This store keeps the settings it was created with: {}. Configured: {}",
+            "The configured settings apply only to a new store. This store keeps the settings it"
+                + " was created with: {}. Configured: {}",
             settings,
             initialSettings);
       }

@@ -47,16 +47,16 @@ final class ReturnedMessages {
         entry.proposal().commands().stream().anyMatch(ReleaseLeases.class::isInstance);
     for (Mutation mutation : applied.mutations()) {
       if (mutation instanceof Mutation.Put(StateRecord record, _)) {
-        if (record instanceof MessageRecord(var queue, var key, var position, var message)
+        if (record instanceof MessageRecord(var queue, var tenant, var position, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(entry, pending(queue, key, position, message));
-        } else if (record instanceof LaneMessageRecord(var queue, var key, var message)
+          put(entry, pending(queue, tenant, position, message));
+        } else if (record instanceof LaneMessageRecord(var queue, var tenant, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(entry, pending(queue, key, message.lane().position(), message));
+          put(entry, pending(queue, tenant, message.lane().position(), message));
         } else if (record
-                instanceof UnkeyedMessageRecord(var queue, var position, var key, var message)
+                instanceof UnkeyedMessageRecord(var queue, var position, var tenant, var message)
             && (isReleasing || message.attempts() > 0)) {
-          put(entry, new AckReturnedMessage(queue, message.id(), key, position, Place.UNKEYED));
+          put(entry, new AckReturnedMessage(queue, message.id(), tenant, position, Place.UNKEYED));
         } else if (record instanceof DelayedMessageRecord delayed
             && delayed.message().attempts() > 0
             && delayed.kind().becomesPending()) {
@@ -75,17 +75,17 @@ final class ReturnedMessages {
 
   /** Uses the position in the lane, if any, which stays valid at the front of the lane. */
   private static AckReturnedMessage pending(
-      QueueId queue, String key, MessagePosition position, MessageMetadata message) {
+      QueueId queue, String tenant, MessagePosition position, MessageMetadata message) {
     return new AckReturnedMessage(
         queue,
         message.id(),
-        key,
+        tenant,
         message.lane().isActive() ? message.lane().position() : position,
         Place.pendingOf(message));
   }
 
   private synchronized void put(LogEntry entry, AckReturnedMessage message) {
-    latest.remove(message.message()); // So that it becomes the latest one.
+    latest.remove(message.message()); // Re-inserted, so that it becomes the latest entry.
     latest.put(message.message(), new Returned(message, entry.index()));
   }
 

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /**
  * Reads messages from the store while this node leads the group. Afterwards, the store may be
- * closed or replaced at any moment, so nothing is found any more. Thread-safe.
+ * closed or replaced at any moment, so reads find nothing. Thread-safe.
  */
 final class StoredMessageReader {
 

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures which tenants occupy the consumers of a queue. The total is exact. The keys that use
- * most are found with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, "Efficient
+ * Measures which tenants occupy the consumers of a queue. The total is exact. The heaviest tenants
+ * are found with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, "Efficient
  * Computation of Frequent and Top-k Elements in Data Streams", 2005), so the memory does not depend
  * on their number. Only used on the group thread.
  */
 final class WorkerUseMeter {
 
-  /** Maximum number of keys that are counted. */
+  /** Maximum number of tenants that are counted. */
   static final int TENANTS_MAX = 32;
 
   private static final long PERIOD_MICROS = 5_000_000;
@@ -29,8 +29,8 @@ final class WorkerUseMeter {
   private static final int DELIVERIES_MAX = 200;
 
   /**
-   * How often another key is added while those with little use replace each other: once for this
-   * part of the worker time. Doing so for every message would cost too much.
+   * Sampling rate: while light tenants keep evicting each other, a new tenant is added once per 1/N
+   * of the worker time. Doing so for every message would be too expensive.
    */
   private static final int SAMPLES = 1_000;
 
@@ -39,7 +39,7 @@ final class WorkerUseMeter {
   private final Deque<String> deliveries = new ArrayDeque<>();
   private final long firstPeriod;
 
-  /** Worker time of other keys since one of them was last added. */
+  /** Worker time of untracked tenants since one was last added. */
   private long uncounted;
 
   /** Number of the current period since the epoch of the log time. */
@@ -53,7 +53,7 @@ final class WorkerUseMeter {
     period = firstPeriod;
   }
 
-  /** Returns a copy, which can count messages that are still in flight. */
+  /** Returns a copy, which can count messages that are still leased. */
   WorkerUseMeter copy() {
     WorkerUseMeter copy = new WorkerUseMeter(firstPeriod * PERIOD_MICROS);
     copy.period = period;
@@ -71,7 +71,7 @@ final class WorkerUseMeter {
     deliveries.add(tenant);
   }
 
-  /** Counts the time for which a message was in flight, in microseconds of log time. */
+  /** Counts the time for which a message was leased, in microseconds of log time. */
   void used(String tenant, long fromMicros, long toMicros) {
     advance(toMicros);
     all.add(fromMicros, toMicros, period);
@@ -90,8 +90,8 @@ final class WorkerUseMeter {
   }
 
   /**
-   * Returns the use of the key with the lowest rank, for another key. This one inherits the rank,
-   * so that keys with little use replace each other.
+   * Evicts the lowest-ranked tenant and returns its counter for reuse. The new tenant inherits the
+   * rank, so that light tenants evict each other.
    */
   private Use removeLeast() {
     Use least = Collections.min(tenants.values(), Comparator.comparingDouble(use -> use.rank));
@@ -166,7 +166,7 @@ final class WorkerUseMeter {
     private final long[] micros = new long[PERIODS + 1];
     private String tenant = "";
 
-    /** At least the worker time in the last periods. Old time fades. */
+    /** Upper bound on the recent worker time. Decays over time. */
     private double rank;
 
     void set(Use other) {

@@ -41,7 +41,7 @@ final class ApplyBackpressure {
     entryRoom.release();
   }
 
-  /** Never blocks again, so that the consensus thread can be stopped. */
+  /** Stops blocking for good, so that the consensus thread can be stopped. */
   void open() {
     entryRoom.release(UNBOUNDED);
     byteRoom.release(UNBOUNDED);

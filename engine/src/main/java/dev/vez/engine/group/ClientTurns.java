@@ -8,12 +8,12 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests in the order in which they get into the log. Clients get equal shares of it, so none of
- * them waits longer because another one has sent more. The requests of a client keep their order.
+ * Orders requests for the log. Clients get equal shares of the log, so a client does not wait
+ * longer because another client has sent more. Each client's requests keep their order.
  *
  * <p>This is start-time fair queueing (Goyal, Vin and Cheng, 1996): a request starts at the virtual
- * time at which the previous one of its client ends, and those that start first are served first.
- * Not thread-safe.
+ * time at which its client's previous request ends, and the earliest start is served first. Not
+ * thread-safe.
  */
 final class ClientTurns {
 

@@ -4,7 +4,7 @@ import dev.vez.ports.runtime.Timers;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long commands have waited for another one to share an entry with. Only used on the
+ * Measures how long commands have lingered to share an entry with a later command. Only used on the
  * group thread.
  */
 final class CommandDelay {
@@ -51,7 +51,7 @@ final class CommandDelay {
     return true;
   }
 
-  /** Must be called when {@code onEnd} has been. */
+  /** Must be called after {@code onEnd} has run. */
   void fired() {
     isArmed = false;
   }

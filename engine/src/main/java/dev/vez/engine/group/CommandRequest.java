@@ -24,23 +24,24 @@ public interface CommandRequest {
   /** Approximate size in a log entry in bytes, counted against the limit of an entry. */
   int bytes();
 
-  /** Number of messages that it concerns, 1 or greater, counted against the limit of an entry. */
+  /** Number of messages in the request, 1 or greater; counted against the limit of an entry. */
   default int messages() {
     return 1;
   }
 
-  /** Approximate work that it causes, in bytes. A small message causes as much as 1 KiB. */
+  /** Approximate cost in bytes. A small message costs as much as 1 KiB. */
   default long work() {
     return work(bytes(), messages());
   }
 
-  /** Returns the approximate work that messages of a total size cause. */
+  /** Returns the approximate cost of messages with this total size. */
   static long work(int bytes, int messages) {
     return bytes + 1_024L * messages;
   }
 
   /**
-   * Whether it may wait for another command to share an entry with, because nobody waits for it.
+   * Whether the request may linger to share an entry with a later command, because nobody waits for
+   * it.
    */
   default boolean canWait() {
     return false;

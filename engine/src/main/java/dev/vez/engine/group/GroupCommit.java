@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Holds back the answers to written entries until the entries are durable, then completes them in
  * log order. If commits alone are not durable, one sync (fsync) on a separate thread covers all
- * batches written since the last sync (group commit). A single entry is synced on the group thread,
+ * store writes since the last sync (group commit). A single entry is synced on the group thread,
  * because there is nothing to batch and waking another thread would take longer.
  */
 final class GroupCommit {
@@ -30,7 +30,7 @@ final class GroupCommit {
   private volatile boolean failed;
 
   /**
-   * @param sync makes everything durable that was written before; throws if it fails
+   * @param sync makes all earlier writes durable; throws if it fails
    * @param syncExecutor runs the syncs and completes the entries
    * @param isDurableOnCommit whether entries are durable without a sync
    * @param onFailure called if a sync fails

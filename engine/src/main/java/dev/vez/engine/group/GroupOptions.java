@@ -7,8 +7,8 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
  * Limits and delays of the replica. They apply to this node only and never influence the result of
  * {@code apply}.
  *
- * @param entryMessagesMax maximum number of messages that the commands of one entry concern, unless
- *     a single command has more; 1 or greater
+ * @param entryMessagesMax maximum number of messages in the commands of one entry, unless a single
+ *     command has more; 1 or greater
  * @param entryBytesMax maximum size of one entry in bytes, unless a single command is larger
  * @param entriesInFlightMax entries that are proposed and not yet answered, 1 or greater
  * @param unappliedEntriesMax committed entries that wait to be applied before the consensus thread
@@ -20,7 +20,7 @@ import static dev.vez.domain.config.OptionChecks.requirePositive;
  *     share the entry of the next other command, which halves the number of entries under light
  *     load. 0 to propose them at once.
  * @param syncsOnGroupThread whether the group thread itself syncs an entry with few messages and no
- *     requests behind it, which saves a change of threads. Has no effect if commits are durable.
+ *     requests behind it, which saves a thread handoff. Has no effect if commits are durable.
  */
 public record GroupOptions(
     int entryMessagesMax,
@@ -41,8 +41,8 @@ public record GroupOptions(
 
   /**
    * Options of a node in a cluster. Each entry takes a round trip, so more are in flight. They stay
-   * in memory for a while, so each is smaller than half a region of the G1 garbage collector, which
-   * wastes up to a region for each larger object.
+   * in memory for a while, so each is kept below half a G1 region: a humongous object wastes up to
+   * a whole region.
    */
   public static final GroupOptions CLUSTER =
       of(/* entryBytesMax= */ 384 << 10, /* entriesInFlightMax= */ 4);

@@ -272,7 +272,8 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   /**
-   * Stops the replica because of an internal error. It stays stopped until the node is restarted.
+   * Stops the replica because of an internal error. The replica stays stopped until the node is
+   * restarted.
    */
   public void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
@@ -470,11 +471,11 @@ public final class GroupReplica<M extends StateMachine> {
     }
   }
 
-  /** Reports how long the replication of an entry took, if this node has proposed it. */
+  /** Reports how long the replication of an entry took, if this node proposed it. */
   private void reportCommit(LogEntry entry) {
     Leader current = leader;
     if (current != null && current.term() == entry.term() && entry.isOfExpectedTerm()) {
-      // This leader has taken the log time from its clock when it proposed the entry.
+      // This leader took the log time from its clock when it proposed the entry.
       long micros = current.logClock().nowMicros() - entry.proposal().logTimeMicros();
       ports.telemetry().committed(TimeUnit.MICROSECONDS.toNanos(micros));
     }
@@ -501,7 +502,7 @@ public final class GroupReplica<M extends StateMachine> {
         waiting.applied(applied.outcomes());
       }
     } catch (Throwable cause) {
-      // The leader has already forgotten the entry, and the batcher does not know it yet.
+      // The leader has already forgotten the entry, and the group commit does not know it yet.
       if (waiting != null) {
         waiting.refuse(ProposedEntry.FAILED);
       }
@@ -653,7 +654,7 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void closeExecutors() {
-    // Each executor is closed by a task of its own, so neither waits for the other.
+    // Each executor is closed by one of its own tasks, so neither waits for the other.
     groupThread.execute(groupThread::close);
     syncExecutor.execute(syncExecutor::close);
     if (failure.get() == null) {

@@ -17,7 +17,7 @@ final class Inbox {
   /** Requests that the group thread has not seen yet. */
   private final ConcurrentLinkedQueue<CommandRequest> arrived = new ConcurrentLinkedQueue<>();
 
-  /** All others. Only accessed on the group thread. */
+  /** Requests that the group thread has seen. Only accessed on the group thread. */
   private final ClientTurns requests = new ClientTurns();
 
   private final ConcurrentLinkedQueue<LeaderTask> tasks = new ConcurrentLinkedQueue<>();
@@ -37,7 +37,7 @@ final class Inbox {
    * Creates an inbox that rejects requests until it is opened.
    *
    * @param signal wakes the group thread; called once for any number of additions, with false if
-   *     the first one is a request that concerns several messages
+   *     the first one is a request with several messages
    */
   Inbox(Consumer<Boolean> signal) {
     this.signal = signal;
@@ -73,7 +73,7 @@ final class Inbox {
     signalled.set(false);
   }
 
-  /** Returns the request whose turn it is. */
+  /** Returns the next request in turn. */
   @Nullable CommandRequest peekRequest() {
     takeArrived();
     return requests.peek();
@@ -94,7 +94,7 @@ final class Inbox {
     return !requests.isEmpty() || !arrived.isEmpty();
   }
 
-  /** Whether there are at most {@code max} requests, and each fulfils a condition. */
+  /** Whether there are at most {@code max} requests, and all match a predicate. */
   boolean hasOnly(int max, Predicate<? super CommandRequest> condition) {
     takeArrived();
     int count = 0;

@@ -52,8 +52,8 @@ public interface InternalCommand {
   default void durable(CommandOutcome outcome) {}
 
   /**
-   * Called if this node is not, or no longer, the leader. The command may have been applied or not.
-   * On any thread.
+   * Called if this node is not, or no longer, the leader. The command may or may not have been
+   * applied. On any thread.
    */
   default void abandoned(Rejection reason) {}
 }

@@ -48,7 +48,7 @@ final class InternalCommandQueue {
     return !due.isEmpty();
   }
 
-  /** Whether at most {@code max} commands are due, and each fulfils a condition. */
+  /** Whether at most {@code max} commands are due, and all match a predicate. */
   boolean hasOnly(int max, Predicate<? super InternalCommand> condition) {
     return due.size() <= max && due.stream().allMatch(condition);
   }

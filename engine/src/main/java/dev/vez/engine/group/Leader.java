@@ -43,7 +43,7 @@ final class Leader {
   /** Entries get smaller if applying one takes longer than this. */
   private static final long APPLY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Entries can be this many times smaller than their limits. */
+  /** Entries can shrink to 1/N of their limits. */
   private static final int PARTS = 16;
 
   /** More commands than this are worth an entry of their own. */
@@ -65,7 +65,9 @@ final class Leader {
   /** Entries that are proposed and not yet answered. */
   private int inFlight;
 
-  /** Work of these entries. New requests wait for it, so it is about that of one full entry. */
+  /**
+   * Work of these entries. Kept near one full entry's work, to bound the latency of new requests.
+   */
   private long workInFlight;
 
   /**
@@ -204,8 +206,8 @@ final class Leader {
     scheduleRequestedTick(applied.effects(), proposal.logTimeMicros());
     if (!serving && isTakeOver(proposal)) {
       serving = true;
-      // It may be queued again because it was considered lost. A second one would close all
-      // streams.
+      // It may be queued again because it was considered lost. A second BecomeLeader would close
+      // all streams.
       internalCommands.removeIf(command -> command instanceof TakeOver);
     }
     return waiting;
@@ -251,8 +253,8 @@ final class Leader {
   }
 
   /**
-   * Takes what fits into one entry. Half of it is reserved for requests, so that they never wait
-   * for internal commands.
+   * Takes what fits into one entry. Half of the entry is reserved for requests, so that they never
+   * wait for internal commands.
    */
   private @Nullable ProposedEntry nextEntry() {
     long bytes = (long) options.entryBytesMax() * size / PARTS;
@@ -418,7 +420,7 @@ final class Leader {
     }
 
     /**
-     * Takes the room for a command.
+     * Reserves room for a command.
      *
      * @return whether there was enough; the first command always gets it, however large it is
      */
@@ -432,7 +434,7 @@ final class Leader {
       return true;
     }
 
-    /** Adds what is left of another room. */
+    /** Adds the unused part of another room. */
     void addRestOf(EntryRoom other) {
       bytes += Math.max(0, other.bytes);
       messages += Math.max(0, other.messages);

@@ -14,7 +14,7 @@ public final class LogClock {
   private final long baseNanos;
 
   /**
-   * @param nowMicros the present log time
+   * @param nowMicros the current log time
    */
   LogClock(Clock clock, long nowMicros) {
     this.clock = clock;

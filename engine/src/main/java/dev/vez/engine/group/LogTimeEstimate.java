@@ -19,10 +19,10 @@ final class LogTimeEstimate {
 
   static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Difference that is normal: entries wait for disks and CPUs. */
+  /** Normal lag, caused by entries waiting for disks and CPUs. */
   private static final long TOLERANCE_MICROS = TimeUnit.SECONDS.toMicros(1);
 
-  /** Clocks that are synchronized with others differ by less than this part of the elapsed time. */
+  /** Synchronized clocks drift by less than 1/N of the elapsed time. */
   private static final long DRIFT = 1 << 13;
 
   private final Clock clock;
@@ -69,7 +69,8 @@ final class LogTimeEstimate {
       // This entry may have waited longer than the last one.
       baseMicros = Math.max(logMicros, expected - driftMicros);
       baseNanos = now;
-      // An estimate that is only slightly ahead is more exact, because each entry takes some time.
+      // An estimate that is only slightly ahead is more accurate, because each entry takes some
+      // time.
       if (nowMicros() - baseMicros > TOLERANCE_MICROS) {
         estimate = new LogClock(clock, baseMicros);
       }
@@ -85,12 +86,12 @@ final class LogTimeEstimate {
     return estimate != null;
   }
 
-  /** Returns the present log time in microseconds since the epoch; 0 if it is unknown. */
+  /** Returns the current log time in microseconds since the epoch; 0 if it is unknown. */
   long nowMicros() {
     return estimate == null ? 0 : estimate.nowMicros();
   }
 
-  /** Notes that the present log time is at least this. */
+  /** Records a lower bound for the current log time. */
   void raiseTo(long logMicros) {
     if (logMicros > nowMicros()) {
       estimate = new LogClock(clock, logMicros);

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries log time across restarts, so that only downtime counts, and no step of the wall clock
- * while the node was running. The node saves its clock offset (wall clock minus log time) whenever
- * it changes, and starts with the wall clock minus the saved offset. Without a saved offset, it
- * continues from the log. Not thread-safe.
+ * Carries log time across restarts, so that downtime counts but wall-clock steps during a run do
+ * not. The node saves its clock offset (wall clock minus log time) whenever it changes, and starts
+ * with the wall clock minus the saved offset. Without a saved offset, it continues from the log.
+ * Not thread-safe.
  */
 final class NodeClock {
 
@@ -26,7 +26,7 @@ final class NodeClock {
   /** Smaller steps are not logged. */
   private static final long LOGGED_STEP_MILLIS_MIN = 1_000;
 
-  /** A clock that has lost this much while the node was down is taken to be wrong. */
+  /** A clock that has fallen this far behind during downtime is assumed to be wrong. */
   private static final long BEHIND_MILLIS_MIN = 60_000;
 
   private final Clock clock;
@@ -121,7 +121,8 @@ final class NodeClock {
         clock.monotonicNanos(),
         suppressed ->
             LOG.warn(
-                "This machine's clock stepped {} by {} s, perhaps after a suspend. Delays, leases and expiry are unaffected ({} similar warnings suppressed)",
+                "This machine's clock stepped {} by {} s, perhaps after a suspend. Delays, leases"
+                    + " and expiry are unaffected ({} similar warnings suppressed)",
                 step.isNegative() ? "back" : "forward",
                 step.abs().plusMillis(500).toSeconds(),
                 suppressed));
@@ -148,7 +149,8 @@ final class NodeClock {
           clock.monotonicNanos(),
           suppressed ->
               LOG.warn(
-                  "Cannot save the clock offset; will retry. A restart would miscalculate the downtime; check the disk ({} similar warnings suppressed)",
+                  "Cannot save the clock offset; will retry. A restart would miscalculate the"
+                      + " downtime; check the disk ({} similar warnings suppressed)",
                   suppressed,
                   failure));
     }

@@ -53,7 +53,7 @@ record ProposedEntry(
     }
   }
 
-  /** Work that the requests cause, see {@link CommandRequest#work}. */
+  /** Cost of the requests; see {@link CommandRequest#work}. */
   long work() {
     long work = 0;
     for (CommandRequest request : requests) {
@@ -62,7 +62,7 @@ record ProposedEntry(
     return work;
   }
 
-  /** Number of messages that the requests concern. */
+  /** Number of messages in the requests. */
   long messages() {
     long messages = 0;
     for (CommandRequest request : requests) {

@@ -9,8 +9,8 @@ import java.util.Map;
  * @param appliedIndex log index of the last applied entry
  * @param digest hash of the whole state; equal on all nodes at the same index
  * @param machineVersion version of the rules by which the group applies entries
- * @param earlierDigests digests at a few earlier log indexes, which all replicas choose alike. They
- *     let busy replicas be compared, which are rarely at the same index
+ * @param earlierDigests digests at a few earlier log indexes, the same indexes on all replicas.
+ *     They allow comparing busy replicas, which are rarely at the same index
  */
 public record ReplicaState(
     long appliedIndex, Digest digest, int machineVersion, Map<Long, Digest> earlierDigests) {}

@@ -3,12 +3,12 @@ package dev.vez.engine.hooks;
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
 /**
- * Options of running scripts.
+ * Options for running scripts.
  *
  * @param threads number of threads that run scripts, 1 or greater
  * @param backlogRequestsMax requests that wait for a script, 1 or greater
- * @param nameBytesMax memory for keys that scripts have chosen, until they are in the log, 1 or
- *     greater
+ * @param nameBytesMax memory for tenant and shared limit names returned by scripts, until they are
+ *     in the log, 1 or greater
  * @param onError what happens to a message if its {@code on_enqueue} script fails
  * @param isEnabled whether scripts run at all
  */

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * or connection do not delay the others:
  *
  * <ul>
- *   <li>A client may use all threads but one, so there is always one for other clients.
- *   <li>The next task belongs to the waiting client with the least script time so far, to its queue
- *       with the least and, within the queue, to the origin with the least ({@link TimeShare}).
+ *   <li>A client may use all but one of the threads, so one is always left for other clients.
+ *   <li>The next task is chosen by least script time so far: first the client, then the queue, then
+ *       the origin ({@link TimeShare}).
  *   <li>The share of the backlog that an origin may use shrinks as the backlog fills. A single
  *       origin may use a third of it, all origins of a queue together half, and all queues of a
  *       client two thirds. So there is room for others, even if one source sends faster than its
@@ -81,7 +81,7 @@ public final class HookThreadPool {
     }
     ended.forEach(thread -> thread.execute(thread::close));
     while (runNext()) {
-      // Rejects those that need not wait for a running script of the same origin or client.
+      // Rejects the tasks that are not blocked by a running script of the same origin or client.
     }
     tellIfQuiet();
     return quiet;

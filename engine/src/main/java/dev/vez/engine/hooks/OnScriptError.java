@@ -1,15 +1,15 @@
 package dev.vez.engine.hooks;
 
-/** What happens to a message if its {@code on_enqueue} script fails for it. */
+/** What happens to a message if its {@code on_enqueue} script fails. */
 public enum OnScriptError {
 
   /**
-   * It is accepted with the default key and weight, without shared limits. A tenant that can make
-   * the script fail escapes its limits. Does not apply to a script that fails for every message:
-   * then messages are rejected.
+   * The message is accepted with the default tenant and weight, and no shared limits. A tenant that
+   * can make the script fail escapes its limits. If a script fails for every message, messages are
+   * rejected regardless.
    */
   DEFAULT,
 
-  /** It is rejected. */
+  /** The message is rejected. */
   REJECT
 }

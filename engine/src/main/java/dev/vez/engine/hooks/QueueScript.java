@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A script of a queue. It exists as long as the queue has this script.
+ * A queue's script. The object lives until the script is replaced or the queue is deleted.
  *
  * <p>It is compiled on first use, by a thread that runs scripts, so that no stored script can keep
  * a broker from starting. May be used by several threads.
@@ -102,7 +102,7 @@ public final class QueueScript<H> {
   }
 
   /**
-   * Why the script cannot decide about any message; empty if it can. Compiles the script and runs
+   * Why the script would fail for every message; empty if it works. Compiles the script and runs
    * its top level, so this must be called on a thread that may run scripts.
    */
   String defect() {

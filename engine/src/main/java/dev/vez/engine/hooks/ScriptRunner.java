@@ -91,7 +91,8 @@ public final class ScriptRunner {
             nowNanos,
             _ ->
                 LOG.warn(
-                    "Queue {}: the {} script failed, so {} (logged at most once per minute per script): {}",
+                    "Queue {}: the {} script failed, so {} (logged at most once per minute per"
+                        + " script): {}",
                     script.queue(),
                     script.function(),
                     consequence(script.kind(), failed.cause()),

@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A share of the script time: that of a client, of one of its queues, or of an origin of a queue.
- * The parts of a share get the same script time while they have tasks (start-time fair queueing:
- * Goyal, Vin and Cheng 1996). Not thread-safe.
+ * A share of the script time, held by a client, one of its queues, or an origin within a queue. The
+ * parts of a share get equal script time while they have tasks (start-time fair queueing: Goyal,
+ * Vin and Cheng 1996). Not thread-safe.
  */
 final class TimeShare {
 
@@ -26,7 +26,7 @@ final class TimeShare {
   /** Parts that can use another thread. */
   private final TreeSet<TimeShare> ready = new TreeSet<>(LEAST_USED_FIRST);
 
-  /** Parts without tasks that have used more time than those that wait. */
+  /** Idle parts that have used more time than the waiting parts. */
   private final TreeSet<TimeShare> ahead = new TreeSet<>(LEAST_USED_FIRST);
 
   /** Tasks of an origin. */
@@ -97,7 +97,7 @@ final class TimeShare {
     }
   }
 
-  /** Lets this share, and those that it is part of, wait for a thread if they can use one. */
+  /** Queues this share and its ancestors for a thread, if they can use one. */
   private void offer() {
     for (TimeShare each = this; each.whole != null; each = each.whole) {
       if (each.isReady() && !each.whole.ready.contains(each)) {
@@ -130,7 +130,7 @@ final class TimeShare {
   }
 
   /**
-   * Charges the time of a task to this origin and to the shares that it is part of.
+   * Charges the time of a task to this origin and to its ancestors.
    *
    * @param isUnfinished whether the task must run again before the next one of the origin
    */
@@ -153,11 +153,11 @@ final class TimeShare {
   }
 
   /**
-   * Remembers how much time a part has used until the others have used as much. Otherwise, it would
-   * get more than them by returning, or those that return would have to wait for all others.
+   * Remembers an idle part's time until the other parts catch up. Otherwise, a part could gain time
+   * by leaving and returning, or returning parts would have to wait for all others.
    *
    * <p>Origins are forgotten at once, because they are often new: each failed message is an origin.
-   * If all of them started from the lowest time, those with many tasks might wait for ever.
+   * If all of them started from the lowest time, origins with many tasks could starve.
    */
   private void stop(TimeShare part, boolean isOrigin) {
     ahead.add(part);

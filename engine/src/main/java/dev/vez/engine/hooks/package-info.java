@@ -1,4 +1,4 @@
-/** Runs the scripts of queues on a few threads that no queue can occupy alone. */
+/** Runs queue scripts on a small thread pool that no queue can monopolize. */
 @NullMarked
 package dev.vez.engine.hooks;
 

@@ -11,7 +11,7 @@ import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 
-/** Finds the batch of jobs that a new message asks to join. */
+/** Finds the batch that a new message asks to join. */
 @FunctionalInterface
 interface BatchResolver {
 

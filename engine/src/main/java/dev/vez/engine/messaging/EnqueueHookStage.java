@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@code on_enqueue} script of the queue for each message, and passes the message on with
- * the verdict. Messages of one connection for one queue keep their order. A message for another
- * queue may overtake them, so that slow scripts do not delay it. Without a script, the caller's
- * thread does the work.
+ * the script's output. Messages of one connection for one queue keep their order. A message for
+ * another queue may overtake them, so that slow scripts do not delay it. Without a script, the
+ * caller's thread does the work.
  */
 final class EnqueueHookStage {
 
@@ -61,10 +61,7 @@ final class EnqueueHookStage {
     this.clock = clock;
   }
 
-  /**
-   * Returns the keys that a queue now gives to a message that it already has. Call this on a hook
-   * thread.
-   */
+  /** Re-runs the script for a message that is already in the queue. Call this on a hook thread. */
   HookResult<EnqueueHookOutput> decide(QueueDescriptor queue, EnqueueHook.Input input) {
     QueueScript<EnqueueHook> script = queue.onEnqueue();
     if (script != null && !runner.isEnabled()) {
@@ -201,8 +198,8 @@ final class EnqueueHookStage {
   }
 
   /**
-   * Runs the scripts of a batch, a few messages at a time, so that other queues can use the thread
-   * in between.
+   * Runs the scripts of a request, a few messages at a time, so that other queues can use the
+   * thread in between.
    */
   private final class Task implements HookTask {
 
@@ -231,7 +228,7 @@ final class EnqueueHookStage {
 
     @Override
     public void run() {
-      // The script and the settings may have changed while the batch has waited.
+      // The script and the settings may have changed while the request was waiting.
       QueueDescriptor current = catalogue.find(call.queue().id());
 
       for (int i = 0; i < MESSAGES_AT_ONCE && call.hasNext(); i++) {

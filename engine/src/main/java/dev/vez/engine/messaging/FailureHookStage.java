@@ -48,7 +48,7 @@ final class FailureHookStage {
   /**
    * Nacks a message.
    *
-   * @param unjudged the nack, whose verdict is replaced by that of the script
+   * @param unjudged the nack, whose verdict is replaced by the script's verdict
    */
   CompletionStage<Result<Settled>> nack(
       QueueDescriptor queue,

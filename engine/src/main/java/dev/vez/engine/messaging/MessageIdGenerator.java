@@ -6,7 +6,7 @@ import dev.vez.ports.runtime.RandomSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Generates message ids: UUIDs of version 7 (RFC 9562). Each is greater than the one before, even
+ * Generates message ids: version 7 UUIDs (RFC 9562). Each is greater than the one before, even
  * within a millisecond or if the wall clock goes back. May be called by any thread.
  */
 public final class MessageIdGenerator {

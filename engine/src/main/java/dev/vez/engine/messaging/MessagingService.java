@@ -68,8 +68,8 @@ import org.jspecify.annotations.Nullable;
 /** Service for producers and consumers. */
 public final class MessagingService implements Messaging, FailureJudge {
 
-  /** The memory for keys of scripts is divided by this for the part that each client always has. */
-  private static final int KEY_SHARES = 1_000;
+  /** Each client is guaranteed 1/N of the memory for names returned by scripts. */
+  private static final int NAME_SHARES = 1_000;
 
   private final Admission admission;
   private final DiskReserve diskReserve;
@@ -77,7 +77,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final QueueGroup group;
   private final RequestLimits limits;
   private final RequestValidator checks;
-  private final FairQuota<Client> scriptKeys;
+  private final FairQuota<Client> nameMemory;
   private final Clock clock;
   private final ScriptRunner scripts;
   private final HookThreadPool hookThreads;
@@ -89,7 +89,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final PublishingAckStage publishingAcks;
   private final BatchResolver batches;
 
-  /** Failed attempts that wait for their scripts. The group asks for them again and again. */
+  /** Failed attempts that wait for their scripts. The group keeps asking for their verdicts. */
   private final Set<VerdictNeeded> judging = ConcurrentHashMap.newKeySet();
 
   /**
@@ -114,12 +114,12 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.group = group;
     this.limits = limits;
     this.checks = new RequestValidator(limits);
-    this.scriptKeys =
+    this.nameMemory =
         new FairQuota<>(
             "script_key_bytes",
             "bytes of tenant and shared limit names returned by scripts",
             hookOptions.nameBytesMax(),
-            KEY_SHARES);
+            NAME_SHARES);
     this.clock = clock;
     this.scripts = new ScriptRunner(hookOptions, clock, telemetry);
     this.hookThreads = new HookThreadPool(hookOptions, clock, executors);
@@ -142,7 +142,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     this.lookups = new LookupService(group, clock, timers);
     this.failureHooks = new FailureHookStage(hookThreads, scripts);
     this.publishingAcks =
-        new PublishingAckStage(group, hookThreads, enqueueHooks, limits, scriptKeys);
+        new PublishingAckStage(group, hookThreads, enqueueHooks, limits, nameMemory);
     this.batches = BatchResolver.ofProducers(catalogue);
   }
 
@@ -183,7 +183,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     if (full != null) {
       return rejected(full);
     }
-    PendingPublish call = new PendingPublish(queue, input, limits, scriptKeys, batches);
+    PendingPublish call = new PendingPublish(queue, input, limits, nameMemory, batches);
     enqueueHooks.enter(call);
     return call;
   }
@@ -390,7 +390,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     return queue != null && failureScript(queue) != null;
   }
 
-  /** If the verdict does not get into the log, the group asks again. */
+  /** If the verdict does not reach the log, the group asks again. */
   @Override
   public void judge(VerdictNeeded failure) {
     QueueDescriptor queue = catalogue.find(failure.queue());

@@ -30,12 +30,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to enqueue a batch with one command. Its messages are resolved or rejected one after
- * the other, never concurrently, and the resolved ones are then submitted.
+ * A request to publish messages with one command. The messages are resolved or rejected one at a
+ * time, never concurrently, and the resolved messages are then submitted.
  */
 final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>> {
 
-  /** Bytes reserved for what the log adds to payloads: ids, times and keys. */
+  /** Bytes reserved for what the log adds to payloads: IDs, times, tenants and shared limits. */
   private static final int LOG_ROOM_BYTES = 256 << 10;
 
   /** Approximate size of a shared limit without its text, but with its amount. */
@@ -54,7 +54,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   private final PublishInput input;
   private final int bytesMax;
   private final long tenantBytesMax;
-  private final FairQuota<Client> scriptKeys;
+  private final FairQuota<Client> nameMemory;
   private final BatchResolver batches;
 
   /** The resolved messages. */
@@ -68,18 +68,18 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   private int bytes = COMMAND_BYTES;
 
-  /** Memory for keys that the script has chosen, and for shared limits. */
-  private long keyBytes;
+  /** Memory for the tenants that the script returned, and for shared limits. */
+  private long nameBytes;
 
   PendingPublish(
       QueueDescriptor queue,
       PublishInput input,
       RequestLimits limits,
-      FairQuota<Client> scriptKeys,
+      FairQuota<Client> nameMemory,
       BatchResolver batches) {
     this.queue = queue;
     this.input = input;
-    this.scriptKeys = scriptKeys;
+    this.nameMemory = nameMemory;
     this.batches = batches;
     bytesMax = bytesMax(limits);
     tenantBytesMax = limits.tenantBytesMax();
@@ -95,7 +95,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     return input.origin();
   }
 
-  /** Whether the batch has only one message. */
+  /** Whether the request has only one message. */
   boolean isSingle() {
     return input.messages().size() == 1;
   }
@@ -116,22 +116,22 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   /**
    * Sets all values of the next message that are written to the log. Rejects the message if the
-   * keys that scripts and settings have added to this batch, or to all waiting messages of the
+   * names that scripts and settings have added to this request, or to all waiting messages of the
    * client, need too much memory. The message itself is valid, so the client may send it again.
    *
    * @param output with all shared limits of the message
    */
   void resolveNext(
       MessageId id, EnqueueHookOutput output, Timing timing, PublishRules rules, long nowMillis) {
-    int keys = sizeOf(output);
+    int outputBytes = sizeOf(output);
     String tenant = next().content().requestedTenant();
     // The memory for the tenant is part of the request.
     if (!output.equals(EnqueueHookOutput.withoutScript(tenant))) {
-      if (!scriptKeys.take(queue.client(), keys)) {
-        rejectNext(scriptKeys.exceeded());
+      if (!nameMemory.take(queue.client(), outputBytes)) {
+        rejectNext(nameMemory.exceeded());
         return;
       }
-      keyBytes += keys;
+      nameBytes += outputBytes;
     }
     BatchName joined = next().timing().batch();
     if (joined != null) {
@@ -174,7 +174,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
             + (timing.recurrence() == null ? 0 : timing.recurrence().cron().length())
             + (int) Utf8.sizeOf(lane)
             + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.name()))
-            + keys;
+            + outputBytes;
     if (bytes + size > bytesMax && !messages.isEmpty()) {
       rejectNext(
           new Rejection.ResourceExhausted(
@@ -195,11 +195,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
         && batch.name().equals(member.name());
   }
 
-  /** Approximate size of the keys of a message in a log entry. */
-  static int sizeOf(EnqueueHookOutput keys) {
-    long size = Utf8.sizeOf(keys.tenant());
-    for (String key : keys.sharedLimits()) {
-      size += LIMIT_NAME_BYTES + Utf8.sizeOf(key);
+  /** Approximate size of a message's tenant and shared limits in a log entry. */
+  static int sizeOf(EnqueueHookOutput output) {
+    long size = Utf8.sizeOf(output.tenant());
+    for (String limit : output.sharedLimits()) {
+      size += LIMIT_NAME_BYTES + Utf8.sizeOf(limit);
     }
     return (int) size;
   }
@@ -238,7 +238,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   /**
    * Returns the retry key for the log, with the positions of the resolved messages. A bound API key
-   * has keys of its own, so that it cannot suppress the messages of other tenants.
+   * has its own namespace of retry keys, so that it cannot suppress the messages of other tenants.
    */
   private @Nullable RetryKey retryKey() {
     RetryKey sent = input.retry();
@@ -302,11 +302,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     super.refused(reason);
   }
 
-  /** Returns the memory for keys. Idempotent. */
+  /** Releases the memory for tenant and shared limit names. Idempotent. */
   void releaseKeys() {
-    if (keyBytes > 0) {
-      scriptKeys.release(queue.client(), keyBytes);
-      keyBytes = 0;
+    if (nameBytes > 0) {
+      nameMemory.release(queue.client(), nameBytes);
+      nameBytes = 0;
     }
   }
 

@@ -84,7 +84,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   }
 
   /**
-   * Acks of messages in flight. An ack whose lease has expired is <em>late</em>: it removes the
+   * Acks of leased messages. An ack whose lease has expired is <em>late</em>: it removes the
    * message from wherever it waits, unless the message has been delivered again.
    */
   static final class Acks extends PendingSettlement<List<Result<Settled>>> {
@@ -218,8 +218,8 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
     }
 
     /**
-     * Repeats the acks that have found nothing. Their leases may have ended after they were
-     * submitted, so that the messages now wait or have been delivered again.
+     * Retries the acks that found no lease. Their leases may have ended after they were submitted,
+     * so that the messages are now back in the queue or have been redelivered.
      */
     private void ackAgain(List<Integer> indexes, List<Result<Settled>> results) {
       List<Settlement.Ack> missed = indexes.stream().map(acks::get).toList();

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the settings of a queue and the producer's API key mean for a new message. A message says
- * whose it is and what it needs; the queue decides what is allowed, and supplies the defaults.
+ * Applies the queue's settings and the producer's API key to a new message. The message states its
+ * tenant and its needs; the queue decides what is allowed, and supplies the defaults.
  *
  * @param boundTenant the tenant to which the producer's API key is bound; empty for none
  */
@@ -36,7 +36,7 @@ record PublishRules(Settings settings, String boundTenant) {
   /**
    * Returns why the queue does not accept a message, or null if it does.
    *
-   * @param tenant as the script has chosen it, if there is one
+   * @param tenant the tenant after the script, if any, has run
    */
   @Nullable Rejection invalid(String requestedTenant, Map<String, Integer> limits, String tenant) {
     if (requestedTenant.isEmpty()

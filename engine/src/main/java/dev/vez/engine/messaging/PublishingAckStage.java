@@ -48,19 +48,19 @@ final class PublishingAckStage {
   private final HookThreadPool threads;
   private final EnqueueHookStage enqueueHooks;
   private final RequestLimits limits;
-  private final FairQuota<Client> scriptKeys;
+  private final FairQuota<Client> nameMemory;
 
   PublishingAckStage(
       QueueGroup group,
       HookThreadPool threads,
       EnqueueHookStage enqueueHooks,
       RequestLimits limits,
-      FairQuota<Client> scriptKeys) {
+      FairQuota<Client> nameMemory) {
     this.group = group;
     this.threads = threads;
     this.enqueueHooks = enqueueHooks;
     this.limits = limits;
-    this.scriptKeys = scriptKeys;
+    this.nameMemory = nameMemory;
   }
 
   /**
@@ -100,7 +100,7 @@ final class PublishingAckStage {
     /** Null if the caller's lease has ended. */
     private @Nullable LeaseRecord lease;
 
-    /** The job's tenant as its producer has sent it; null until it is read. */
+    /** The job's tenant as its producer sent it; null until it is read. */
     private @Nullable String tenant;
 
     private int bytes = COMMAND_BYTES;
@@ -173,10 +173,10 @@ final class PublishingAckStage {
               target,
               PublishInput.of(target.name(), message, origin()),
               limits,
-              scriptKeys,
+              nameMemory,
               this::resolveBatch);
       resolved.add(call);
-      // The script and the settings may have changed while the ack has waited.
+      // The script and the settings may have changed while the ack was waiting.
       enqueueHooks.judgeNext(
           call, Objects.requireNonNullElse(group.catalogue().queues().find(target.id()), target));
       if (call.lastResult() instanceof Result.Rejected<PublishedMessage>(var reason)) {

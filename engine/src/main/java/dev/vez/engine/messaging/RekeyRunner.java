@@ -39,9 +39,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Applies the {@code on_enqueue} scripts and the shared limits of queues to messages that they
- * already have, when the state machine asks for it. The scripts run on the hook threads, within
- * their usual limits, and take turns with new messages.
+ * Applies the {@code on_enqueue} scripts and the shared limits of queues to existing messages, when
+ * the state machine asks for it. The scripts run on the hook threads, within their usual limits,
+ * and take turns with new messages.
  *
  * <p>Everything that must survive is in the state machine. If this node loses leadership, the next
  * leader continues.
@@ -51,16 +51,16 @@ public final class RekeyRunner {
   /** Maximum number of messages of each state in one command. */
   private static final int PAGE_MAX = 128;
 
-  /** Size of the payloads after which a batch ends. Only their headers remain in memory. */
+  /** Size of the payloads after which a page ends. Only their headers remain in memory. */
   private static final long PAGE_BYTES_MAX = 4 << 20;
 
   /**
-   * Size of the keys after which a command ends, so that it fits into a log entry with others. A
-   * script can return far more for a batch.
+   * Total size of the names after which a command ends, so that it fits into a log entry with
+   * others. A script can return far more for a page.
    */
   private static final int COMMAND_BYTES_MAX = 64 << 10;
 
-  /** Maximum number of queues that have a batch in memory. The others take turns with them. */
+  /** Maximum number of queues that have a page in memory. The others take turns with them. */
   private static final int PAGES_MAX = 8;
 
   /** Maximum number for one client, so that its slow scripts do not delay others. */
@@ -80,8 +80,8 @@ public final class RekeyRunner {
       new KeyedOperationLimit<>(PAGES_PER_CLIENT_MAX);
 
   /**
-   * How often each queue with a running loop was asked for since the loop has begun. The loop ends
-   * only if nothing has been asked for since it last looked.
+   * Number of requests for each queue since its loop began. The loop ends only if no request has
+   * arrived since its last check.
    */
   private final ConcurrentHashMap<QueueId, Integer> requests = new ConcurrentHashMap<>();
 
@@ -100,7 +100,7 @@ public final class RekeyRunner {
     this.failures = new RekeyFailures(queue -> catalogue.find(queue) != null);
   }
 
-  /** Gives keys to the messages of a queue that need them, unless this is already in progress. */
+  /** Rekeys the messages of a queue that need it, unless this is already in progress. */
   void run(QueueId queue) {
     if (requests.merge(queue, 1, Integer::sum) == 1) {
       next(queue);
@@ -140,7 +140,7 @@ public final class RekeyRunner {
   }
 
   /**
-   * Lets a queue have a batch in memory, until {@link #end} is called once.
+   * Lets a queue have a page in memory, until {@link #end} is called once.
    *
    * @param over completes at its end
    */
@@ -182,7 +182,7 @@ public final class RekeyRunner {
         && (reason instanceof Rejection.NotLeader || reason instanceof Rejection.Draining);
   }
 
-  /** Does not keep the batch until the catalogue of this node contains the latest script. */
+  /** Drops the page while waiting for this node's catalogue to contain the latest script. */
   private void decideOnceShown(Turn turn, RekeyPage page) {
     if (page.catalogueIndex() <= group.catalogue().index()) {
       decide(turn, page);
@@ -226,10 +226,10 @@ public final class RekeyRunner {
                 });
   }
 
-  /** Runs the script for the messages of a batch, a few at a time, and proposes the verdicts. */
+  /** Runs the script for the messages of a page, a few at a time, and proposes the outputs. */
   private final class Task implements HookTask {
 
-    /** Differs from the numbers of connections. */
+    /** Distinct from all connection numbers. */
     private static final long ORIGIN = Long.MIN_VALUE;
 
     private static final int MESSAGES_AT_ONCE = 8;
@@ -304,7 +304,7 @@ public final class RekeyRunner {
           failures.add(
               queue.id(), page.sweep(), new RekeyProgress.Failure(view.message().id(), reason));
           if (view.state() == MessageState.DELAYED) {
-            // It waits for its key, so it must return with the old one.
+            // The message is waiting for a rekey, so it must be put back with its old tenant.
             add(
                 view,
                 new EnqueueHookOutput(
@@ -317,20 +317,20 @@ public final class RekeyRunner {
       }
     }
 
-    private void add(MessageView view, EnqueueHookOutput keys) {
+    private void add(MessageView view, EnqueueHookOutput output) {
       rekeyed.add(
           new Rekeyed(
               view.state(),
               view.tenant(),
               view.position(),
               view.message().id(),
-              keys.tenant(),
-              keys.weight(),
-              keys.sharedLimits(),
-              keys.amounts()));
+              output.tenant(),
+              output.weight(),
+              output.sharedLimits(),
+              output.amounts()));
       commandBytes +=
           PendingRequest.COMMAND_BYTES
-              + PendingPublish.sizeOf(keys)
+              + PendingPublish.sizeOf(output)
               + (int) Utf8.sizeOf(view.tenant());
     }
 

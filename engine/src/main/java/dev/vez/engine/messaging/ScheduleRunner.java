@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the runs of recurring schedules when the state machine asks for it. Each run passes the
- * queue's script and gets the queue's defaults, like a new message.
+ * Starts the runs of recurring schedules when the state machine asks for it. Each run goes through
+ * the queue's script and gets the queue's defaults, like a new message.
  *
  * <p>Nothing is retried here. If anything fails, or this node loses leadership, the schedule stays
  * due, and the state machine asks again.
@@ -50,13 +50,13 @@ final class ScheduleRunner {
   /** Maximum number of schedules in one command. */
   private static final int ROUND_MAX = 128;
 
-  /** Size of the payloads and keys after which a command ends. */
+  /** Size of the payloads and names after which a command ends. */
   private static final int ROUND_BYTES_MAX = 1 << 20;
 
-  /** Maximum number of queues that have a batch in memory. The others take turns with them. */
+  /** Maximum number of queues that have a round in memory. The others take turns with them. */
   private static final int ROUNDS_MAX = 16;
 
-  /** Maximum number of batches per client, so that slow scripts do not delay other clients. */
+  /** Maximum number of rounds per client, so that slow scripts do not delay other clients. */
   private static final int ROUNDS_PER_CLIENT_MAX = 4;
 
   private final QueueGroup group;
@@ -104,7 +104,7 @@ final class ScheduleRunner {
     idle.forEach(this::nextRound);
   }
 
-  /** Each queue has one batch at a time. */
+  /** Each queue runs one round at a time. */
   private void nextRound(QueueId id) {
     QueueDescriptor queue = group.catalogue().queues().find(id);
     var _ =
@@ -138,7 +138,7 @@ final class ScheduleRunner {
   /** Reads some schedules of a queue, runs the script for each, and submits the answers. */
   private final class DueRuns extends PendingRequest<Done> implements HookTask {
 
-    /** Differs from the numbers of connections, and from the origin of rekeys. */
+    /** Distinct from all connection numbers, and from the origin of rekeys. */
     private static final long ORIGIN = Long.MIN_VALUE + 1;
 
     private static final int SCHEDULES_AT_ONCE = 8;
@@ -274,7 +274,8 @@ final class ScheduleRunner {
           clock.monotonicNanos(),
           suppressed ->
               LOG.warn(
-                  "Schedule \"{}\" of queue \"{}\" cannot start its run; retrying every 10 seconds ({} similar warnings suppressed): {}",
+                  "Schedule \"{}\" of queue \"{}\" cannot start its run; retrying every 10 seconds"
+                      + " ({} similar warnings suppressed): {}",
                   ScopedName.nameOf(question.message().lifetime().name()),
                   queue.name(),
                   suppressed,

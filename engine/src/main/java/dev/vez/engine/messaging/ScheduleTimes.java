@@ -52,7 +52,7 @@ final class ScheduleTimes {
         .map(first -> Timing.ofSchedule(name, rule, first - nowMillis, requested.ttlMillis()));
   }
 
-  /** Returns a rule in its standard spelling, so that equivalent rules are equal. */
+  /** Returns a rule in its canonical form, so that equivalent rules are equal. */
   private static Recurrence normalized(Recurrence rule) {
     return new Recurrence(
         rule.everyMillis(),

@@ -12,15 +12,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Settles a batch. All acks go into one command. Nacks and extensions are separate commands,
- * because a nack may have to run a script. Completes when all of them are answered.
+ * Settles the messages of one request. All acks go into one command. Nacks and extensions are
+ * separate commands, because a nack may have to run a script. Completes when all of them are
+ * answered.
  */
 final class SettleOperation {
 
   private SettleOperation() {}
 
   /**
-   * Settles a batch.
+   * Settles the messages of one request.
    *
    * @param acks settles all acks
    * @param one settles any other item
@@ -68,7 +69,7 @@ final class SettleOperation {
         && RequestValidator.result(ack.report()) == null;
   }
 
-  /** Rejects the whole batch if it can be sent to the next leader. */
+  /** Rejects the whole request if the client can resend it to the next leader. */
   private static Result<List<Result<Settled>>> together(List<Result<Settled>> results) {
     return results.getLast() instanceof Result.Rejected<Settled>(var reason)
             && results.stream().allMatch(SettleOperation::lacksLeader)

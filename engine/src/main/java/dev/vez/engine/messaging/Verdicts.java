@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks the verdicts of workers, and bounds the durations that workers and scripts choose. */
 final class Verdicts {
 
-  /** Shortest snooze or pause. No limit on attempts would end a loop of shorter ones. */
+  /** Shortest snooze or pause. They use no attempts, so shorter waits could cause a busy loop. */
   private static final long WAIT_MILLIS_MIN = 1_000;
 
   /** How long a worker can pause a shared limit, which other tenants and queues use too. */

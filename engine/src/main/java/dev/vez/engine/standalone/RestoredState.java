@@ -24,12 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Makes the state of a lost broker, as of a checkpoint, that of a new standalone broker. */
+/** Turns a checkpoint of a lost broker into the state of a new standalone broker. */
 public final class RestoredState {
 
   /**
-   * The log continues this many entries after the checkpoint. So nothing that the old broker has
-   * written later has the same log index as something new, and its leases are rejected.
+   * The log resumes this many entries after the checkpoint, so that nothing the old broker wrote
+   * later shares a log index with a new entry, and the old broker's leases are rejected.
    */
   private static final long ENTRIES_SKIPPED = 1L << 40;
 

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * is the log. {@link #propose} passes a proposal to the listener on the caller's thread, under the
  * next log index.
  *
- * <p>A crash may lose entries whose batch was not synced. Their indexes are then used again, and so
- * is the term if its first entry was among them. None of these entries was ever acknowledged or
- * delivered.
+ * <p>A crash may lose entries whose store write was not synced. Their indexes are then used again,
+ * and so is the term if its first entry was among them. None of these entries was ever acknowledged
+ * or delivered.
  */
 public final class StandaloneConsensusGroup implements InProcessConsensusGroup {
 

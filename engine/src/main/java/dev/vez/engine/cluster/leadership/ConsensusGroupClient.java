@@ -31,10 +31,14 @@ public final class ConsensusGroupClient {
 
   private static final GroupView UNKNOWN = new GroupView(0, 0, List.of(), 0, 0, 0);
 
-  /** Time limit for the state of a replica. One that is busy for longer is not reported. */
+  /**
+   * Time limit for reading a replica's state. A replica that is busy for longer is not reported.
+   */
   private static final long REPLICA_MILLIS_MAX = 1_000;
 
-  /** Time limit for the state of a node, so that a silent one does not delay other steps. */
+  /**
+   * Time limit for reading a node's state, so that an unresponsive node does not delay other steps.
+   */
   private static final long STATE_MILLIS_MAX = 2_000;
 
   /**
@@ -70,9 +74,9 @@ public final class ConsensusGroupClient {
   }
 
   /**
-   * Whether the group cannot do without a node: this node does not lead it, or the other voters
-   * with a working replica and all committed entries are not a majority. They could then neither
-   * lead the group nor remove the node from it, or its data may be the only other copy of an entry.
+   * Whether a node is indispensable: this node is not the leader, or the other voters with a
+   * working replica and all committed entries are not a majority. Those voters could then neither
+   * elect a leader nor remove the node, or the node may hold the only other copy of an entry.
    */
   public CompletionStage<Boolean> needs(long node) {
     return leaders.isHere()
@@ -144,7 +148,7 @@ public final class ConsensusGroupClient {
                         : Optional.empty());
   }
 
-  /** States of nodes, without those that do not answer. */
+  /** States of the nodes that answer. */
   public CompletionStage<Map<Long, NodeState>> states(Collection<Long> nodes) {
     Map<Long, CompletableFuture<Optional<NodeState>>> asked = new TreeMap<>();
     nodes.forEach(node -> asked.put(node, state(node).toCompletableFuture()));
@@ -187,7 +191,7 @@ public final class ConsensusGroupClient {
   }
 
   /**
-   * Transfers the leadership to another voter if this node is the leader, unless that voter is
+   * Transfers leadership to another voter if this node is the leader, unless that voter is
    * {@linkplain ChangeResult.Behind behind}.
    */
   public CompletionStage<ChangeResult> transfer(long node) {
@@ -200,8 +204,8 @@ public final class ConsensusGroupClient {
   }
 
   /**
-   * Transfers the leadership if the new leader has applied nearly all committed entries. A new
-   * leader serves requests only after it has applied them all.
+   * Transfers leadership if the new leader has applied nearly all committed entries. A new leader
+   * serves requests only after it has applied them all.
    */
   private CompletionStage<ChangeResult> transferWhereLevel(ConsensusGroup consensus, long node) {
     long committed = consensus.view().committedIndex();

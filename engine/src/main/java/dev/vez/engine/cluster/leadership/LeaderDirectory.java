@@ -51,7 +51,7 @@ public final class LeaderDirectory {
     };
   }
 
-  /** The address of a node for other nodes as {@code host:port}, empty if unknown. */
+  /** Peer address of a node as {@code host:port}, empty if unknown. */
   public String addressOf(long node) {
     return members.addressOf(node);
   }

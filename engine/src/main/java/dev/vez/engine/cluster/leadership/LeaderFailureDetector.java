@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the processes of the other nodes. When one of them ends, this node starts a leader
- * election if it was the leader, without waiting for the election timeout. A node that is silent
- * but may still run, for example behind a network partition, is left to the election timeout.
+ * Watches the processes of the other nodes. When the leader's process exits, this node starts an
+ * election without waiting for the election timeout. A node that is silent but may still be
+ * running, for example behind a network partition, is left to the election timeout.
  */
 public final class LeaderFailureDetector {
 
@@ -130,7 +130,7 @@ public final class LeaderFailureDetector {
             .states(others)
             .thenAccept(
                 states -> {
-                  // All voters are the others, this node, and the one that has gone.
+                  // The voters are the others, this node, and the failed leader.
                   if (states.size() + 1 > (others.size() + 2) / 2) {
                     long ahead =
                         states.entrySet().stream()
@@ -145,8 +145,8 @@ public final class LeaderFailureDetector {
   }
 
   /**
-   * Whether another voter becomes a candidate before this node. If the logs are equally long, the
-   * one that is first in the list does.
+   * Whether another voter becomes a candidate before this node. Ties in log length are broken by
+   * list order.
    */
   private boolean isAhead(long node, long lastIndex, List<Long> voters) {
     long here = control.viewHere().lastIndex();

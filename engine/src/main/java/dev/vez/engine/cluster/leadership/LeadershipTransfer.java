@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the leadership to another voter before this node stops: to the one that is least
- * behind, because it can serve first.
+ * Before this node stops, transfers leadership to the most up-to-date voter, which can start
+ * serving soonest.
  */
 public final class LeadershipTransfer {
 

@@ -1,7 +1,4 @@
-/**
- * Which node leads which group, leadership transfers, and the detection of leaders that have
- * failed.
- */
+/** Leader discovery, leadership transfer, and detection of failed leaders. */
 @NullMarked
 package dev.vez.engine.cluster.leadership;
 

@@ -64,25 +64,26 @@ public final class DivergenceDetector {
   public static String summary(List<Long> diverged) {
     return "The replicas have diverged: nodes " + diverged + " differ from the others";
   }
-  /** Compares the replicas, and logs an error if they have diverged. */
 
+  /** Compares the replicas, and logs an error if they have diverged. */
   void check(Map<Long, NodeState> states) {
     List<Long> diverged = divergedNodes(states);
     long before = failedChecks;
     if (!diverged.isEmpty() && before % CHECKS_PER_ERROR == 0) {
       LOG.error(
-          "{} at the same log index. A leader change can lose or duplicate messages. See docs/operations.md#vezreplicasdiverged",
+          "{} at the same log index. A leader change can lose or duplicate messages. See"
+              + " docs/operations.md#vezreplicasdiverged",
           summary(diverged));
     }
     failedChecks = diverged.isEmpty() ? 0 : before + 1;
   }
 
-  /** Forgets the last result. Only the leader reports a divergence. */
+  /** Clears the last result. Only the leader reports a divergence. */
   void reset() {
     failedChecks = 0;
   }
 
-  /** Whether the last check has found a divergence. */
+  /** Whether the last check found a divergence. */
   boolean hasDiverged() {
     return failedChecks > 0;
   }

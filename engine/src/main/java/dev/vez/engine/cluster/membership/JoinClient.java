@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Asks the members of a cluster to add this node, before the node opens its log. This is the first
- * step to join a cluster.
+ * step in joining a cluster.
  */
 public final class JoinClient {
 
@@ -54,7 +54,7 @@ public final class JoinClient {
   /**
    * Sends one request to join.
    *
-   * @param address address of a member for other nodes
+   * @param address peer address of a member
    * @param self this node, with the addresses that it announces
    * @param consensus name of this node's consensus library
    * @param newestMachineVersion the newest machine version that this node supports
@@ -91,10 +91,10 @@ public final class JoinClient {
 
   /**
    * Asks a member to remove this node from the cluster, because it has lost its data and wants to
-   * join again. Succeeds also if the node is not a member any more. Rejected if there is no leader,
-   * or the group would not keep a majority of its voters: only an operator may give up its data.
+   * join again. Also succeeds if the node is no longer a member. Rejected if there is no leader, or
+   * the group would not keep a majority of its voters: only an operator may give up its data.
    *
-   * @param address address of a member for other nodes
+   * @param address peer address of a member
    */
   public static CompletionStage<Result<Done>> leave(
       PeerTransport peers, String address, String clusterId, long nodeId) {
@@ -149,7 +149,8 @@ public final class JoinClient {
     return existing.address().equals(self.address())
         ? "node "
             + self.nodeId()
-            + " is already a member with a different data folder; if that folder is lost, first remove"
+            + " is already a member with a different data folder; if that folder is lost, first"
+            + " remove"
             + " the node: vez cluster remove "
             + self.nodeId()
         : "node "

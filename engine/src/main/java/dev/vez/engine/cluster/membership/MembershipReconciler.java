@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * that let a node join a cluster or leave it. Also raises the machine version once all nodes
  * support a newer one, and compares the replicas.
  *
- * <p>Runs on the leader. It executes one step at a time and then compares the actual with the
- * wanted state again, so that nothing is lost if the group gets another leader meanwhile.
+ * <p>Runs on the leader. It executes one step at a time and then compares the actual and desired
+ * state again, so that nothing is lost if the leader changes.
  */
 public final class MembershipReconciler {
 
@@ -65,10 +65,10 @@ public final class MembershipReconciler {
   /** Completes when the last step that exceeded {@link #STEP_MILLIS} has ended. */
   private volatile CompletableFuture<?> slowStep = CompletableFuture.completedFuture(null);
 
-  /** Number of checks since which this node has had no leader, or was no member of the group. */
+  /** Consecutive checks in which this node had no leader, or was not a member of the group. */
   private int outside;
 
-  /** Number of checks since which this node has been copying a snapshot. */
+  /** Consecutive checks in which this node was copying a snapshot. */
   private int copying;
 
   /** Applied index at the last check. */
@@ -117,8 +117,7 @@ public final class MembershipReconciler {
   }
 
   /**
-   * Checks once. Schedules the next check after any failure, because otherwise no node could join
-   * any more.
+   * Checks once. Schedules the next check even after a failure; otherwise no more nodes could join.
    */
   private void check() {
     if (stopped) {
@@ -187,7 +186,7 @@ public final class MembershipReconciler {
 
   /**
    * Logs a warning if this node has no contact with the cluster. A removed node gets no other
-   * notice. A new node is no member until it has caught up, but receives a snapshot or entries.
+   * notice. A new node is not a member until it has caught up, but receives a snapshot or entries.
    */
   private void tellWhereOutside() {
     boolean hasPlace =
@@ -205,17 +204,21 @@ public final class MembershipReconciler {
       LOG.info(
           "Node {} is waiting for the leader to add it. Nodes are added one at a time. If vez"
               + " cluster status shows no node that is copying, check that the cluster has a leader"
-              + " that can reach this node's cluster.advertise_addr. If the status does not list this node, the node was removed: start it with an empty data folder",
+              + " that can reach this node's cluster.advertise_addr. If the status does not list"
+              + " this node, the node was removed: start it with an empty data folder",
           setup.nodeId());
     } else {
       LOG.warn(
-          "Node {} has no contact with a leader. Either most other nodes are down or unreachable, or the cluster has removed this node or knows it by a different cluster.advertise_addr. To rejoin after a removal or an address change, start the node with an"
+          "Node {} has no contact with a leader. Either most other nodes are down or unreachable,"
+              + " or the cluster has removed this node or knows it by a different"
+              + " cluster.advertise_addr. To rejoin after a removal or an address change, start"
+              + " the node with an"
               + " empty data folder and cluster.peers",
           setup.nodeId());
     }
   }
 
-  /** Whether this node is the only member of the group. Then it has founded the cluster. */
+  /** Whether this node is the only member of the group, and therefore its founder. */
   private boolean isAlone() {
     return control.viewHere().members().stream()
         .allMatch(member -> member.nodeId() == setup.nodeId());
@@ -242,8 +245,8 @@ public final class MembershipReconciler {
   }
 
   /**
-   * Executes the next step. After a failure, it is another one if possible, so that a node that is
-   * down does not hold back the others.
+   * Executes the next step. After a failure, tries a different step if possible, so that a node
+   * that is down does not block the others.
    *
    * @return whether the next check should follow soon
    */
@@ -256,7 +259,7 @@ public final class MembershipReconciler {
           }
         });
     GroupView view = control.viewHere();
-    // The node may have lost the leadership since the view was taken, or before. The steps are only
+    // The node may have lost leadership since the view was taken, or before. The steps are only
     // valid for the leader: another node would remove itself.
     if (view.leaderNodeId() != setup.nodeId() || !isLeading.getAsBoolean()) {
       return CompletableFuture.completedFuture(false);

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 
 /**
  * Computes the next steps until every node has a replica, and enough of them vote. The steps depend
- * only on the current state. Any node can therefore continue after another one.
+ * only on the current state. Any new leader can therefore continue the work.
  *
- * <p>The first three nodes vote, or the first five if there are that many. A voter remains one
+ * <p>The first three nodes vote, or the first five if there are that many. A node remains a voter
  * until it leaves the cluster. Then a learner takes its place.
  */
 public final class ReplicaPlacement {
@@ -38,7 +38,7 @@ public final class ReplicaPlacement {
       }
     }
 
-    /** Transfers the leadership to a node. */
+    /** Transfers leadership to a node. */
     record Transfer(long nodeId) implements Step {
       /** For log messages. */
       @Override
@@ -74,8 +74,7 @@ public final class ReplicaPlacement {
   /**
    * The steps that can be taken now. Empty if nothing has to change or can change now.
    *
-   * <p>There is a step for each new node, so that one that does not answer does not block the
-   * others.
+   * <p>There is a step for each new node, so that an unresponsive node does not block the others.
    */
   List<Step> steps() {
     List<Step> leaving =

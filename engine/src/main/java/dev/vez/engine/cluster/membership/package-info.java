@@ -1,4 +1,4 @@
-/** Nodes that join or leave the cluster, and which nodes host a replica of which group. */
+/** Joining and leaving the cluster, and the placement of replicas. */
 @NullMarked
 package dev.vez.engine.cluster.membership;
 

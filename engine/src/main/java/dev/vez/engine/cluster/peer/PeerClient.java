@@ -51,8 +51,8 @@ public final class PeerClient {
   /**
    * Sends a request to a node.
    *
-   * @param reader extracts the value from the answer, or returns null if the answer has another
-   *     kind
+   * @param reader extracts the value from the answer, or returns null if the answer is of a
+   *     different kind
    */
   public <T> CompletionStage<Result<T>> ask(
       long node, PeerRequest.Builder question, Function<PeerReply, @Nullable T> reader) {

@@ -9,7 +9,7 @@ import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
 import java.util.concurrent.CompletionStage;
 
-/** Changes API keys. Any node accepts the changes and lets the leader commit them. */
+/** Changes API keys. Any node accepts a change and forwards it to the leader. */
 public final class ApiKeyChangesAtLeader implements ApiKeyChanges {
 
   private final ApiKeyChanges local;

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 /**
  * Holds calls while there is no ready leader, for as long as an election normally takes. Without
  * this, clients would either fail at every election, or retry all their calls against nodes that
- * are busy with the election. The transport limits the number of open calls, and so that of held
- * ones.
+ * are busy with the election. The transport limits the number of open calls, and therefore of held
+ * calls.
  *
- * <p>All held calls are retried when this node learns of a leader, or when any call reaches one. In
- * case this node has missed the news, it retries the first call periodically.
+ * <p>All held calls are retried when this node learns of a leader, or when any call reaches one.
+ * The first call is also retried periodically, in case this node missed the notification.
  */
 public final class CallsAwaitingLeader {
 
@@ -33,7 +33,7 @@ public final class CallsAwaitingLeader {
   private final Executor executor;
   private final long nanosMax;
 
-  // All fields below are written while holding this object.
+  // All fields below are guarded by this object for writes.
   private final SequencedSet<Call<?>> held = new LinkedHashSet<>();
   private volatile boolean isAnyHeld;
   private boolean isWatched;

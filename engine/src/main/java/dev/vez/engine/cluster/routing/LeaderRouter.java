@@ -48,7 +48,7 @@ public final class LeaderRouter implements CallRouter {
         () -> CompletableFuture.completedFuture(Result.accepted(Optional.empty()));
     Function<Leader, CompletionStage<Result<Optional<Leader>>>> there =
         leader -> CompletableFuture.completedFuture(Result.accepted(Optional.of(leader)));
-    // A known leader may be an old one, so finding it must not release the calls that wait.
+    // The known leader may be stale, so finding it must not release the held calls.
     return leaders.known() == LeaderDirectory.NOBODY ? call(here, there) : callAtOnce(here, there);
   }
 

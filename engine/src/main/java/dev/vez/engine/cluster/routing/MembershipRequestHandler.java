@@ -23,10 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Handles requests of other nodes that concern the members of the cluster, and the replicas and the
- * leader.
- */
+/** Handles peer requests about membership, replicas and leadership. */
 final class MembershipRequestHandler {
 
   private final ClusterSetup setup;
@@ -104,8 +101,8 @@ final class MembershipRequestHandler {
     }
     MemberRecord existing = queueGroup.catalogue().members().find(member.nodeId());
     if (existing != null) {
-      // A command would succeed for another folder too if the removal of the old node is just being
-      // committed, although the group still has the old node.
+      // While the old node's removal is being committed, a command would also succeed for a
+      // different folder, although the old node is still in the group.
       return existing.folderId().equals(member.folderId())
           ? enter(member)
           : answer(CompletableFuture.completedFuture(Result.accepted(Optional.of(existing))));
@@ -115,7 +112,7 @@ final class MembershipRequestHandler {
     return hasReplica ? CompletableFuture.completedFuture(notYet(member)) : enter(member);
   }
 
-  /** Names the leader by its address for other nodes. */
+  /** Names the leader by its peer address. */
   private CompletionStage<PeerReply> notLeader() {
     return done(LeaderRouter.rejected(Rejection.NotLeader.of(leaders.addressOf(leaders.known()))));
   }

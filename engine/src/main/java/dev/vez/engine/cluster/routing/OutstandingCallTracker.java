@@ -12,10 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the calls and streams that are open at the leader. When there is another leader, the old
- * one may be partitioned or hang, and its connection would fail only after half a minute. The old
- * leader gets a short time to answer, and then its calls are given up. Entries that it has not
- * committed by then are never committed by it.
+ * Tracks the calls and streams that are open at the leader. After a leader change, the old leader
+ * may be partitioned or hung, and its connection would take half a minute to fail. So its calls are
+ * abandoned after a short grace period. The old leader never commits an entry after that.
  */
 public final class OutstandingCallTracker {
 
@@ -25,7 +24,7 @@ public final class OutstandingCallTracker {
   private final Timers timers;
   private final AtomicLong begun = new AtomicLong();
 
-  /** In order of their start, so that they are given up in that order. */
+  /** In start order, which is also the order in which they are abandoned. */
   private final Map<Long, Sent> calls = new ConcurrentSkipListMap<>();
 
   private record Sent(long node, Runnable giveUp) {}
@@ -38,7 +37,7 @@ public final class OutstandingCallTracker {
   /**
    * Tracks a call that was sent to a node.
    *
-   * @return the answer, or an unknown outcome if the call is given up
+   * @return the answer, or an unknown outcome if the call is abandoned
    */
   <T> CompletionStage<Result<T>> follow(long node, CompletionStage<Result<T>> sent) {
     CompletableFuture<Result<T>> answer = new CompletableFuture<>();
@@ -63,8 +62,8 @@ public final class OutstandingCallTracker {
   /**
    * Tracks something that is open at a node.
    *
-   * @param giveUp called if another node leads, and this has not ended in time
-   * @return to be called at its end
+   * @param giveUp called if the leader changes and the call or stream does not end in time
+   * @return a callback to run when it ends
    */
   Runnable track(long node, Runnable giveUp) {
     long number = begun.incrementAndGet();

@@ -96,7 +96,8 @@ public final class PeerRequestHandler implements PeerService {
     if (!isFrom(caller, request)) {
       if (wasSenderWrong.compareAndSet(false, true)) {
         LOG.error(
-            "Rejected a request from node {}, which presented the certificate of node {}. Give each node its own"
+            "Rejected a request from node {}, which presented the certificate of node {}. Give"
+                + " each node its own"
                 + " certificate",
             request.getFromNodeId(),
             caller);
