@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only real downtime counts, and no step of the wall clock while the broker was running. */
+/** Only real downtime counts, not wall-clock steps while the broker was running. */
 @ParameterizedClass
 @ValueSource(ints = {-10, 10})
 class ClockStepTest {

@@ -41,7 +41,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldTellTheConsumerOfTheDeadLetterQueueHowTheMessageFailed() {
+  void shouldShowDeadLetterConsumersHowTheMessageFailed() {
     RecordingSink sink = node.consume(QUEUE, 10).handingOver();
     node.published(QUEUE, "m");
     node.scheduler.runReady();
@@ -77,7 +77,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldMoveAllDeadLettersBackAndTellTheirNumber() {
+  void shouldRedriveAllDeadLettersAndReturnTheCount() {
     bury(25);
     assertThat(node.summary(DEAD_LETTERS).depth()).isEqualTo(25);
 
@@ -109,7 +109,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldMoveOnlySoManyOrThoseOfATenant() {
+  void shouldLimitARedriveByCountOrTenant() {
     bury(5);
 
     assertThat(node.accepted(redrive(0, "other", false))).isZero();
@@ -119,7 +119,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldMoveOnlyThoseWithAnError() {
+  void shouldRedriveOnlyMessagesWithAMatchingError() {
     RecordingSink sink = node.consume(QUEUE, 10).handingOver();
     for (String cause : List.of("timeout", "no address", "timeout")) {
       node.published(QUEUE, cause);
@@ -144,7 +144,7 @@ class DeadLettersTest {
   }
 
   @Test
-  void shouldTellOfARedriveOnlyOnceItIsOnDisk() {
+  void shouldReportARedriveOnlyOnceItIsDurable() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       node = new TestNode(new VirtualScheduler(new SeededRandomSource(seed)), options(2));
       start();

@@ -146,7 +146,7 @@ class EngineTest {
   }
 
   @Test
-  void shouldTakeCallsOnlyOnceItIsReady() {
+  void shouldAcceptCallsOnlyOnceItIsReady() {
     TestNode node = new TestNode();
     assertThat(node.rejected(node.publish("orders", "x"))).isEqualTo(new Rejection.LeaderUnknown());
 
@@ -167,7 +167,7 @@ class EngineTest {
   }
 
   @Test
-  void shouldNotBeReadyWhereAStoreCannotBeRead() {
+  void shouldNotBeReadyWhenAStoreCannotBeRead() {
     TestNode node = TestNode.started();
     node.crash(unsynced -> 0);
     node.disk.open(QueueGroup.NUMBER);

@@ -231,7 +231,7 @@ public final class TestNode {
     return publish(queue, message(Map.of("header", body), bytes(body)), origin);
   }
 
-  /** Enqueues a message as a unary call does. */
+  /** Publishes a message as a unary call does. */
   public CompletableFuture<Result<MessageId>> publish(
       String queue, PublishInput.Message message, long origin) {
     return engine
@@ -320,7 +320,7 @@ public final class TestNode {
     return subscription;
   }
 
-  /** Settles a message 1,500 times in one batch, and enqueues another one before the answer. */
+  /** Settles a message 1,500 times in one request, and publishes another one before the answer. */
   public List<Result<Settled>> settleManyAndPublish(String queue, Settlement settlement) {
     CompletionStage<Result<List<Result<Settled>>>> settled =
         engine()

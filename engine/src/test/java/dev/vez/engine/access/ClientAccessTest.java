@@ -75,7 +75,7 @@ class ClientAccessTest {
 
   /** A new node has an empty catalogue, and so does not know yet that the cluster has keys. */
   @Test
-  void shouldTellWhetherKeysAreRequiredOnceTheNodeKnowsIt() {
+  void shouldReportWhetherKeysAreRequiredOnceTheNodeKnows() {
     isReachable = false;
     isRequiredByCluster = true;
     ClientAccess access = start(null);

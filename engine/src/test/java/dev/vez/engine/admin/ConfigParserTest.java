@@ -69,7 +69,7 @@ class ConfigParserTest {
         " ",
         "\u0661,1",
       })
-  void shouldSayWhatItExpectsWhereAValueIsNone(String value) {
+  void shouldExplainAnInvalidRate(String value) {
     assertThat(ConfigParser.parse("throttle.a", value))
         .isInstanceOfSatisfying(
             ConfigParser.Invalid.class,
@@ -82,7 +82,7 @@ class ConfigParserTest {
   }
 
   @Test
-  void shouldTakeNothingForNoBucket() {
+  void shouldTreatAnEmptyValueAsNoRate() {
     assertThat(ConfigParser.parse("throttle.a", ""))
         .isEqualTo(clear(Target.ofLimit("a"), Setting.RATE, Setting.BURST));
   }
@@ -191,7 +191,7 @@ class ConfigParserTest {
     "idempotency.window_ms, 10m, value, from 1000 to 86400000",
     "idempotency.windowms, 1000, key, must be idempotency.window_ms"
   })
-  void shouldSayWhatItExpectsOfTheSettingsOfIdempotencyKeys(
+  void shouldExplainInvalidIdempotencySettings(
       String key, String value, String field, String expected) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(
@@ -262,8 +262,7 @@ class ConfigParserTest {
         "queue.jobs.fair_by | ' ' | value | must be \"messages\"",
         "queue..fair_by | time | key | name",
       })
-  void shouldSayWhatItExpectsOfTheSettingsOfTenants(
-      String key, String value, String field, String expected) {
+  void shouldExplainInvalidTenantSettings(String key, String value, String field, String expected) {
     assertThat(ConfigParser.parse(key, value))
         .isInstanceOfSatisfying(
             ConfigParser.Invalid.class,

@@ -96,7 +96,7 @@ class ConfigServiceTest {
   }
 
   @Test
-  void shouldTakeTheLongestKeyAndPrefix() {
+  void shouldAcceptTheLongestKeyAndPrefix() {
     String longest = "\u20ac".repeat(85) + "k";
     node.accepted(set(longest, "v"));
 
@@ -105,7 +105,7 @@ class ConfigServiceTest {
   }
 
   @Test
-  void shouldHaveTheBucketInItsGroupWhenItAnswers() {
+  void shouldApplyASharedLimitBeforeAnswering() {
     node.createQueue("orders");
     CompletableFuture<Result<Done>> set = set("throttle.t", "1.5,2");
     node.scheduler.runUntil(set::isDone);
@@ -117,7 +117,7 @@ class ConfigServiceTest {
   }
 
   @Test
-  void shouldShowWhatABucketGainsWhileNothingHappens() {
+  void shouldShowTokensGainedWhileIdle() {
     node.createQueue("orders");
     node.accepted(set("throttle.t", "0,0"));
     node.accepted(set("throttle.t", "0.5,2"));
@@ -135,7 +135,7 @@ class ConfigServiceTest {
   }
 
   @Test
-  void shouldHaveNoBucketInItsGroupWhenItIsTakenAway() {
+  void shouldRemoveASharedLimitFromTheGroup() {
     node.createQueue("orders");
     node.accepted(set("throttle.t", "1,1"));
     CompletableFuture<Result<Done>> removed = set("throttle.t", "");
@@ -227,7 +227,7 @@ class ConfigServiceTest {
   }
 
   @Test
-  void shouldAnswerWhereANodeShutsDown() {
+  void shouldAnswerWhenANodeShutsDown() {
     node.stop();
 
     assertThat(node.rejected(set("k", "v"))).isEqualTo(new Rejection.Draining());

@@ -107,7 +107,7 @@ class PeekTest {
 
   /** Otherwise, a page could be too large for a call between nodes. */
   @Test
-  void shouldCountTheHeadersAndKeysInASize() {
+  void shouldCountHeadersAndNamesInTheSize() {
     node.hooks.deciding(
         "many keys",
         input ->

@@ -43,14 +43,14 @@ class SettingsServiceTest {
 
     node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "new")));
     node.published(QUEUE, "second");
-    assertThat(keys()).containsExactly("old key", "new key");
+    assertThat(tenants()).containsExactly("old key", "new key");
 
     node.crashAndRestart();
     node.published(QUEUE, "third");
     node.accepted(override(ORDERS, Settings.of(Setting.ON_ENQUEUE, "")));
     node.published(QUEUE, "fourth");
 
-    assertThat(keys()).containsExactlyInAnyOrder("old key", "new key", "default");
+    assertThat(tenants()).containsExactlyInAnyOrder("old key", "new key", "default");
   }
 
   @Test
@@ -344,7 +344,7 @@ class SettingsServiceTest {
             });
   }
 
-  private List<String> keys() {
+  private List<String> tenants() {
     return node.stats(QUEUE).tenants().stream().map(TenantStats::tenant).toList();
   }
 

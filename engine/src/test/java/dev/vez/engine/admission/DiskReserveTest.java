@@ -271,7 +271,7 @@ class DiskReserveTest {
   }
 
   @Test
-  void shouldStayAsItIsWhereTheDiskDoesNotAnswer() {
+  void shouldKeepTheLastDecisionWhenMeasuringFails() {
     node.freeSpace.fail(new StoreException("no answer"));
     node.scheduler.advanceMillis(3_000);
     node.published("orders", "m");

@@ -46,7 +46,7 @@ class OperationLimitTest {
     assertThat(started).containsExactly(1, 2, 4, 5);
   }
 
-  /** Each of them starts the next one, which must not take more and more of the stack. */
+  /** Each of them starts the next one, which must not grow the stack. */
   @Test
   void shouldRunManyOperationsThatEndAtOnce() {
     limit.enter(() -> started.add(0));

@@ -38,7 +38,7 @@ class RequestValidatorTest {
   }
 
   @Test
-  void shouldSayWhereANameGoesWrong() {
+  void shouldReportThePositionOfAnInvalidCharacter() {
     assertThat(problemOf(RequestValidator.queueName("queue", "ab c"))).contains("position 3");
     assertThat(problemOf(RequestValidator.queueName("queue", "q".repeat(256))))
         .contains("at most 255")
@@ -46,7 +46,7 @@ class RequestValidatorTest {
   }
 
   @Test
-  void shouldTakeAMessageWithinAllLimits() {
+  void shouldAcceptAMessageWithinAllLimits() {
     assertThat(check(Map.of("n1234", "v123456789", "b", ""), 70)).isNull();
   }
 

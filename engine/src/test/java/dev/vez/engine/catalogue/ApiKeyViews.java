@@ -8,7 +8,7 @@ public final class ApiKeyViews {
 
   private ApiKeyViews() {}
 
-  /** Returns the view of a cluster that requires API keys and has these. */
+  /** Returns the view of a cluster that requires API keys and has the given keys. */
   public static ApiKeyView of(ApiKeyRecord... keys) {
     ApiKeyView view = new ApiKeyView();
     view.replace(List.of(keys), true);

@@ -179,7 +179,7 @@ class ClusterTest {
   }
 
   @Test
-  void shouldForwardBatchesInOrderWhateverTheNodeKnows() {
+  void shouldForwardRequestsInOrderWhateverTheNodeKnows() {
     cluster.createQueue(1, "orders");
     long leader = stats(1, "orders").leaderNodeId();
     long other = leader % 3 + 1;
@@ -229,7 +229,7 @@ class ClusterTest {
   }
 
   @Test
-  void shouldTellOfAForwardedBatchWhetherItWasCarriedOut() {
+  void shouldReportWhetherAForwardedRequestWasExecuted() {
     cluster.createQueue(1, "orders");
     long leader = stats(1, "orders").leaderNodeId();
     long other = leader % 3 + 1;
@@ -394,9 +394,9 @@ class ClusterTest {
     assertThat(sink.end()).isEqualTo(new Rejection.LeaderUnknown());
   }
 
-  /** The producer sends them again, and later batches must not overtake them. */
+  /** The producer sends them again, and later requests must not overtake them. */
   @Test
-  void shouldAcceptNoFurtherBatchOfAStreamAfterALeaderChange() {
+  void shouldAcceptNoFurtherRequestOfAStreamAfterALeaderChange() {
     cluster.createQueue(1, "orders");
     long leader = cluster.leader();
     Messaging messaging = cluster.engine(leader).messaging();
@@ -548,7 +548,7 @@ class ClusterTest {
   }
 
   @Test
-  void shouldNotTakeANodeForOneThatHasLostItsDisk() {
+  void shouldNotMistakeANodeForOneThatHasLostItsDisk() {
     assertThat(cluster.join(2, "another folder"))
         .isInstanceOfSatisfying(
             JoinClient.Outcome.Refused.class,
@@ -583,7 +583,7 @@ class ClusterTest {
 
   /** Otherwise no node could join or leave any more. */
   @Test
-  void shouldGoOnToLookAfterTheMembersWhereThatHasFailedOnce() {
+  void shouldKeepReconcilingMembersAfterAFailure() {
     long keeper = cluster.leader();
     cluster.logs.failView(keeper);
     cluster.scheduler.runUntil(() -> cluster.logs.hasFailedView());
@@ -725,7 +725,7 @@ class ClusterTest {
   }
 
   @Test
-  void shouldLeaveLeadersAloneWhereTheOthersAreGoneAsWell() {
+  void shouldLeaveLeadersAloneWhenTheOthersAreGoneAsWell() {
     cluster.lead(2);
 
     cluster.network.stopServing(TestCluster.address(1));

@@ -254,7 +254,7 @@ final class TestCluster {
         .toCompletableFuture();
   }
 
-  /** Enqueues a batch. All batches have the same origin. */
+  /** Publishes messages. All requests have the same origin. */
   CompletableFuture<Result<List<Result<MessageId>>>> publishAll(
       long node, String queue, String... bodies) {
     return TestNode.ids(messaging(node).publish(TestNode.batch(queue, 5, bodies)))

@@ -179,7 +179,7 @@ class ConsumerSessionTest {
   }
 
   @Test
-  void shouldEndWhereTheGroupDoesNotKnowItAnyMore() {
+  void shouldEndWhenTheGroupNoLongerKnowsTheConsumer() {
     Subscription subscription = attached();
     handOver(subscription, 1, 2);
     nextCommand();

@@ -104,7 +104,7 @@ class DeliveryTest {
   }
 
   @Test
-  void shouldStillTakeTheAckOfAConsumerThatHasGone() {
+  void shouldStillAcceptTheAckOfADepartedConsumer() {
     publishMany(1);
     RecordingSink sink = node.consume("orders", 4);
     node.scheduler.runReady();
@@ -132,7 +132,7 @@ class DeliveryTest {
   }
 
   @Test
-  void shouldGiveNothingBackTwiceWhereAConsumerGoesWhileDeliveriesAreOnTheirWay() {
+  void shouldReturnNothingTwiceWhenAConsumerLeavesDuringDelivery() {
     RecordingSink first = node.consume("orders", 4);
     node.process().pause(DELIVERY);
     publishMany(3);
@@ -211,7 +211,7 @@ class DeliveryTest {
   }
 
   @Test
-  void shouldStopTheGroupWhereThePayloadOfALeasedMessageIsMissing() {
+  void shouldStopTheGroupWhenThePayloadOfALeasedMessageIsMissing() {
     MessageId id = node.published("orders", "x".repeat(3_000));
     losePayloads();
 
@@ -227,7 +227,7 @@ class DeliveryTest {
   }
 
   @Test
-  void shouldStopTheGroupWhereAPayloadCannotBeRead() {
+  void shouldStopTheGroupWhenAPayloadCannotBeRead() {
     node.published("orders", "x".repeat(3_000));
     RecordingSink sink = new RecordingSink();
     node.process().pause(DELIVERY);
@@ -243,7 +243,7 @@ class DeliveryTest {
   }
 
   @Test
-  void shouldStopTheGroupWhereAnEntryNeedsWhatCannotBeRead() {
+  void shouldStopTheGroupWhenAnEntryNeedsWhatCannotBeRead() {
     MessageId before = node.published("orders", "m");
     node.crashAndRestart(); // Clears the caches.
     node.store().failNextRead();

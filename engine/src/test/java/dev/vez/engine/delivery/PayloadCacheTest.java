@@ -48,7 +48,7 @@ class PayloadCacheTest {
   }
 
   @Test
-  void shouldKeepNothingWhereItMayNot() {
+  void shouldCacheNothingWhenDisabled() {
     PayloadCache none = new PayloadCache(0);
 
     none.add(1, List.of(put(1, 0, 0)));
@@ -56,7 +56,7 @@ class PayloadCacheTest {
     assertThat(none.find(new MessagePosition(1, 0))).isNull();
   }
 
-  /** A message can have a small payload and long keys. */
+  /** A message can have a small payload and long names. */
   @Test
   void shouldCountTheEntriesThatPayloadsKeepInMemory() {
     for (int index = 1; index <= 3; index++) {

@@ -46,7 +46,7 @@ class QueueMetricsTest {
   }
 
   @Test
-  void shouldTellHowLongADeliveredMessageHasWaited() {
+  void shouldReportHowLongADeliveredMessageWaited() {
     TestNode node = TestNode.withQueue("orders");
     node.published("orders", "a");
     node.scheduler.advanceMillis(250);

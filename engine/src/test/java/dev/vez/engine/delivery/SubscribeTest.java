@@ -54,7 +54,7 @@ class SubscribeTest {
   }
 
   @Test
-  void shouldTellWhetherTheQueueHadNothingToDeliver() {
+  void shouldReportWhetherTheQueueHadNothingToDeliver() {
     Subscription empty = subscribe(1, 0, AtEnd.KEEP);
     assertThat(empty.foundNothing()).isTrue();
     empty.close();
@@ -193,7 +193,7 @@ class SubscribeTest {
 
   @ParameterizedTest
   @MethodSource("largeMessages")
-  void shouldBeLessAheadWhereMessagesAreLarge(PublishInput.Message large) {
+  void shouldGrantLessCreditAheadForLargeMessages(PublishInput.Message large) {
     for (int i = 0; i < 60; i++) {
       node.accepted(
           node.engine()
@@ -227,7 +227,7 @@ class SubscribeTest {
   }
 
   @Test
-  void shouldGoOnWhereLeasesEndAtTheirDeadlines() {
+  void shouldContinueWhenLeasesExpire() {
     publishMany(20);
     Subscription subscription = subscribe(100, 4, AtEnd.KEEP);
     node.scheduler.runReady();
@@ -260,7 +260,7 @@ class SubscribeTest {
   }
 
   @Test
-  void shouldSettleEachAndSayWhatBecameOfIt() {
+  void shouldSettleEachMessageAndReportItsOutcome() {
     publishMany(4);
     Subscription subscription = subscribe(10, 0, AtEnd.KEEP);
     node.scheduler.runReady();
@@ -388,7 +388,7 @@ class SubscribeTest {
   }
 
   @Test
-  void shouldKeepWhatItHoldsWhereThatIsAskedFor() {
+  void shouldKeepItsLeasesOnRequest() {
     publishMany(6);
     Subscription subscription = subscribe(4, 0, AtEnd.KEEP);
     node.scheduler.runReady();

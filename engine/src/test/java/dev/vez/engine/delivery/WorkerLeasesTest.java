@@ -93,9 +93,9 @@ class WorkerLeasesTest {
     }
   }
 
-  /** The batch needs several entries, and the replica fails before the last one. */
+  /** The request needs several entries, and the replica fails before the last one. */
   @Test
-  void shouldReportTheLateAcksThatHaveSucceededIfTheRestOfTheirBatchFails() {
+  void shouldReportSuccessfulLateAcksIfTheRestOfTheRequestFails() {
     publish(40);
     Subscription worker = subscribe(40, sink);
     expire();
@@ -399,7 +399,7 @@ class WorkerLeasesTest {
         .containsEntry("jobs EXPIRED", 1L);
   }
 
-  /** The broker extends the leases of such a worker, which is never told of a stop. */
+  /** The broker extends the leases of such a worker, which is never notified of a stop. */
   @Test
   void shouldNotBlameOtherMessagesOfAFilaWorkerWhenAStoppedOneEnds() {
     publish(4);

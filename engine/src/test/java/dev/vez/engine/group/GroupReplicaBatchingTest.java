@@ -134,7 +134,7 @@ class GroupReplicaBatchingTest {
   }
 
   @Test
-  void shouldCloseAnEntryAtItsBytesAndGiveALargerRequestAnEntryOfItsOwn() {
+  void shouldCloseAnEntryAtTheByteLimitAndGiveALargerRequestItsOwn() {
     TestGroup group = TestGroup.serving(SMALL);
     group.consensus.commitAll();
 
@@ -150,7 +150,7 @@ class GroupReplicaBatchingTest {
   }
 
   @Test
-  void shouldCloseAnEntryAtItsNumberOfMessagesAndGiveALargerBatchAnEntryOfItsOwn() {
+  void shouldCloseAnEntryAtTheMessageLimitAndGiveALargerRequestItsOwn() {
     TestGroup group = TestGroup.serving(SMALL);
     group.consensus.commitAll();
 

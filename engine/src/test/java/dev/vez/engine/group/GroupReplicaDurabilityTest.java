@@ -112,7 +112,7 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
-  void shouldApplyTheNextEntryWhileALargeBatchIsSynced() {
+  void shouldApplyTheNextEntryWhileALargeWriteIsSynced() {
     TestGroup group = TestGroup.serving(GroupOptions.DEFAULT);
     group.process.pause(TestGroup.SYNC);
     TestRequest batch = new TestRequest("batch", 10, () -> {}, /* messages= */ 17);
@@ -127,7 +127,7 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
-  void shouldAnswerInLogOrderWhereTheLastOfManyComesAlone() {
+  void shouldAnswerInLogOrderWhenTheLastOfManyComesAlone() {
     TestGroup group = TestGroup.serving(GroupOptions.DEFAULT);
     group.process.pause(TestGroup.SYNC);
     List<TestRequest> requests = new ArrayList<>();
@@ -149,7 +149,7 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
-  void shouldAnswerNothingAsDoneWhereASyncOnTheLoopFails() {
+  void shouldAnswerNothingAsDoneWhenASyncOnTheLoopFails() {
     TestGroup group = TestGroup.serving(GroupOptions.DEFAULT);
     group.store().failNextSync();
 
@@ -161,7 +161,7 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
-  void shouldAnswerWithoutASyncWhereACommitIsDurable() {
+  void shouldAnswerWithoutASyncWhenACommitIsDurable() {
     TestGroup group = new TestGroup(GroupOptions.DEFAULT, true);
     group.startServing();
     group.process.pause(TestGroup.SYNC);
@@ -192,7 +192,7 @@ class GroupReplicaDurabilityTest {
   }
 
   @Test
-  void shouldWriteThePositionOfEveryEntryEvenWhereItHasNoEffect() {
+  void shouldWriteThePositionOfEveryEntryEvenWhenItHasNoEffect() {
     TestGroup group = TestGroup.serving();
     group.submit("a");
     group.scheduler.runReady();

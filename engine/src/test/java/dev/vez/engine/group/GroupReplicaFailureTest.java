@@ -32,7 +32,7 @@ class GroupReplicaFailureTest {
       TestGroup.serving(new GroupOptions(1, 100, 2, 4, 1_000, 100, 0, false));
 
   @Test
-  void shouldStopWhereAnEntryCannotBeApplied() {
+  void shouldStopWhenAnEntryCannotBeApplied() {
     group.machine.failAtNextEntry(new IllegalStateException("broken by the test"));
 
     List<TestRequest> requests = group.submitMany(3);
@@ -89,7 +89,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopWhereABatchCannotBeWritten() {
+  void shouldStopWhenAStoreWriteFails() {
     group.store().failNextWrite();
 
     TestRequest request = group.submit("a");
@@ -119,7 +119,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopWhereASyncFailsAndAnswerNothingItShouldHaveCovered() {
+  void shouldStopWhenASyncFailsAndAnswerNothingItShouldHaveCovered() {
     group.process.pause(TestGroup.SYNC);
     group.store().failNextSync();
     List<TestRequest> requests = group.submitMany(3);
@@ -151,7 +151,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopWhereACommandHasNoOutcome() {
+  void shouldStopWhenACommandHasNoOutcome() {
     group.machine.forgetAnOutcome();
     List<TestRequest> requests = group.submitMany(2);
 
@@ -164,7 +164,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopAndLeaveNobodyWaitingWhereAnAnswerCannotBeGiven() {
+  void shouldStopAndLeaveNobodyWaitingWhenAnAnswerCannotBeGiven() {
     TestGroup several = TestGroup.serving();
     TestRequest before = several.submit("before");
     several.replica.submit(
@@ -188,7 +188,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopWhereTheLogFails() {
+  void shouldStopWhenTheLogFails() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
@@ -238,7 +238,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldStopWhereATaskOfTheLoopThrows() {
+  void shouldStopWhenATaskOfTheLoopThrows() {
     group.replica.execute(
         () -> {
           throw new IllegalStateException("broken by the test");
@@ -249,7 +249,7 @@ class GroupReplicaFailureTest {
   }
 
   @Test
-  void shouldFailAtTheStartWhereRecoveryFails() {
+  void shouldFailAtTheStartWhenRecoveryFails() {
     VirtualScheduler scheduler = new VirtualScheduler();
     VirtualProcess process = scheduler.process();
     List<GroupStatus> statuses = new ArrayList<>();

@@ -19,7 +19,7 @@ class GroupReplicaLeadershipTest {
   private final TestGroup group = TestGroup.serving(ONE_BY_ONE);
 
   @Test
-  void shouldSayNotLeaderWhereTheEntryHasAnotherTerm() {
+  void shouldSayNotLeaderWhenTheEntryHasAnotherTerm() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
@@ -32,7 +32,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldSayNotLeaderWhereTheAnswerComesBeforeTheEntry() {
+  void shouldSayNotLeaderWhenTheAnswerComesBeforeTheEntry() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
@@ -43,7 +43,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldAnswerOnceWhereTheResultComesBeforeTheEntry() {
+  void shouldAnswerOnceWhenTheResultComesBeforeTheEntry() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
@@ -54,7 +54,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldSayNotLeaderWhereTheLogRefusesTheEntry() {
+  void shouldSayNotLeaderWhenTheLogRefusesTheEntry() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
 
@@ -65,7 +65,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldSayUnknownWhereTheLogDoesNotKnowAndStillRunTheEffectsOfALateEntry() {
+  void shouldSayUnknownWhenTheLogDoesNotKnowAndStillRunTheEffectsOfALateEntry() {
     TestRequest request = group.submit("a");
     group.scheduler.runReady();
     group.consensus.loseTrack();
@@ -101,7 +101,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldTellApartWhatWasProposedWhenLeadershipIsLost() {
+  void shouldDistinguishProposedRequestsWhenLeadershipIsLost() {
     List<TestRequest> proposed = group.submitMany(2);
     group.scheduler.runReady();
     TestRequest waiting = group.submit("waiting");
@@ -136,7 +136,7 @@ class GroupReplicaLeadershipTest {
 
   /** The entry may arrive before the notification that the leadership was lost. */
   @Test
-  void shouldNotTakeAnEntryOfALaterTermForItsOwn() {
+  void shouldNotMistakeAnEntryOfALaterTermForItsOwn() {
     group.consensus.commitEntryOfTerm(6, new Proposal(6, 1, 0, List.of(new DeleteQueue("a"))));
     group.scheduler.runReady();
 
@@ -213,7 +213,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldNotTakeTheFirstEntryOfAnotherLeaderForItsOwn() {
+  void shouldNotMistakeTheFirstEntryOfAnotherLeaderForItsOwn() {
     TestGroup fresh = new TestGroup(GroupOptions.DEFAULT, false);
     fresh.replica.start();
     fresh.scheduler.runReady();
@@ -229,7 +229,7 @@ class GroupReplicaLeadershipTest {
   }
 
   @Test
-  void shouldNotTakeOverAgainWhereTheLostEntryComesAfterAll() {
+  void shouldNotTakeOverAgainWhenTheLostEntryComesAfterAll() {
     TestGroup fresh = new TestGroup(ONE_BY_ONE, false);
     fresh.replica.start();
     fresh.scheduler.runReady();

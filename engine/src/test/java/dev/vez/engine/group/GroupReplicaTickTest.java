@@ -49,7 +49,7 @@ class GroupReplicaTickTest {
   }
 
   @Test
-  void shouldTickAtOnceWhereWorkIsLeft() {
+  void shouldTickAtOnceWhenWorkIsLeft() {
     requestTickAt(0);
 
     assertThat(ticks()).isEqualTo(1);
@@ -76,7 +76,7 @@ class GroupReplicaTickTest {
   }
 
   @Test
-  void shouldTickAgainWhereATickIsLost() {
+  void shouldTickAgainWhenATickIsLost() {
     requestTickAt(0);
     decideOnTick(group.consensus::loseTrack);
     decideOnTick(() -> group.consensus.refuse());
@@ -91,7 +91,7 @@ class GroupReplicaTickTest {
   }
 
   @Test
-  void shouldPutTheTickOffWhereTheWishMovesAway() {
+  void shouldPostponeTheTickWhenALaterTimeIsRequested() {
     requestTickAt(1_000_000);
     requestTickAt(2_000_000);
 
@@ -103,7 +103,7 @@ class GroupReplicaTickTest {
   }
 
   @Test
-  void shouldTickEarlierWhereTheWishComesNearer() {
+  void shouldTickEarlierWhenAnEarlierTimeIsRequested() {
     requestTickAt(2_000_000);
     requestTickAt(1_000_000);
 

@@ -44,7 +44,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
   final List<GroupStatus> statuses = new ArrayList<>();
   final List<String> events = new ArrayList<>();
 
-  /** Number of unsynced batches at each answer. */
+  /** Number of unsynced writes at each answer. */
   final List<Integer> unsyncedAtAnswers = new ArrayList<>();
 
   final GroupReplica<ScriptedMachine> replica;

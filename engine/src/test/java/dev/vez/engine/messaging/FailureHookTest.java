@@ -115,7 +115,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldRunWhereALeaseExpires() {
+  void shouldRunWhenALeaseExpires() {
     RecordingSink sink = deciding(new NackVerdict.DeadLetter());
     delivered(sink, "m");
 
@@ -200,7 +200,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldRetryAtOnceWhereTheScriptFails() {
+  void shouldRetryAtOnceWhenTheScriptFails() {
     node.hooks.failing("broken", "line 1: no");
     RecordingSink sink = consume("broken");
     Delivery delivery = delivered(sink, "m");
@@ -223,7 +223,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldNotRefuseAMessageBecauseOfALargeBatchOfNacks() {
+  void shouldNotRefuseAMessageBecauseOfARequestWithManyNacks() {
     deciding(new NackVerdict.Retry(0));
     Settlement nack =
         new Settlement.Nack(new LeasedMessage(new MessageId(1, 1), new LeaseId(1, 1)), "");
@@ -281,7 +281,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldSayThatNoLeaseIsAliveWhereItIsGoneWhenTheScriptIsDone() {
+  void shouldReportALeaseThatEndedWhileTheScriptRan() {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery first = delivered(sink, "m");
     pauseHooks();
@@ -310,7 +310,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldNotAskTheLoopWhereThereIsNoScript() {
+  void shouldNotAskTheLoopWhenThereIsNoScript() {
     RecordingSink sink = consume("");
     Delivery delivery = delivered(sink, "m");
     pauseHooks();
@@ -323,7 +323,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldStopTheGroupWhereThePayloadOfALeasedMessageIsMissing() {
+  void shouldStopTheGroupWhenThePayloadOfALeasedMessageIsMissing() {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery delivery = delivered(sink, "m");
     losePayloads();
@@ -336,7 +336,7 @@ class FailureHookTest {
   }
 
   @Test
-  void shouldStopTheGroupWhereAPayloadCannotBeRead() {
+  void shouldStopTheGroupWhenAPayloadCannotBeRead() {
     RecordingSink sink = deciding(new NackVerdict.Retry(0));
     Delivery delivery = delivered(sink, "m");
     node.crashAndRestart();

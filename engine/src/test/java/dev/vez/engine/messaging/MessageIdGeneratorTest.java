@@ -43,7 +43,7 @@ class MessageIdGeneratorTest {
   }
 
   @Test
-  void shouldStayInOrderWhereAMillisecondHasMoreThanItsCounterHolds() {
+  void shouldStayInOrderWhenTheCounterOverflows() {
     MessageId last = ids.next();
     for (int i = 0; i < 10_000; i++) {
       MessageId next = ids.next();

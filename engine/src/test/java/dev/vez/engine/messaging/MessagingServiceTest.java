@@ -26,7 +26,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Validation, hooks and order of enqueued messages. */
+/** Validation, hooks and order of published messages. */
 class MessagingServiceTest {
 
   private static final String BY_TENANT = "by tenant";
@@ -59,7 +59,7 @@ class MessagingServiceTest {
   }
 
   @Test
-  void shouldUseTheDefaultsWhereTheScriptFailsAndCountIt() {
+  void shouldUseTheDefaultsWhenTheScriptFailsAndCountIt() {
     TestNode node = TestNode.started();
     node.hooks.failing("failing", "line 1: no");
     node.createQueue("q", "failing");
@@ -80,7 +80,7 @@ class MessagingServiceTest {
   }
 
   @Test
-  void shouldTakeAKeyBeyondTheLimitForAFailure() {
+  void shouldTreatAnOversizedNameAsAScriptFailure() {
     TestNode node = TestNode.started();
     node.hooks.deciding(
         "throttling",

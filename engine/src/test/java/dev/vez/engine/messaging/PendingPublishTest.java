@@ -53,7 +53,7 @@ class PendingPublishTest {
 
   /** Otherwise, later messages of the stream could overtake those that were rejected. */
   @Test
-  void shouldSubmitNothingOfAStreamAfterABatchThatWasRejected() {
+  void shouldSubmitNothingOfAStreamAfterARejectedRequest() {
     resolveAll(call);
     call.submit(commands::add);
     commands.getFirst().refused(NOT_LEADER);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class PublishInputTest {
 
   @Test
-  void shouldAcceptABatchInOrderWithAnIdForEachMessage() {
+  void shouldAcceptMessagesInOrderWithAnIdForEach() {
     TestNode node = TestNode.withQueue("orders");
 
     List<Result<MessageId>> results = node.accepted(node.publishAll("orders", 1, "a", "b", "c"));
@@ -69,7 +69,7 @@ class PublishInputTest {
   }
 
   @Test
-  void shouldTellWhatIsWrongWithAMessageAndAcceptTheOthers() {
+  void shouldReportAnInvalidMessageAndAcceptTheOthers() {
     TestNode node = TestNode.withQueue("orders");
     PublishInput input =
         new PublishInput(
@@ -194,7 +194,7 @@ class PublishInputTest {
   }
 
   @Test
-  void shouldTellDuplicatesFromNewMessages() {
+  void shouldDistinguishDuplicatesFromNewMessages() {
     TestNode node = TestNode.withQueue("orders");
 
     assertThat(
@@ -231,7 +231,7 @@ class PublishInputTest {
   }
 
   @Test
-  void shouldAnswerABatchOfWhichNothingIsLeft() {
+  void shouldAnswerARequestWhoseMessagesAreAllRejected() {
     TestNode node = TestNode.withQueue("orders");
     PublishInput.Message bad = TestNode.message(Map.of("x".repeat(257), ""), TestNode.bytes(""));
 
@@ -248,7 +248,7 @@ class PublishInputTest {
   }
 
   @Test
-  void shouldRefuseABatchForReasonsThatHoldForAllOfIt() {
+  void shouldRefuseTheWholeRequestForReasonsThatApplyToEveryMessage() {
     TestNode node = TestNode.withQueue("orders");
 
     assertThat(node.rejected(node.publishAll("no good", 1, "a")))

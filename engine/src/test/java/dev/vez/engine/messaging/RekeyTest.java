@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** New keys for messages that are already in a queue, with the whole engine. */
+/** Rekeying messages that are already in a queue, with the whole engine. */
 class RekeyTest {
 
   private static final String QUEUE = "orders";
@@ -43,7 +43,7 @@ class RekeyTest {
   @BeforeEach
   void createQueue() {
     node.hooks.deciding("old", _ -> new EnqueueHookOutput("all", 1, List.of()));
-    // The key is the first character of the header.
+    // The tenant is the first character of the header.
     node.hooks.deciding(
         "new",
         input -> {
@@ -63,7 +63,7 @@ class RekeyTest {
 
     RekeyProgress done = rekey();
 
-    assertThat(keys()).isEqualTo(Map.of("a", 100, "b", 100, "c", 100, "all", 1));
+    assertThat(tenants()).isEqualTo(Map.of("a", 100, "b", 100, "c", 100, "all", 1));
     assertThat(done.changed()).isEqualTo(300);
     assertThat(done.failed()).isEqualTo(1);
     assertThat(done.failures())
@@ -71,7 +71,7 @@ class RekeyTest {
         .satisfies(failure -> assertThat(failure.reason()).isNotEmpty());
   }
 
-  /** Otherwise, they would keep the keys of the old script. */
+  /** Otherwise, they would keep the tenants from the old script. */
   @Test
   void shouldIncludeMessagesThatWaitForTheLog() {
     AtomicReference<String> key = new AtomicReference<>("old");
@@ -90,7 +90,7 @@ class RekeyTest {
     node.accepted(rekey);
     node.scheduler.runUntil(() -> progress().isDone());
 
-    assertThat(keys()).isEqualTo(Map.of("new", 300));
+    assertThat(tenants()).isEqualTo(Map.of("new", 300));
   }
 
   @Test
@@ -108,7 +108,7 @@ class RekeyTest {
     node.scheduler.runUntil(() -> progress().isDone());
 
     assertThat(progress().id()).isEqualTo(started.id());
-    assertThat(keys()).isEqualTo(Map.of("a", 300, "b", 300));
+    assertThat(tenants()).isEqualTo(Map.of("a", 300, "b", 300));
   }
 
   private MessageCursor nextToRekey() {
@@ -121,17 +121,17 @@ class RekeyTest {
   }
 
   @Test
-  void shouldGiveLeasedMessagesTheirKeyWhenTheyReturn() {
+  void shouldRekeyLeasedMessagesWhenTheyReturn() {
     publish(4, "a", "b");
     RecordingSink sink = node.consume(QUEUE, 2);
     node.scheduler.runReady();
     rekey();
-    assertThat(keys()).isEqualTo(Map.of("a", 1, "b", 1, "all", 2));
+    assertThat(tenants()).isEqualTo(Map.of("a", 1, "b", 1, "all", 2));
 
     sink.close();
     node.scheduler.advanceMillis(60_000);
 
-    assertThat(keys()).isEqualTo(Map.of("a", 2, "b", 2));
+    assertThat(tenants()).isEqualTo(Map.of("a", 2, "b", 2));
     RecordingSink again = node.consume(QUEUE, 10);
     node.scheduler.runReady();
     assertThat(again.deliveries()).hasSize(4);
@@ -139,15 +139,15 @@ class RekeyTest {
 
   /** The log of a cluster accepts the largest message and 1 MiB, which is 1,088 KiB or more. */
   @Test
-  void shouldDivideLongKeysAmongEntries() {
+  void shouldDivideLongNamesAmongEntries() {
     TestNode small = new TestNode();
     small.useConsensus(
         (group, applied, members) -> new SizeLimitedConsensusGroup(applied, 1_088 << 10));
     small.start();
-    List<String> keys =
+    List<String> limits =
         IntStream.range(0, 16).mapToObj(i -> Character.toString('a' + i).repeat(1_024)).toList();
     small.hooks.deciding("old", _ -> new EnqueueHookOutput("all", 1, List.of()));
-    small.hooks.deciding("long", _ -> new EnqueueHookOutput("new", 1, keys));
+    small.hooks.deciding("long", _ -> new EnqueueHookOutput("new", 1, limits));
     List<String> queues = IntStream.range(0, 5).mapToObj(i -> "queue" + i).toList();
     for (String queue : queues) {
       small.createQueue(queue, "old");
@@ -171,7 +171,7 @@ class RekeyTest {
   }
 
   @Test
-  void shouldRekeyMoreQueuesThanMayHaveABatchAtOnce() {
+  void shouldRekeyMoreQueuesThanCanHoldAPageAtOnce() {
     List<String> queues = IntStream.range(0, 20).mapToObj(i -> "queue" + i).toList();
     for (String queue : queues) {
       node.createQueue(queue, "old");
@@ -251,13 +251,13 @@ class RekeyTest {
     assertThat(previews.getFirst().next()).isEqualTo(new EnqueueHookOutput("a", 2, List.of("api")));
     assertThat(previews.getLast().next()).isNull();
     assertThat(previews.getLast().error()).isNotEmpty();
-    assertThat(keys()).as("nothing has changed").isEqualTo(Map.of("all", 2));
+    assertThat(tenants()).as("nothing has changed").isEqualTo(Map.of("all", 2));
     assertThat(node.rejected(node.engine().maintenance().previewScript(QUEUE, "invalid", false)))
         .isInstanceOf(Rejection.InvalidArgument.class);
   }
 
   @Test
-  void shouldTryAScriptOnMessagesOfEachKey() {
+  void shouldTryAScriptOnMessagesOfEachTenant() {
     node.createQueue("busy", "new");
     for (int i = 0; i < 150; i++) {
       node.published("busy", "a");
@@ -326,19 +326,19 @@ class RekeyTest {
     }
   }
 
-  /** Number of messages of each key, whatever their state is. */
-  private Map<String, Integer> keys() {
-    Map<String, Integer> keys = new TreeMap<>();
+  /** Number of messages of each tenant, whatever their state is. */
+  private Map<String, Integer> tenants() {
+    Map<String, Integer> tenants = new TreeMap<>();
     String token = "";
     do {
       var page =
           node.accepted(
               node.engine().maintenance().peek(new Peek(QUEUE, null, null, "", token, 100, false)));
       for (PeekedMessage each : page.messages()) {
-        keys.merge(each.tenant(), 1, Integer::sum);
+        tenants.merge(each.tenant(), 1, Integer::sum);
       }
       token = page.nextPageToken();
     } while (!token.isEmpty());
-    return keys;
+    return tenants;
   }
 }

@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScriptFailureTest {
 
   /**
-   * Uses the body as fairness and shared limit. Raises an error if it begins with {@code bad};
-   * needs all steps and more if it begins with {@code endless}, half of them with {@code heavy}.
+   * Uses the body as the tenant and the shared limit. Raises an error if it begins with {@code
+   * bad}; needs all steps and more if it begins with {@code endless}, half of them with {@code
+   * heavy}.
    */
   private static final String SCRIPT = "by body";
 
@@ -41,19 +42,19 @@ class ScriptFailureTest {
 
     node.published("q", "heavy");
 
-    assertThat(keys(node)).containsExactly("heavy");
+    assertThat(tenants(node)).containsExactly("heavy");
     assertThat(node.telemetry.scriptFailures()).isEqualTo(10);
   }
 
   @Test
-  void shouldUseDefaultsForFailuresOfSingleMessagesWhereConfigured() {
+  void shouldUseDefaultsForFailuresOfSingleMessagesWhenConfigured() {
     TestNode lenient = node(OnScriptError.DEFAULT);
 
     lenient.published("q", "bad");
     lenient.published("q", "endless");
     lenient.published("q", "acme");
 
-    assertThat(keys(lenient)).containsExactlyInAnyOrder("default", "default", "acme");
+    assertThat(tenants(lenient)).containsExactlyInAnyOrder("default", "default", "acme");
   }
 
   @ParameterizedTest
@@ -184,7 +185,7 @@ class ScriptFailureTest {
     return node.accepted(node.engine().settings().get(Target.ofQueue(queue))).scripts();
   }
 
-  private static List<String> keys(TestNode node) {
+  private static List<String> tenants(TestNode node) {
     RecordingSink sink = node.consume("q", 100);
     node.scheduler.runReady();
     return sink.deliveries().stream().map(delivery -> delivery.tenant()).toList();

@@ -166,7 +166,7 @@ class TenantsTest {
   }
 
   @Test
-  void shouldTakeTheGreatestAmountAndInsertTheKeyOfTheScript() {
+  void shouldTakeTheGreatestAmountAndInsertTheScriptsTenant() {
     node.hooks.deciding(
         "estimate",
         input ->
@@ -185,7 +185,7 @@ class TenantsTest {
   }
 
   @Test
-  void shouldNotLetAKeyTurnALimitIntoAPatternOrMakeItTooLong() {
+  void shouldNotLetATenantTurnALimitIntoAPatternOrMakeItTooLong() {
     node.hooks.deciding(
         "long",
         input ->

@@ -23,7 +23,7 @@ class ReplicaPlacementTest {
   private final Set<Long> reachable = new TreeSet<>();
 
   @Test
-  void shouldDoNothingWhereAllIsAsItShouldBe() {
+  void shouldDoNothingWhenNothingNeedsToChange() {
     nodes(1, 2, 3, 4);
     group(2, voters(1, 2, 4), 3);
     assertThat(steps()).isEmpty();

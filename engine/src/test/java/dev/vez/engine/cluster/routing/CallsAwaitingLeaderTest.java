@@ -20,7 +20,7 @@ class CallsAwaitingLeaderTest {
   private boolean isLed;
 
   @Test
-  void shouldTryAnotherCallWhileOneIsBeingCarriedOut() {
+  void shouldTryAnotherCallWhileOneIsExecuting() {
     CompletableFuture<Result<String>> endless = new CompletableFuture<>();
     CompletionStage<Result<String>> first = call(() -> isLed ? endless : refused());
     CompletionStage<Result<String>> second = call("second");
