@@ -41,10 +41,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Main class of the training run from which Java creates the server's start-up cache. It loads the
- * classes that servers use, in one process: it runs the demo, then a cluster of three nodes per
- * consensus library, with leadership transfers and stops of leaders, then calls of {@code fila.v1},
- * and finally restarts a server through the command line.
+ * Main class of the training run that produces the server's start-up (AOT) cache. To load the
+ * classes that servers use, it runs the following in one process: the demo; a three-node cluster
+ * per consensus library, with leadership transfers and leader shutdowns; {@code fila.v1} calls; and
+ * a server restart through the command line.
  */
 final class StartUpTraining {
 
@@ -116,7 +116,7 @@ final class StartUpTraining {
         }
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("A call of the training failed", e);
+      throw new IllegalStateException("A call failed during the training run", e);
     }
   }
 
@@ -152,7 +152,7 @@ final class StartUpTraining {
       client.publishAll(QUEUE, Collections.nCopies(MESSAGES, MESSAGE));
       transferLeadership(client);
     } finally {
-      // One by one, so that each node can transfer its leadership to a remaining one.
+      // One by one, so that each node can transfer leadership to a remaining node.
       servers.forEach(VezServer::close);
     }
   }

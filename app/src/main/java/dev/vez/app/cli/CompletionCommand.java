@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code vez completion}. */
 @Command(
     name = "completion",
-    description = "Prints a shell script that completes the commands and options of vez.",
+    description = "Prints a shell completion script for vez.",
     footer = {
       "",
       "Examples:",
@@ -32,7 +32,7 @@ public final class CompletionCommand extends BaseCommand {
 
   @Override
   public Integer call() {
-    // The parser of this command line may know only this command, see VezCommand.commandLineFor.
+    // The current parser may contain only this command; see VezCommand.commandLineFor.
     CommandLine root = VezCommand.commandLine();
     // One script for both shells: in zsh, it loads the bash completion emulation.
     out().println(AutoComplete.bash(root.getCommandName(), root));

@@ -10,10 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code vez context}: connection options of several brokers. Calls no broker. */
+/** {@code vez context}: named sets of connection options. Does not contact a broker. */
 @Command(
     name = "context",
-    description = "Stores the connection options of several brokers under names.",
+    description = "Manages contexts: named sets of connection options, one per broker.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ContextCommand.Add.class,
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ContextCommand {
 
-  /** A command that changes the context with a name. */
+  /** Base class of the commands that modify a named context. */
   abstract static class Change extends BaseCommand {
 
     @Parameters(paramLabel = "NAME", description = "Name of the context.")
@@ -43,7 +43,7 @@ final class ContextCommand {
   /** {@code vez context add}. */
   @Command(
       name = "add",
-      description = "Stores the given connection options. Replaces a context of the same name.",
+      description = "Saves the given connection options, replacing any context with the same name.",
       footer = {
         "",
         "Example:",
@@ -68,7 +68,7 @@ final class ContextCommand {
   /** {@code vez context use}. */
   @Command(
       name = "use",
-      description = "Chooses the context that commands use by default; \"\" for none.",
+      description = "Sets the default context; \"\" for none.",
       footer = {"", "Example:", "  vez context use staging"})
   static final class Use extends Change {
 
@@ -82,7 +82,7 @@ final class ContextCommand {
   /** {@code vez context remove}. */
   @Command(
       name = "remove",
-      description = "Removes a context. Its files of API keys and certificates are kept.",
+      description = "Removes a context. Does not delete its API key or certificate files.",
       footer = {"", "Example:", "  vez context remove staging"})
   static final class Remove extends Change {
 
@@ -96,7 +96,7 @@ final class ContextCommand {
   /** {@code vez context list}. */
   @Command(
       name = "list",
-      description = "Lists all contexts. An asterisk marks the default one.",
+      description = "Lists all contexts. An asterisk marks the default.",
       footer = {"", "Example:", "  vez context list"})
   static final class List extends BaseCommand {
 

@@ -17,12 +17,12 @@ import picocli.CommandLine.Option;
 /** {@code vez demo}. */
 @Command(
     name = "demo",
-    description = "Shows in less than a minute how tenants share workers fairly.",
+    description = "Shows how tenants share workers fairly. Takes less than a minute.",
     footer = {
       "",
-      "Starts a temporary broker on a free loopback port. Stops it and deletes its data at the end.",
-      "With --nodes 3, starts a cluster, and kills the leader halfway. The exit code is 1 if an"
-          + " accepted message is lost.",
+      "Starts a temporary broker on a free loopback port, and deletes its data afterwards.",
+      "With --nodes 3, starts a cluster and kills the leader halfway through. Exits with 1"
+          + " if an accepted message is lost.",
       "",
       "Examples:",
       "  vez demo --messages 500",
@@ -36,7 +36,7 @@ public final class DemoCommand extends BaseCommand {
   @Option(
       names = "--messages",
       paramLabel = "N",
-      description = "Messages of the noisy tenant (default: ${DEFAULT-VALUE}).",
+      description = "Number of messages the noisy tenant publishes (default: ${DEFAULT-VALUE}).",
       defaultValue = "10000")
   private int messages;
 
@@ -50,10 +50,10 @@ public final class DemoCommand extends BaseCommand {
   @Override
   public Integer call() throws InterruptedException, IOException {
     if (messages < 1) {
-      throw usageError("--messages: expected 1 or more");
+      throw usageError("--messages must be at least 1");
     }
     if (nodes != 1 && nodes != DemoCluster.NODES) {
-      throw usageError("--nodes: expected 1 or " + DemoCluster.NODES);
+      throw usageError("--nodes must be 1 or " + DemoCluster.NODES);
     }
     Demo demo = new Demo(messages, out(), isTerminal());
     try (DemoFolder folder = DemoFolder.create()) {

@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
     description = "Runs a broker until Ctrl-C or SIGTERM.",
     footer = {
       "",
-      "Without --config, reads ./vez.toml or else /etc/vez/vez.toml, if the file exists.",
-      "Environment variables can also set every key, for example VEZ_SERVER_LISTEN_ADDR.",
+      "Without --config, reads ./vez.toml or, failing that, /etc/vez/vez.toml if it exists.",
+      "Every key can also be set with an environment variable, such as VEZ_SERVER_LISTEN_ADDR.",
       "",
       "Examples:",
       "  vez server --data-dir data --set server.listen_addr=127.0.0.1:5555",
@@ -53,14 +53,15 @@ public final class ServerCommand extends BaseCommand {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Data folder (default: VEZ_DATA_DIR, or else data).")
+      description = "Data folder (default: VEZ_DATA_DIR, otherwise data).")
   private @Nullable Path dataFolder;
 
   @Option(
       names = "--temporary",
       description =
-          "For tests: listen on free ports, print their addresses, and delete all data when this"
-              + " process or its parent ends. Ignores configuration files and variables.")
+          "For tests: listen on free ports, print their addresses, and delete all data when"
+              + " this process or its parent exits. Ignores configuration files and environment"
+              + " variables.")
   private boolean temporary;
 
   @Option(
@@ -72,15 +73,16 @@ public final class ServerCommand extends BaseCommand {
   @Option(
       names = "--insecure",
       description =
-          "Allow other machines to use the broker without an API key. For networks that you trust.")
+          "Allow other machines to use the broker without an API key. Use only on trusted"
+              + " networks.")
   private boolean insecure;
 
   @Option(
       names = "--scripts",
       paramLabel = "on|off",
       description =
-          "off: do not run scripts. For emergencies: messages for queues with an on_enqueue script"
-              + " are rejected, everything else works.")
+          "off: do not run scripts. For emergencies: messages for queues with an on_enqueue"
+              + " script are rejected; everything else works.")
   private @Nullable Switch scripts;
 
   @Override
@@ -100,7 +102,7 @@ public final class ServerCommand extends BaseCommand {
 
   private int runTemporary() throws InterruptedException {
     if (configFile != null || dataFolder != null) {
-      throw usageError("--temporary: not together with --config or --data-dir; use --set");
+      throw usageError("--temporary cannot be combined with --config or --data-dir; use --set");
     }
     List<String> all = new ArrayList<>(TemporaryServer.SETTINGS);
     all.addAll(allSettings());
@@ -136,7 +138,7 @@ public final class ServerCommand extends BaseCommand {
           serving.serve(config);
           yield 0;
         } catch (StartFailure failure) {
-          log.debug("Server start failed", failure);
+          log.debug("Server failed to start", failure);
           if (config.get(ConfigKeys.LOG_FORMAT) != LogFormat.JSON) {
             throw new CommandFailure(String.valueOf(failure.getMessage()), failure);
           }
@@ -148,7 +150,7 @@ public final class ServerCommand extends BaseCommand {
     };
   }
 
-  /** Options of their own come last, so that they override {@code --set}. */
+  /** Dedicated options come last, so that they override {@code --set}. */
   private List<String> allSettings() {
     List<String> all = new ArrayList<>(settings);
     if (scripts != null) {
@@ -194,14 +196,15 @@ public final class ServerCommand extends BaseCommand {
     warnOfHeap(config, log);
   }
 
-  /** Warns at the start if the heap is too small for the configured limits. */
+  /** Warns at startup if the heap is too small for the configured limits. */
   private static void warnOfHeap(Config config, Logger log) {
     long budgets = EngineOptionsMapper.heapBytes(config);
     long heap = Runtime.getRuntime().maxMemory();
     if (budgets > heap / 4 * 3) {
       log.warn(
-          "The heap of {} MiB is too small for the configured memory budgets of {} MiB: raise it with"
-              + " VEZ_JAVA_OPTS=-Xmx..., or lower memory.message_cache_bytes and memory.request_bytes",
+          "The heap of {} MiB is too small for the configured memory budgets of {} MiB:"
+              + " raise the heap size with VEZ_JAVA_OPTS=-Xmx..., or lower"
+              + " memory.message_cache_bytes and memory.request_bytes",
           heap >> 20,
           budgets >> 20);
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The life cycle of {@code vez server --temporary}. It ends on a signal, or when its parent process
- * has ended. Until {@link #close}, the process does not exit, so that the data can be deleted after
- * the server has stopped, even if the signal arrives during the start.
+ * The life cycle of {@code vez server --temporary}, which stops on a signal or when its parent
+ * process exits. Process exit is blocked until {@link #close}, so that the data can be deleted
+ * after the server has stopped, even if the signal arrives during startup.
  */
 final class TemporaryServer implements AutoCloseable {
 

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Prints errors in the command line, with suggestions. */
+/** Prints usage errors, with suggestions. */
 public final class UsageErrors {
 
   private UsageErrors() {}

@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Success.",
-      "1:Failure; standard error names the reason.",
+      "1:Failure; the reason is printed on standard error.",
       "2:Invalid command line.",
       "3:No message arrived within the --timeout of vez consume."
     },
@@ -154,7 +154,9 @@ public final class VezCommand implements Runnable {
       // picocli would otherwise skip this word and report an error about a later one.
       words = new String[] {words[0]};
     }
-    CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF); // It warns of a quote in a header.
+    CommandLine.tracer()
+        .setLevel(
+            CommandLine.TraceLevel.OFF); // Silences picocli's warning about quotes in a header.
     CommandLine line = commandLineFor(environment, words);
     line.setOut(out);
     line.setErr(err);
@@ -198,8 +200,9 @@ public final class VezCommand implements Runnable {
   }
 
   /**
-   * Returns a parser for these arguments. If they begin with a command name, it contains only that
-   * command, because reading the annotations of all commands takes longer than many commands run.
+   * Returns a parser for these arguments. If they begin with a command name, the parser contains
+   * only that command, because reading the annotations of all commands takes longer than running
+   * most of them.
    */
   private static CommandLine commandLineFor(Map<String, String> environment, String... args) {
     return (args.length == 0 ? Optional.<Class<?>>empty() : commandOf(args[0]))
@@ -248,7 +251,7 @@ public final class VezCommand implements Runnable {
     throw failure;
   }
 
-  /** Creates commands, and gives all of them the same connection options. */
+  /** Creates commands, which all share one set of connection options. */
   private record Factory(BrokerOptions broker) implements IFactory {
 
     @Override

@@ -23,7 +23,9 @@ public final class AuthKeys {
           "auth.bootstrap_apikey",
           secret(1),
           "",
-          "API key of a superadmin, to create the first other keys. Only nodes that have it configured accept it, but then all nodes require an API key. Use 32 or more random characters: `vez auth token`.");
+          "Superadmin API key for creating the first keys. Only nodes configured with this"
+              + " key accept it, but setting it on any node makes all nodes require API keys. Use"
+              + " at least 32 random characters: `vez auth token`.");
 
   public static final ConfigKey<Optional<Path>> BOOTSTRAP_KEY_FILE =
       new ConfigKey<>(
@@ -37,28 +39,32 @@ public final class AuthKeys {
           "auth.scripts",
           choice(EnumSet.range(RequiredRole.ANY_ADMIN, RequiredRole.SUPERADMIN)),
           RequiredRole.ANY_ADMIN,
-          "Who may write the scripts of queues: every admin of the queue, only admins of all queues, or only superadmins. Set it on all nodes. Existing scripts keep running.");
+          "Who may change a queue's scripts: any admin of the queue, only admins of all"
+              + " queues, or only superadmins. Set it on all nodes. Existing scripts keep"
+              + " running.");
 
   public static final ConfigKey<Optional<Path>> AUDIT_FILE =
       new ConfigKey<>(
           "audit.file",
           maybe(file()),
           Optional.empty(),
-          "File for the audit log: one line of JSON for each administrative call. Without it, the lines go to standard error if API keys are required.");
+          "File for the audit log: one line of JSON for each administrative call. If unset,"
+              + " entries go to standard error if API keys are required.");
 
   public static final ConfigKey<Boolean> INSECURE =
       new ConfigKey<>(
           "server.insecure",
           flag(),
           false,
-          "Whether other machines may use the broker without an API key, the same as `vez server --insecure`.");
+          "Whether other machines may use the broker without an API key; equivalent to `vez"
+              + " server --insecure`.");
 
   /** Short name of the variable for the bootstrap key. */
   static final String BOOTSTRAP_VARIABLE = "VEZ_BOOTSTRAP_APIKEY";
 
   private AuthKeys() {}
 
-  /** Whoever configures authentication must not get a broker without it. */
+  /** A configured [auth] section must never result in a broker without authentication. */
   static void check(ConfigValues values) {
     String where = values.whereSet(BOOTSTRAP_KEY, BOOTSTRAP_KEY_FILE);
     if (!where.isEmpty()

@@ -33,14 +33,15 @@ public final class ClusterKeys {
           "cluster.peers",
           addresses(),
           List.of(),
-          "Addresses of cluster members for other nodes (their `advertise_addr`), through which this node joins. If empty, this node forms a new cluster.");
+          "The `advertise_addr` of cluster members through which this node joins. If empty,"
+              + " this node forms a new cluster.");
 
   public static final ConfigKey<HostAndPort> BIND_ADDR =
       new ConfigKey<>(
           "cluster.bind_addr",
           address(),
           new HostAndPort("0.0.0.0", 5556),
-          "Listen address for the other nodes.");
+          "Listen address for traffic between nodes.");
 
   public static final ConfigKey<Optional<HostAndPort>> ADVERTISE_ADDR =
       new ConfigKey<>(
@@ -54,7 +55,9 @@ public final class ClusterKeys {
           "cluster.advertise_client_addr",
           maybe(address()),
           Optional.empty(),
-          "Address at which clients reach this node. Default: the host of `server.listen_addr`, or that of `advertise_addr` if the node listens on all interfaces.");
+          "Address at which clients reach this node. Default: the host of"
+              + " `server.listen_addr`, or the host of `advertise_addr` if the node listens on all"
+              + " interfaces.");
 
   public static final ConfigKey<ConsensusLibrary> CONSENSUS =
       new ConfigKey<>(
@@ -75,14 +78,17 @@ public final class ClusterKeys {
           "cluster.snapshot_log_bytes",
           wholeNumber(1 << 20, 1L << 40),
           256L << 20,
-          "Size of log entries in bytes after which a node takes a snapshot and truncates its log. It does so after 10,000 entries at the latest, or later while a follower catches up.");
+          "Log size in bytes that triggers a snapshot and log truncation. A node also takes"
+              + " a snapshot every 10,000 entries, but postpones it while a follower catches up.");
 
   public static final ConfigKey<Long> SNAPSHOT_COPY_RATE =
       new ConfigKey<>(
           "cluster.snapshot_copy_bytes_per_second",
           wholeNumber(0, 1L << 40),
           0L,
-          "Highest rate at which this node copies a snapshot from the leader, in bytes per second; 0 for no limit. A limit must allow 1 MiB per second, and 1 MiB per election timeout.");
+          "Maximum rate at which this node copies a snapshot from the leader, in bytes per"
+              + " second; 0 for no limit. A limit must allow at least 1 MiB per second, and 1 MiB"
+              + " per election timeout.");
 
   public static final ConfigKey<Boolean> LEARNER =
       new ConfigKey<>(

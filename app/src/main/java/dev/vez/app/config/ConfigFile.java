@@ -17,7 +17,7 @@ import org.tomlj.TomlTable;
 /** Reads a TOML file with sections of keys. */
 final class ConfigFile {
 
-  /** Whoever writes one of these sections expects the protection that it configures. */
+  /** A user who writes one of these sections expects the protection that it configures. */
   private static final List<String> PROTECTING = List.of(AuthKeys.SECTION, TlsKeys.SECTION);
 
   private ConfigFile() {}

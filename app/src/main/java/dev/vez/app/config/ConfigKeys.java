@@ -30,7 +30,10 @@ public final class ConfigKeys {
           "server.listen_addr",
           address(),
           new HostAndPort("127.0.0.1", 5555),
-          "Listen address for clients. Other machines can reach the broker only if this is one of its network addresses, or `0.0.0.0` for all. That requires an API key or `server.insecure`. The default in a cluster is `0.0.0.0:5555`.");
+          "Listen address for clients. Other machines can reach the broker only if this is"
+              + " one of the host's network addresses, or `0.0.0.0` for all of them; either"
+              + " requires an API key or `server.insecure`. The default in a cluster is"
+              + " `0.0.0.0:5555`.");
 
   private static final HostAndPort LISTEN_ADDR_IN_CLUSTER = new HostAndPort("0.0.0.0", 5555);
 
@@ -39,23 +42,26 @@ public final class ConfigKeys {
           "server.max_message_bytes",
           wholeNumber(64 * KIB, 64 * MIB),
           4 * MIB,
-          "Maximum size of a request in bytes, including payload, headers and framing. Clients"
-              + " have a limit for what they receive, 4 MiB in most gRPC libraries: raise it first"
-              + " ([clients.md](clients.md)), or workers cannot receive large messages.");
+          "Maximum size of a request in bytes, including payload, headers and framing. Most"
+              + " gRPC libraries limit received messages to 4 MiB: raise that limit in your"
+              + " clients first ([clients.md](clients.md)), or workers cannot receive large"
+              + " messages.");
 
   public static final ConfigKey<Long> DRAIN_TIMEOUT_MS =
       new ConfigKey<>(
           "server.drain_timeout_ms",
           wholeNumber(0, 600_000),
           ENGINE.drainMillis(),
-          "Maximum time to complete open calls on shutdown, in milliseconds.");
+          "Grace period for open calls on shutdown, in milliseconds.");
 
   public static final ConfigKey<Long> MAX_IN_FLIGHT =
       new ConfigKey<>(
           "queue.max_in_flight",
           wholeNumber(1, 100_000_000),
           (long) ENGINE.initialSettings().leasesPerGroupMax(),
-          "Maximum number of running jobs of all queues together. Deliveries pause at the limit. At most one for each 4 KiB of heap that the broker has when it creates the data folder, or 8 KiB in a cluster. [Shared by the queues](#what-queues-share).");
+          "Maximum number of running jobs across all queues. Deliveries pause at the limit."
+              + " Capped at one job per 4 KiB of heap (8 KiB in a cluster), measured when the"
+              + " broker creates the data folder. [Shared by the queues](#what-queues-share).");
 
   public static final ConfigKey<Long> MAX_ATTEMPTS =
       new ConfigKey<>(
@@ -69,14 +75,16 @@ public final class ConfigKeys {
           "lua.enabled",
           flag(),
           ENGINE.hooks().isEnabled(),
-          "Whether scripts run. `false`, the same as `vez server --scripts off`, is for emergencies: messages for queues with an `on_enqueue` script are rejected.");
+          "Whether scripts run. `false` (equivalent to `vez server --scripts off`) is for"
+              + " emergencies: messages for queues with an `on_enqueue` script are rejected.");
 
   public static final ConfigKey<Long> SCRIPT_TIMEOUT_MS =
       new ConfigKey<>(
           "lua.default_timeout_ms",
           wholeNumber(1, 10_000),
           10L,
-          "Time limit of a script call, in milliseconds. It is measured in steps: 100,000 steps count as one millisecond.");
+          "Time limit for a script call, in milliseconds. Time is measured in steps: 100,000"
+              + " steps count as one millisecond.");
 
   public static final ConfigKey<Long> SCRIPT_MEMORY_BYTES =
       new ConfigKey<>(
@@ -97,28 +105,32 @@ public final class ConfigKeys {
           "memory.store_bytes",
           wholeNumber(16 * MIB, 1_024 * GIB),
           160 * MIB,
-          "Native memory of the store in bytes: two fifths for write buffers, and the rest for cached blocks and indexes.");
+          "Native memory for the store, in bytes: two fifths for write buffers, and the rest"
+              + " for cached blocks and indexes.");
 
   public static final ConfigKey<Long> MESSAGE_CACHE_BYTES =
       new ConfigKey<>(
           "memory.message_cache_bytes",
           wholeNumber(MIB, 64 * GIB),
           ENGINE.messageCacheBytesMax(),
-          "Heap for caching the next messages of all tenants, in bytes. The rest of the backlog stays on disk. The payloads of new messages may use a quarter as much in addition.");
+          "Heap for caching the next messages of all tenants, in bytes. The rest of the"
+              + " backlog stays on disk. Payloads of new messages may use an additional 25%.");
 
   public static final ConfigKey<Long> REQUEST_BYTES =
       new ConfigKey<>(
           "memory.request_bytes",
           wholeNumber(MIB, 64 * GIB),
           64 * MIB,
-          "Heap for requests that are not answered yet, in bytes, with all headers and keys. [Shared by the clients](#shared-limits).");
+          "Heap for unanswered requests, in bytes, including headers and keys. [Shared by"
+              + " the clients](#shared-limits).");
 
   public static final ConfigKey<Long> DISK_RESERVE_BYTES =
       new ConfigKey<>(
           "storage.disk_reserve_bytes",
           wholeNumber(0, 1_024 * 1_024 * GIB),
           ENGINE.diskReserveBytes(),
-          "Free disk space in bytes below which new messages are rejected; 0 for none. Operations that free space continue.");
+          "Free disk space in bytes below which new messages are rejected; 0 to disable."
+              + " Operations that free space still work.");
 
   public static final ConfigKey<Long> STORAGE_BYTES =
       new ConfigKey<>(
@@ -139,7 +151,9 @@ public final class ConfigKeys {
           "limits.connections_max",
           wholeNumber(2, 1_000_000),
           4_096L,
-          "Maximum number of client connections. At the limit, a new connection replaces the one that has been without calls for longest. There can be four times as many open calls, including streams. [Shared by the clients](#shared-limits).");
+          "Maximum number of client connections. At the limit, a new connection replaces the"
+              + " longest-idle connection. Open calls, including streams, are limited to four"
+              + " times this number. [Shared by the clients](#shared-limits).");
 
   public static final ConfigKey<Optional<URI>> OTLP_ENDPOINT =
       new ConfigKey<>(
@@ -160,14 +174,16 @@ public final class ConfigKeys {
           "telemetry.tenant_labels",
           flag(),
           true,
-          "Whether metrics name the busiest tenants and shared limits, and the tenants that wait longest. Their names may identify your customers. If false, all are counted as `other`.");
+          "Whether metrics are labeled with the names of the busiest tenants and shared"
+              + " limits, and the tenants that wait longest. These names may identify your"
+              + " customers. If false, all are counted as `other`.");
 
   public static final ConfigKey<Level> LOG_LEVEL =
       new ConfigKey<>(
           "log.level",
           choice(Level.class),
           Level.INFO,
-          "Minimum level of log messages of Vez. Libraries log only warnings and errors.");
+          "Minimum level for Vez's own log messages. Libraries log only warnings and errors.");
 
   public static final ConfigKey<LogFormat> LOG_FORMAT =
       new ConfigKey<>(

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 
 /**
  * Reads the configuration. Flags override environment variables, which override the file, which
- * overrides the defaults. Variables of Fila mean the same as those of Vez, which override them: a
- * broker must not start without the protection that they configure.
+ * overrides the defaults. Fila's variables are accepted as lower-priority aliases of Vez's, so that
+ * a broker never starts without the protection that they configure.
  */
 public final class ConfigLoader {
 
   private static final String DATA_FOLDER_VARIABLE = "VEZ_DATA_DIR";
 
-  /** Set for the command line, which connects to a broker. The same shell may start one. */
+  /** Variables of the CLI, which may be set in the same shell that starts a broker. */
   private static final String CLIENT_VARIABLE = "VEZ_TLS_CA_CERT";
 
   private static final List<String> VARIABLES =
@@ -48,8 +48,7 @@ public final class ConfigLoader {
     ConfigFile.read(file, values);
     if (file.endsWith("fila.toml") && !values.problems().isEmpty()) {
       values.problem(
-          file.toString(),
-          "docs/migrating-from-fila.md lists how the keys of Fila differ from Vez");
+          file.toString(), "docs/migrating-from-fila.md lists how Vez's keys differ from Fila's");
     }
   }
 
@@ -95,7 +94,7 @@ public final class ConfigLoader {
 
   /**
    * Whether a variable names one of our sections. Other variables may start with VEZ_ too, for
-   * example those of the launcher or of a container platform.
+   * example variables set by the launcher or a container platform.
    */
   private static boolean namesSection(String variable) {
     return variable.startsWith("VEZ_BOOTSTRAP_")
@@ -115,7 +114,7 @@ public final class ConfigLoader {
     if (ConfigKeys.named(name).filter(ConfigKey::isSecret).isPresent()) {
       values.problem(
           where,
-          "every user of this machine could read it in the list of processes; set it in the"
+          "any user of this machine could read the secret in the process list; set it in the"
               + " configuration file, or in the environment variable "
               + (name.equals(AuthKeys.BOOTSTRAP_KEY.name())
                   ? AuthKeys.BOOTSTRAP_VARIABLE

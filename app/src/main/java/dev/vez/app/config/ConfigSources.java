@@ -22,7 +22,9 @@ public record ConfigSources(
     Optional<Path> file,
     List<Path> defaultFiles) {
 
-  /** Default locations of the configuration file. Most keys of Fila have the same names in Vez. */
+  /**
+   * Default locations of the configuration file. Most of Fila's keys have the same names in Vez.
+   */
   public static final List<Path> DEFAULT_FILES =
       List.of(
           Path.of("vez.toml"),

@@ -31,7 +31,7 @@ final class ConfigValues {
   void setFromToml(String where, String name, Object value) {
     boolean isSecret = ConfigKeys.named(name).filter(ConfigKey::isSecret).isPresent();
     if (isSecret && !(value instanceof String)) {
-      problem(where, "`" + name + "` must be a text in quotes");
+      problem(where, "`" + name + "` must be a quoted string");
     } else if (value instanceof List<?> list) {
       setFromText(where, name, list.stream().map(String::valueOf).collect(Collectors.joining(",")));
     } else {

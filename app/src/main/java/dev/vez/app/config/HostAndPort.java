@@ -16,13 +16,12 @@ public record HostAndPort(String host, int port) {
 
   private static final int PORT_MAX = 65_535;
 
-  /** Host names that are valid in URLs. Clients and other nodes could not connect to others. */
+  /** Host names that are valid in URLs. Clients and peers could not connect to any other name. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?");
 
   public HostAndPort {
     if (host.isBlank() || port < 0 || port > PORT_MAX) {
-      throw new IllegalArgumentException(
-          "Expected a host and a port, but got " + host + ":" + port);
+      throw new IllegalArgumentException("Invalid host or port: " + host + ":" + port);
     }
   }
 

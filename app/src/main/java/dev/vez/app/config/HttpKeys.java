@@ -15,21 +15,26 @@ public final class HttpKeys {
           "http.listen_addr",
           maybe(address()),
           Optional.of(new HostAndPort("127.0.0.1", 5580)),
-          "Listen address of the [HTTP server](http.md): [web console](console.md), JSON API, `/metrics` and `/health`. It uses HTTPS with the same certificate if the section `[tls]` exists.");
+          "Listen address of the [HTTP server](http.md): [web console](console.md), JSON"
+              + " API, `/metrics` and `/health`. If `[tls]` is configured, the server uses HTTPS"
+              + " with the same certificate.");
 
   public static final ConfigKey<String> METRICS_TOKEN =
       new ConfigKey<>(
           "http.metrics_token",
           secret(16),
           "",
-          "Token that `/metrics` requires in the header `Authorization: Bearer TOKEN`. It gives access to metrics only. Without it, `/metrics` is available only if `http.listen_addr` is a loopback address, or with `server.insecure`.");
+          "Token that `/metrics` requires in the `Authorization: Bearer TOKEN` header."
+              + " Grants access to metrics only. If unset, `/metrics` is available only if"
+              + " `http.listen_addr` is a loopback address, or with `server.insecure`.");
 
   public static final ConfigKey<Boolean> CONSOLE_ACTIONS =
       new ConfigKey<>(
           "console.actions",
           flag(),
           false,
-          "Whether the [web console](console.md) has buttons that change something. The API key of its user decides what is permitted.");
+          "Whether the [web console](console.md) offers actions that make changes. The"
+              + " user's API key still determines what is permitted.");
 
   private HttpKeys() {}
 }

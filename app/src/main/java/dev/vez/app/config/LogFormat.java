@@ -2,7 +2,7 @@ package dev.vez.app.config;
 
 /** Format of log messages. */
 public enum LogFormat {
-  /** One line of text per message, for people. */
+  /** One human-readable line per message. */
   TEXT,
   /** One JSON object per line, for log collectors. */
   JSON

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The configuration keys with which the nodes of a cluster authenticate each other. */
+/** The configuration keys for authentication between cluster nodes. */
 public final class NodeTlsKeys {
 
   private static final int SECRET_LENGTH_MIN = 16;
@@ -21,14 +21,17 @@ public final class NodeTlsKeys {
           "cluster.secret",
           secret(SECRET_LENGTH_MIN),
           "",
-          "Secret of the cluster, created by `vez cluster secret`; the same on all nodes. Nodes derive their certificates from it. Required in a cluster without `node_cert_file`.");
+          "Cluster secret, created by `vez cluster secret`; must be the same on all nodes."
+              + " Nodes derive their certificates from it. Required in a cluster without"
+              + " `node_cert_file`.");
 
   public static final ConfigKey<String> PREVIOUS_SECRET =
       new ConfigKey<>(
           "cluster.secret_previous",
           secret(SECRET_LENGTH_MIN),
           "",
-          "Another secret whose nodes are accepted as well, while the secret is replaced node by node ([security.md](security.md#replace-the-cluster-secret)).");
+          "A second secret to accept while the secret is being rotated node by node"
+              + " ([security.md](security.md#replace-the-cluster-secret)).");
 
   public static final ConfigKey<Optional<Path>> CERTIFICATE =
       new ConfigKey<>(
@@ -42,14 +45,15 @@ public final class NodeTlsKeys {
           "cluster.node_key_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the private key of `node_cert_file`: RSA or EC (PKCS#8, PKCS#1 or SEC1), without a password.");
+          "PEM file with the unencrypted private key for `node_cert_file`: RSA or EC"
+              + " (PKCS#8, PKCS#1 or SEC1).");
 
   public static final ConfigKey<Optional<Path>> AUTHORITIES =
       new ConfigKey<>(
           "cluster.node_ca_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the CAs that sign the certificates of nodes.");
+          "PEM file with the CAs that sign node certificates.");
 
   static final List<ConfigKey<?>> ALL =
       List.of(SECRET, PREVIOUS_SECRET, CERTIFICATE, KEY, AUTHORITIES);
@@ -63,7 +67,7 @@ public final class NodeTlsKeys {
       if (Stream.of(CERTIFICATE, KEY, AUTHORITIES).anyMatch(key -> values.get(key).isEmpty())) {
         values.problem(
             files,
-            "certificates of nodes need `cluster.node_cert_file`, `cluster.node_key_file` and"
+            "node certificates need `cluster.node_cert_file`, `cluster.node_key_file` and"
                 + " `cluster.node_ca_file`");
       }
       return;
@@ -72,7 +76,7 @@ public final class NodeTlsKeys {
     checkSecret(values, PREVIOUS_SECRET);
     String where = values.whereSet(SECRET);
     if (values.get(SECRET).isEmpty()) {
-      // An invalid secret is not set either, but is already reported.
+      // An invalid secret also counts as unset, but has already been reported.
       if (where.isEmpty() || values.problems().stream().noneMatch(it -> it.where().equals(where))) {
         values.problem(
             values.whereSet(SECRET, ClusterKeys.ENABLED),
@@ -82,13 +86,13 @@ public final class NodeTlsKeys {
     } else if (values.get(SECRET).equals(values.get(PREVIOUS_SECRET))) {
       values.problem(
           where,
-          "`cluster.secret` is the same as `cluster.secret_previous`, so this would not replace it."
-              + " Environment variables such as VEZ_CLUSTER_SECRET override the file: see"
-              + " docs/security.md, \"Replace the cluster secret\"");
+          "`cluster.secret` is the same as `cluster.secret_previous`, so the secret would"
+              + " not be rotated. Environment variables such as VEZ_CLUSTER_SECRET override the"
+              + " file: see docs/security.md, \"Replace the cluster secret\"");
     }
   }
 
-  /** A secret that a person chose could be guessed, so it never becomes a key. */
+  /** A human-chosen secret could be guessed, so keys are never derived from one. */
   private static void checkSecret(ConfigValues values, ConfigKey<String> key) {
     try {
       if (!values.get(key).isEmpty()) {

@@ -17,21 +17,24 @@ public final class TlsKeys {
           "tls.cert_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the server's certificate, followed by those of intermediate CAs. Enables TLS for clients.");
+          "PEM file with the server's certificate, followed by any intermediate"
+              + " certificates. Enables TLS for clients.");
 
   public static final ConfigKey<Optional<Path>> KEY =
       new ConfigKey<>(
           "tls.key_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with the private key of `tls.cert_file`: RSA or EC (PKCS#8, PKCS#1 or SEC1), without a password.");
+          "PEM file with the unencrypted private key for `tls.cert_file`: RSA or EC (PKCS#8,"
+              + " PKCS#1 or SEC1).");
 
   public static final ConfigKey<Optional<Path>> AUTHORITIES =
       new ConfigKey<>(
           "tls.ca_file",
           maybe(file()),
           Optional.empty(),
-          "PEM file with CA certificates. If set, clients must present a certificate that one of these CAs has signed.");
+          "PEM file with CA certificates. If set, clients must present a certificate signed"
+              + " by one of these CAs.");
 
   static final List<ConfigKey<?>> ALL = List.of(CERTIFICATE, KEY, AUTHORITIES);
 

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 /**
  * Type of a configuration value.
  *
- * @param expected describes valid values, for example "a whole number from 1 to 10"
- * @param reader reads a value without blanks around it, or throws IllegalArgumentException
+ * @param expected describes valid values, for example "an integer from 1 to 10"
+ * @param reader reads a value without surrounding whitespace, or throws IllegalArgumentException
  * @param writer returns a value in TOML syntax
  * @param isSecret whether values must never be shown
  * @param <T> Java type of the value
@@ -38,15 +38,15 @@ public record ValueType<T>(
 
   private static <T> T require(T value, Predicate<T> condition) {
     if (!condition.test(value)) {
-      throw new IllegalArgumentException("Expected another value");
+      throw new IllegalArgumentException("Invalid value");
     }
     return value;
   }
 
-  /** A whole number from {@code min} to {@code max}, inclusive. */
+  /** An integer from {@code min} to {@code max}, inclusive. */
   static ValueType<Long> wholeNumber(long min, long max) {
     return new ValueType<>(
-        "a whole number from " + min + " to " + max,
+        "an integer from " + min + " to " + max,
         text -> require(Long.parseLong(text), number -> number >= min && number <= max),
         String::valueOf,
         false);
@@ -80,22 +80,22 @@ public record ValueType<T>(
         false);
   }
 
-  /** A text that is not blank. */
+  /** A non-blank string. */
   static ValueType<String> text(int lengthMax) {
     return of(
-        "a text of 1 to " + lengthMax + " characters",
+        "a string of 1 to " + lengthMax + " characters",
         text -> require(text, it -> !it.isEmpty() && it.length() <= lengthMax));
   }
 
   /**
-   * A secret of visible ASCII characters, or an empty text for none.
+   * A secret of printable ASCII characters, or an empty string for none.
    *
    * @param lengthMin minimum length
    */
   static ValueType<String> secret(int lengthMin) {
     return new ValueType<>(
         (lengthMin > 1 ? "at least " + lengthMin + " " : "")
-            + "visible characters of ASCII, without blanks",
+            + "printable ASCII characters, without spaces",
         text ->
             require(
                 text,
@@ -110,8 +110,8 @@ public record ValueType<T>(
   /** A host and a port. */
   static ValueType<HostAndPort> address() {
     return of(
-        "HOST:PORT, as in \"0.0.0.0:5555\" or \"[::1]:5555\" (port 0 takes any free one;"
-            + " names have letters, digits, hyphens and dots)",
+        "HOST:PORT, as in \"0.0.0.0:5555\" or \"[::1]:5555\" (port 0 picks a free port; host"
+            + " names may contain letters, digits, hyphens and dots)",
         ValueType::readAddress);
   }
 
@@ -120,7 +120,7 @@ public record ValueType<T>(
         .orElseThrow(() -> new IllegalArgumentException("Expected HOST:PORT"));
   }
 
-  /** Addresses, separated by commas. A TOML file has a list of texts. */
+  /** Addresses, separated by commas. A TOML file has a list of strings. */
   static ValueType<List<HostAndPort>> addresses() {
     return new ValueType<>(
         "a list of HOST:PORT, as in [\"10.0.0.1:5556\", \"10.0.0.2:5556\"]",
@@ -152,11 +152,11 @@ public record ValueType<T>(
     return of("a path", Path::of);
   }
 
-  /** A value that may be missing; an empty text means none. */
+  /** An optional value; an empty string means none. */
   static <T> ValueType<Optional<T>> maybe(ValueType<T> type) {
     return new ValueType<>(
         // Without the example.
-        type.expected.split(",", 2)[0] + ", or an empty text for none",
+        type.expected.split(",", 2)[0] + ", or an empty string for none",
         text -> text.isEmpty() ? Optional.empty() : Optional.of(type.reader.apply(text)),
         value -> value.map(type.writer).orElse("\"\""),
         type.isSecret);

@@ -61,8 +61,8 @@ public final class Demo {
   private static final long FRAME_MILLIS = 150;
 
   /**
-   * Prefetches only one message beyond the current one. More would fix the order of delivery too
-   * early.
+   * Prefetches only one message beyond the current one. More would lock in the order of delivery
+   * too early.
    */
   private static final ConsumeOptions WORKER = ConsumeOptions.DEFAULT.withPrefetch(2);
 
@@ -131,7 +131,7 @@ public final class Demo {
         "A noisy tenant publishes %s messages. Then %d quiet tenants publish %d each."
             .formatted(DemoTable.number(noisyMessages), Lane.QUIET_TENANTS, Lane.QUIET_MESSAGES));
     out.println(
-        "Two queues get the same messages. Each queue has %d workers, which need %d ms per"
+        "Two queues get the same messages. Each queue has %d workers, which take %d ms per"
                 .formatted(WORKERS, WORK.toMillis())
             + " message.");
     out.println("The only difference is that the messages of the first queue name their tenant:");

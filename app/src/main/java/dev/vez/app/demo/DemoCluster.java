@@ -73,7 +73,7 @@ public final class DemoCluster implements AutoCloseable {
   /**
    * Sends SIGKILL to the leader, and waits for the next one.
    *
-   * @return what has happened, for people
+   * @return a description of the failover
    * @throws IllegalStateException if there is no other leader within a minute
    */
   String killLeader(VezClient client) {
@@ -81,11 +81,11 @@ public final class DemoCluster implements AutoCloseable {
     long start = System.nanoTime();
     processes.get(Math.toIntExact(leader) - 1).toHandle().destroyForcibly();
     long next = awaitLeader(client, leader);
-    return "kill -9 of node %d, the leader; node %d has replaced it after %s"
+    return "kill -9 of node %d, the leader; node %d took over after %s"
         .formatted(leader, next, DemoTable.seconds(System.nanoTime() - start));
   }
 
-  /** Waits until all nodes are voters, and another node than the given one leads. */
+  /** Waits until all nodes are voters, and a node other than the given one is the leader. */
   private long awaitLeader(VezClient client, long besides) {
     long end = System.nanoTime() + LEADER_LIMIT.toNanos();
     while (System.nanoTime() - end < 0) {
@@ -217,15 +217,14 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Port of the only HTTP server. It is that of the last node, because the first one leads. */
+  /**
+   * Port of the only HTTP server. It runs on the last node, because the first node is the leader.
+   */
   int httpPort() {
     return ports[2 * NODES];
   }
 
-  /**
-   * Distinct free ports: the client ports of all nodes, their ports for other nodes, and one for
-   * HTTP.
-   */
+  /** Distinct free ports: the client ports of all nodes, their peer ports, and one for HTTP. */
   private static int[] freePorts() {
     return IntStream.generate(LoopbackPorts::free).limit(2 * NODES + 1).toArray();
   }

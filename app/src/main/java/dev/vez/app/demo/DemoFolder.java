@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** A temporary folder, which is also deleted if the user presses Ctrl-C. */
 public final class DemoFolder implements AutoCloseable {
 
-  /** Names the process, so that nobody mistakes the folder for a leftover. */
+  /** Includes the process ID, so that nobody mistakes the folder for a leftover. */
   static final String PREFIX = "vez-demo-" + ProcessHandle.current().pid() + "-";
 
   private final Path path;

@@ -36,7 +36,10 @@ final class WorkerTimeDemo {
   private static final Duration SLOW_JOB = Duration.ofSeconds(1);
   private static final Duration FAST_JOB = Duration.ofMillis(10);
 
-  /** Time after a change that is not measured: until all jobs from before have ended. */
+  /**
+   * Settling time after a change, which is not measured: long enough for all earlier jobs to
+   * finish.
+   */
   private static final Duration SETTLING = Duration.ofMillis(1_500);
 
   private static final long SAMPLE_MILLIS = 10;
@@ -50,7 +53,7 @@ final class WorkerTimeDemo {
   private final PrintWriter out;
   private final Duration measured;
 
-  /** The tenant for which each worker works; null while it is idle. */
+  /** The tenant whose job each worker is running; null while the worker is idle. */
   private final AtomicReferenceArray<@Nullable String> busy = new AtomicReferenceArray<>(WORKERS);
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -69,7 +72,7 @@ final class WorkerTimeDemo {
     out.println(
         "Now two tenants share %d workers. Each job of \"%s\" takes 1 s, each job of \"%s\" 10 ms."
             .formatted(WORKERS, SLOW, FAST));
-    out.println("This is how much of the time the workers work for each of them:");
+    out.println("Each tenant's share of worker time:");
     out.println();
     out.flush();
     client.declareQueue(QUEUE);

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Suppresses repeated log messages of libraries. While a node is down, the consensus libraries log
- * the same warnings many times per second. In each minute, only the first few messages of a logger
- * that differ only in their values pass. Messages of Vez itself always pass, and warnings about
+ * Suppresses repeated log messages from libraries. While a node is down, the consensus libraries
+ * log the same warnings many times per second. Of a logger's messages that differ only in their
+ * values, only the first few per minute pass. Vez's own messages always pass; warnings about
  * routine events never do.
  */
 final class DuplicateLogFilter extends TurboFilter {
@@ -31,7 +31,7 @@ final class DuplicateLogFilter extends TurboFilter {
   /** Length of the prefix of a message that is compared. */
   private static final int PREFIX_CHARS = 80;
 
-  /** Matches values in messages that were formatted before they were passed to the logger. */
+  /** Matches values in preformatted messages. */
   private static final Pattern VALUES = Pattern.compile("[0-9]+");
 
   /** JRaft warns if a new node has no snapshot, and while a leader probes a follower's log. */

@@ -34,7 +34,9 @@ public final class Logs {
 
   private Logs() {}
 
-  /** Starts logging: messages of Vez from {@code level} up, warnings and errors of libraries. */
+  /**
+   * Starts logging: Vez's messages at {@code level} and above, plus library warnings and errors.
+   */
   public static void start(org.slf4j.event.Level level, LogFormat format) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     Encoder<ILoggingEvent> encoder = encoder(format);

@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The version of this program, as nodes, backups and the command line compare it. */
+/** The version of this program, which nodes, backups and the CLI use to check compatibility. */
 public final class ThisProgram {
 
   /** Covers the keys and values of the store, and log entries. */

@@ -28,7 +28,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
   /** True while the thread sleeps, or is about to sleep after checking the queue once more. */
   private final AtomicBoolean asleep = new AtomicBoolean();
 
-  /** The thread that runs tasks now: the executor's own or that of a caller; null if idle. */
+  /** The thread currently running tasks: the executor's own or a caller's; null if idle. */
   private final AtomicReference<@Nullable Thread> runner = new AtomicReference<>();
 
   private final UncaughtExceptionHandler onFailure;
@@ -73,7 +73,10 @@ final class ThreadSerialExecutor implements SerialExecutor {
     }
   }
 
-  /** Runs a task on the calling thread if the executor is idle, and then those that it submits. */
+  /**
+   * Runs a task on the calling thread if the executor is idle, followed by any tasks that it
+   * submits.
+   */
   private void runHere(Runnable task, int max) {
     if (closed || !tasks.isEmpty() || !runner.compareAndSet(null, Thread.currentThread())) {
       execute(task);

@@ -22,7 +22,7 @@ public final class ThreadTimers implements Timers, AutoCloseable {
     this.onFailure = onFailure;
     this.scheduler =
         new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("timers").daemon().factory());
-    // Otherwise, cancelled timers (such as those of extended leases) would stay in memory until
+    // Otherwise, cancelled timers (for extended leases, for example) would stay in memory until
     // they are due.
     scheduler.setRemoveOnCancelPolicy(true);
     scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

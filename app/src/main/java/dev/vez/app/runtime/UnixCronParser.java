@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Parses cron expressions with cron-utils. The library only ever sees UTC, as a plain calendar,
- * because it has had faults around daylight saving time.
+ * because it has had bugs around daylight saving time.
  */
 public final class UnixCronParser implements CronParser {
 

@@ -54,7 +54,7 @@ final class ClusterBootstrap {
   private final PeerTransport peers;
   private final IdentityFile file;
 
-  /** Addresses of members, also those that {@code cluster.peers} lacks. */
+  /** Addresses of members, including any missing from {@code cluster.peers}. */
   private final Set<String> knownPeers = new LinkedHashSet<>();
 
   /** The last answer of a peer that did not let this node leave the cluster. */
@@ -70,7 +70,7 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Checks that the data folder of a node in a cluster is not used by a standalone node.
+   * Checks that the data folder of a cluster node is not used by a standalone node.
    *
    * @throws StartFailure if the folder belongs to a node in a cluster
    */
@@ -88,16 +88,16 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Checks that a data folder with Raft logs also says whose logs these are. Otherwise a node of a
-   * cluster would start as a new node or as a standalone one.
+   * Checks that a data folder with Raft logs also has an identity file. Otherwise a cluster node
+   * would start as a new or standalone node.
    */
   private static void requireIdentity(DataFolder folder) {
     if (Files.exists(folder.consensus()) && new IdentityFile(folder.path()).read().isEmpty()) {
       throw new StartFailure(
           "the data folder "
               + folder.path()
-              + " belongs to a node of a cluster, but its file \"identity\" is missing; put the file"
-              + " back, or replace the node (see docs/recovery.md)");
+              + " belongs to a cluster node, but its \"identity\" file is missing; put the"
+              + " file back, or replace the node (see docs/recovery.md)");
     }
   }
 
@@ -135,8 +135,8 @@ final class ClusterBootstrap {
     }
     if (identity.founder() && !config.get(ClusterKeys.PEERS).isEmpty()) {
       log.info(
-          "Ignoring cluster.peers: this node has formed cluster {}. To join another cluster, start it"
-              + " with an empty data folder",
+          "Ignoring cluster.peers: this node founded cluster {}. To join another cluster,"
+              + " start it with an empty data folder",
           identity.clusterId());
     }
     return new ClusterSetup(
@@ -147,10 +147,10 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Prepares this node to be rebuilt from its peers: lets them remove it from the cluster, and sets
-   * its damaged data aside. {@link #establish} then joins the cluster with an empty data folder.
-   * That is the only safe way: a replica that has lost entries or votes must not vote as if it had
-   * them.
+   * Prepares this node to be rebuilt from its peers: asks the peers to remove it from the cluster,
+   * and moves its damaged data aside. {@link #establish} then joins the cluster with an empty data
+   * folder. That is the only safe way: a replica that has lost entries or votes must not vote as if
+   * it still had them.
    *
    * <p>The peers reject this if the cluster would lose its majority with this node. Then the
    * damaged data may be the only copy, and the node does not start.
@@ -185,7 +185,7 @@ final class ClusterBootstrap {
             UUID.randomUUID().toString(),
             false,
             identity.get().consensus()));
-    log.warn("Set the damaged data aside in {}", folder.setAside());
+    log.warn("Moved the damaged data to {}", folder.setAside());
   }
 
   private void findPeers() {
@@ -205,7 +205,7 @@ final class ClusterBootstrap {
     String why =
         switch (reason) {
           case Rejection.InvalidArgument(_, var problem) -> problem;
-          case Rejection.NotLeader _ -> "it does not answer, or knows no leader";
+          case Rejection.NotLeader _ -> "the peer did not respond, or knows no leader";
           default -> String.valueOf(reason);
         };
     if (!why.equals(whyNotLeft)) {
@@ -247,7 +247,7 @@ final class ClusterBootstrap {
       log.info(
           "Forming cluster {}{}",
           identity.clusterId(),
-          wasStandalone ? " with everything that this standalone node has" : "");
+          wasStandalone ? " from this standalone node's data" : "");
     }
     return identity;
   }
@@ -291,7 +291,7 @@ final class ClusterBootstrap {
     findPeers();
     if (folder.hasStores()) {
       // The node was interrupted after it had left the cluster because of damaged data.
-      log.warn("Set the damaged data aside in {}", folder.setAside());
+      log.warn("Moved the damaged data to {}", folder.setAside());
     }
     if (knownPeers.isEmpty()) {
       throw new StartFailure(
@@ -305,8 +305,8 @@ final class ClusterBootstrap {
       if (System.nanoTime() - toldNanos > TELL_AGAIN_NANOS) {
         log.warn(
             "Not part of a cluster yet, still trying to join. cluster.peers must contain the"
-                + " addresses of members for other nodes (cluster.advertise_addr), and be empty on the"
-                + " first node");
+                + " cluster.advertise_addr of existing members, and must be empty on the first"
+                + " node");
         told.clear();
         toldNanos = System.nanoTime();
       }

@@ -93,13 +93,14 @@ final class DataFolder implements AutoCloseable {
 
   private static DataFolder open(Path folder, boolean isIncomplete) {
     Path path = folder.toAbsolutePath().normalize();
-    // File name of RocksDB. Vez keeps its stores in subfolders, Fila in the folder itself.
+    // A RocksDB file name. Vez keeps its stores in subfolders; Fila uses the top-level folder.
     if (Files.exists(path.resolve("CURRENT"))) {
       throw new StartFailure(
           "the data folder "
               + path
-              + " contains a database of another program, such as Fila, which Vez cannot read; choose"
-              + " a new folder by --data-dir or VEZ_DATA_DIR (see docs/migrating-from-fila.md)");
+              + " contains another program's database (Fila's, for example), which Vez cannot"
+              + " read; choose a new folder with --data-dir or VEZ_DATA_DIR (see"
+              + " docs/migrating-from-fila.md)");
     }
     try {
       FilePermissions.createPrivateFolder(path);
@@ -192,7 +193,7 @@ final class DataFolder implements AutoCloseable {
       IdentityFile.replace(
           file,
           """
-          # The version that has created this folder. Versions with another format cannot read it.
+          # The version that created this folder. Versions with another format cannot read it.
           version=%s
           format=%s
           """
@@ -207,14 +208,14 @@ final class DataFolder implements AutoCloseable {
       throw new StartFailure(
           """
           the data in %s was written by %s; this is %s, which cannot read its format
-          Nothing was changed. Either continue with the version that has written it, or start this one
-          with a new data folder (--data-dir) after consumers have emptied the queues.
+          Nothing was changed. Either continue with the version that wrote it, or start this version
+          with a new data folder (--data-dir) after workers have drained the queues.
           The steps are in docs/recovery.md."""
               .formatted(
                   path,
                   written.getProperty(
                       "version",
-                      "an older version (or its file \"version\" is missing or damaged)"),
+                      "an older version (or its \"version\" file is missing or damaged)"),
                   BuildVersion.text()));
     }
   }
@@ -294,7 +295,7 @@ final class DataFolder implements AutoCloseable {
     return path.resolve("stores");
   }
 
-  /** Remembers that this folder has a store. */
+  /** Records that this folder has a store. */
   void markComplete() throws IOException {
     if (!Files.exists(marker())) {
       IdentityFile.replace(marker(), "This node does not start if its store is missing.\n");
@@ -307,13 +308,13 @@ final class DataFolder implements AutoCloseable {
   }
 
   /**
-   * Folder in which the Raft log of a standalone node is created that becomes part of a cluster.
+   * Folder in which a standalone node's Raft log is built when the node becomes part of a cluster.
    */
   Path newConsensus() {
     return path.resolve("consensus.new");
   }
 
-  /** Whether the folder contains stores or Raft logs, or the file that says that there are some. */
+  /** Whether the folder contains stores or Raft logs, or their marker file. */
   boolean hasStores() {
     return Files.exists(marker()) || Files.exists(groups()) || Files.exists(consensus());
   }
@@ -330,7 +331,8 @@ final class DataFolder implements AutoCloseable {
       if (free < needed) {
         throw new StartFailure(
             damage.getMessage()
-                + "\nRebuilding this node needs %d MiB of free disk space, but there are only %d MiB"
+                + ("\nRebuilding this node needs %d MiB of free disk space, but only %d MiB are"
+                        + " available")
                     .formatted(needed >> 20, free >> 20),
             damage);
       }
@@ -374,20 +376,20 @@ final class DataFolder implements AutoCloseable {
               .toList()
           : List.of();
     } catch (IOException e) {
-      LOG.warn("Cannot read the addresses of other nodes from {}", saved, e);
+      LOG.warn("Cannot read the peer addresses from {}", saved, e);
       return List.of();
     }
   }
 
   /**
-   * Saves the addresses of all cluster members for other nodes outside the stores. If these are
-   * damaged, this node still finds the others. A failure is only logged.
+   * Saves the peer addresses of all members outside the stores, so that this node can find its
+   * peers even if the stores are damaged. A failure is only logged.
    */
   void saveMembers(List<String> addresses) {
     try {
       IdentityFile.replace(path.resolve(MEMBERS_FILE), String.join("\n", addresses));
     } catch (IOException e) {
-      LOG.warn("Cannot save the addresses of the other nodes in {}", path, e);
+      LOG.warn("Cannot save the peer addresses to {}", path, e);
     }
   }
 
@@ -403,7 +405,7 @@ final class DataFolder implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      throw new IllegalStateException("Cannot release the lock of the data folder " + path, e);
+      throw new IllegalStateException("Cannot release the lock on the data folder " + path, e);
     }
   }
 }

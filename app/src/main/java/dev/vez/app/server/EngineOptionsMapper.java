@@ -23,7 +23,7 @@ public final class EngineOptionsMapper {
   /** Approximate heap for an API key. */
   private static final int API_KEY_BYTES = 1_024;
 
-  /** Approximate heap for a message in flight, and for its part of the limits that it uses. */
+  /** Approximate heap for a leased message, including its share of the limits that it uses. */
   private static final int LEASE_BYTES = 1_024;
 
   static EngineOptions config(Config config) {
@@ -48,7 +48,7 @@ public final class EngineOptionsMapper {
         MachineVersion.NEWEST);
   }
 
-  /** Returns the limits of a call of a script. */
+  /** Returns the limits for a script call. */
   public static LuaLimits scriptLimits(Config config) {
     return new LuaLimits(
         config.number(ConfigKeys.SCRIPT_TIMEOUT_MS),
@@ -98,13 +98,13 @@ public final class EngineOptionsMapper {
     return (int) Math.min(API_KEYS_MAX, Runtime.getRuntime().maxMemory() / 4 / API_KEY_BYTES);
   }
 
-  /** Settings of a new store. Messages in flight are in the heap of each replica. */
+  /** Settings of a new store. Every replica keeps leased messages on its heap. */
   private static GroupSettings settings(Config config, long heapBytes) {
-    int inFlightMax =
+    int runningMax =
         Math.clamp(
             shareOfHeap(config, heapBytes) / LEASE_BYTES,
             1,
             config.number(ConfigKeys.MAX_IN_FLIGHT));
-    return EngineOptions.settings(inFlightMax, config.number(ConfigKeys.MAX_ATTEMPTS));
+    return EngineOptions.settings(runningMax, config.number(ConfigKeys.MAX_ATTEMPTS));
   }
 }

@@ -8,7 +8,7 @@ import dev.vez.app.config.ConsensusLibrary;
  * @param clusterId ID of the cluster, empty until the node has joined
  * @param nodeId ID of the node
  * @param folderId random ID of the data folder
- * @param founder whether this node formed the cluster
+ * @param founder whether this node founded the cluster
  * @param consensus consensus library of the cluster
  */
 record NodeIdentity(

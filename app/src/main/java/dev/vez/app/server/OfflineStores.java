@@ -51,7 +51,7 @@ public final class OfflineStores implements AutoCloseable {
     }
   }
 
-  /** Whether the data folder belongs to a node of a cluster. */
+  /** Whether the data folder belongs to a cluster node. */
   public boolean isOfCluster() {
     return new IdentityFile(folder.path()).exists() || Files.exists(folder.consensus());
   }
@@ -60,7 +60,7 @@ public final class OfflineStores implements AutoCloseable {
    * Copies everything that is readable in the store into the data folder of a new standalone
    * broker. Does not read the Raft log.
    *
-   * @param newFolder must not exist, be empty, or be left by an earlier attempt
+   * @param newFolder must be missing, empty, or left over from an earlier attempt
    * @param losses receives a line for each loss
    * @throws StartFailure if the store cannot be salvaged; no broker starts with the new folder then
    */

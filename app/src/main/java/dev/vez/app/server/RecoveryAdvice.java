@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the operator how to recover from missing or damaged data. */
+/** Builds recovery instructions for missing or damaged data. */
 final class RecoveryAdvice {
 
   private RecoveryAdvice() {}
@@ -44,16 +44,16 @@ final class RecoveryAdvice {
     return nodeId == null
         ? problem
             + """
-              * Restore the latest backup with "vez backup restore". Messages that are newer are lost.
-              * Save what is readable to a new data folder, and start with that one:
+              * Restore the latest backup with "vez backup restore". Newer messages are lost.
+              * Salvage the readable data into a new data folder, and start with that folder:
                 vez store salvage --data-dir %s --to NEW_FOLDER
               * Start with a new, empty data folder. All queues and messages are lost.
             The steps are in docs/recovery.md."""
                 .formatted(folder)
         : problem
             + """
-              * Start the other nodes, and then this one again: it copies everything from them.
-              * If it cannot, and "vez cluster status" at another node shows a leader and a majority of
+              * Start the other nodes, then restart this node: it rebuilds itself from them.
+              * If that fails and "vez cluster status" on another node shows a leader and a majority of
                 voters, run "vez cluster remove %d" there. Then start this node with an empty data
                 folder and cluster.peers.
             Otherwise keep this data folder: it may contain the only copy. Do not restore a backup of

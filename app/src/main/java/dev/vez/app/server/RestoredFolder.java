@@ -47,7 +47,7 @@ public final class RestoredFolder implements AutoCloseable {
   /**
    * Locks a new data folder, and marks it as incomplete. Writes nothing outside of it.
    *
-   * @param dataFolder must not exist, be empty, or be left by an earlier attempt
+   * @param dataFolder must be missing, empty, or left over from an earlier attempt
    * @throws StartFailure if it contains anything else, is in use, or cannot be written
    */
   public static RestoredFolder begin(Path dataFolder) {

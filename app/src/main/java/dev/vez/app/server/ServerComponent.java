@@ -18,8 +18,8 @@ import jakarta.inject.Singleton;
 import java.util.Optional;
 
 /**
- * The engine with its adapters, and the ports for clients and for other nodes. Nothing is started
- * yet. Dagger creates it from the two modules.
+ * The engine with its adapters, and the client and peer ports. Nothing is started yet. Dagger
+ * creates it from the two modules.
  */
 @Singleton
 @Component(modules = {EngineModule.class, TransportModule.class})

@@ -11,10 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disk space for a start on a full disk: even a store that is only read needs some to be opened. A
- * file in the data folder occupies it while the broker is stopped, and also while it runs, because
- * it may crash. A start on a full disk deletes half of the file, so that there is space for another
- * one after a crash.
+ * Disk space reserved for starting on a full disk, since even opening a store for reading needs
+ * some. A file in the data folder holds the space at all times, because the broker may crash. A
+ * start on a full disk frees half of the file, which leaves room for another start after a crash.
  */
 final class StartReserve {
 
@@ -33,13 +32,13 @@ final class StartReserve {
         restore(folder);
       } else if (usable < BYTES) {
         LOG.warn(
-            "The disk of {} is full: this start uses {} MiB that were reserved for it. Free disk space",
+            "The disk of {} is full: using {} MiB of reserved space to start. Free up disk space",
             folder,
             file.size() / 2 / PART_BYTES);
         file.truncate(file.size() / 2);
       }
     } catch (IOException e) {
-      LOG.warn("Cannot use the disk space that is reserved in {}", folder, e);
+      LOG.warn("Cannot use the disk space reserved in {}", folder, e);
     }
   }
 

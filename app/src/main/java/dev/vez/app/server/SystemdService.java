@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd when this broker is ready, if it runs as a service of {@code Type=notify}. Uses the
- * program {@code systemd-notify}, because Java cannot send datagrams to a Unix domain socket.
+ * Notifies systemd when this broker is ready, if it runs as a service of {@code Type=notify}. Uses
+ * the program {@code systemd-notify}, because Java cannot send datagrams to a Unix domain socket.
  */
 final class SystemdService {
 
@@ -23,7 +23,7 @@ final class SystemdService {
     try {
       var _ = new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
     } catch (IOException e) {
-      LOG.warn("Cannot tell systemd that this broker is ready: {}", e.getMessage());
+      LOG.warn("Cannot notify systemd that this broker is ready: {}", e.getMessage());
     }
   }
 }

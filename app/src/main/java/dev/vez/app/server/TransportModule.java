@@ -51,7 +51,7 @@ final class TransportModule {
    */
   private static final int TRANSPORT_PARTS = 4;
 
-  /** For the names of fields in the JSON text of a request. */
+  /** Allowance for field names in a JSON request. */
   private static final int JSON_ROOM_BYTES = 256 << 10;
 
   private TransportModule() {}
@@ -143,7 +143,7 @@ final class TransportModule {
       ClientAccess access,
       Optional<ServerCertificate> certificate,
       BrokerTelemetry telemetry) {
-    // Binary data has a third more characters in JSON.
+    // Base64 makes binary data a third larger in JSON.
     int requestBytesMax = config.number(ConfigKeys.MAX_MESSAGE_BYTES) / 3 * 4 + JSON_ROOM_BYTES;
     return config
         .get(HttpKeys.LISTEN_ADDR)

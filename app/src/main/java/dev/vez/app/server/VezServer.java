@@ -43,15 +43,16 @@ import org.slf4j.LoggerFactory;
 /**
  * A running broker: starts its parts in order, and stops them in the reverse order.
  *
- * <p>The port opens when calls can be served. On shutdown, it transfers leadership to other nodes,
- * rejects new calls and completes those in progress, closes the port, and stops the engine. Then it
- * closes the consensus library, the stores, the timers, telemetry, and the lock of the data folder.
+ * <p>The port opens when calls can be served. On shutdown, the server transfers leadership to other
+ * nodes, rejects new calls and completes those in progress, closes the port, and stops the engine.
+ * Then it closes the consensus library, the stores, the timers, telemetry, and the lock of the data
+ * folder.
  */
 public final class VezServer implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(VezServer.class);
 
-  /** Nobody can guess a random bootstrap key with as many characters. */
+  /** A random bootstrap key of this length cannot be guessed. */
   private static final int STRONG_KEY_LENGTH = 32;
 
   private static final String NO_PORT = "cannot listen on ";
@@ -203,7 +204,10 @@ public final class VezServer implements AutoCloseable {
     }
   }
 
-  /** Finds a useless address before stores are opened, or a cluster adds this node as a member. */
+  /**
+   * Detects an unusable address before the stores are opened, or a cluster adds this node as a
+   * member.
+   */
   private static void tryToListen(String complaint, HostAndPort address) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(address.toSocketAddress());
@@ -213,7 +217,7 @@ public final class VezServer implements AutoCloseable {
   }
 
   /**
-   * Nobody must open a broker to the network by accident. In a cluster, a new node does not know
+   * Prevents exposing a broker to the network by accident. In a cluster, a new node does not know
    * yet whether it needs API keys, so the server rejects the calls instead.
    */
   private void checkAccess(ClientAccess access) {
@@ -437,7 +441,7 @@ public final class VezServer implements AutoCloseable {
     return text.contains("Address already in use") ? "the address is in use" : text;
   }
 
-  /** Returns the message of the failure, followed by that of its root cause. */
+  /** Returns the message of the failure, followed by the root cause's message. */
   static String textOf(Throwable failure) {
     Throwable cause = failure.getCause();
     if (cause == null) {

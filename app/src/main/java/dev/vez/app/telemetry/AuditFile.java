@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
 /**
  * The audit log as a file, or on standard error: one JSON object per line.
  *
- * <p>A thread of its own writes the lines, so that a slow or broken disk delays no call. Lines that
- * the disk does not accept are lost, and the ordinary log says so.
+ * <p>A dedicated thread writes the lines, so that a slow or broken disk never delays a call. Lines
+ * that cannot be written are dropped, and the server log reports the loss.
  */
 public final class AuditFile implements AuditLog, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-  /** Maximum number of lines that wait for the disk. */
+  /** Maximum number of lines waiting to be written. */
   private static final int WAITING_MAX = 1_000;
 
-  /** Clients choose the names in their requests, also invalid ones. */
+  /** Names in requests are client-controlled, and may be invalid. */
   private static final int TEXT_LENGTH_MAX = 500;
 
   /** Maximum number of details in an entry. Further ones are left out. */
@@ -52,7 +52,7 @@ public final class AuditFile implements AuditLog, AutoCloseable {
           TimeUnit.SECONDS,
           new ArrayBlockingQueue<>(WAITING_MAX),
           Thread.ofPlatform().daemon().name("audit-log").factory(),
-          (_, _) -> reportLoss("its disk is too slow"));
+          (_, _) -> reportLoss("the disk is too slow"));
 
   /**
    * Opens the audit log.
@@ -99,9 +99,7 @@ public final class AuditFile implements AuditLog, AutoCloseable {
         System.nanoTime(),
         more ->
             LOG.error(
-                "The audit log has lost an entry: {} ({} more since the last message)",
-                reason,
-                more));
+                "Dropped an audit log entry: {} ({} more since the last message)", reason, more));
   }
 
   private String json(AuditEntry entry) {
@@ -132,13 +130,13 @@ public final class AuditFile implements AuditLog, AutoCloseable {
     return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "...";
   }
 
-  /** Writes the remaining lines, unless the disk does not answer. */
+  /** Writes the remaining lines, unless the disk is not responding. */
   @Override
   public void close() {
     writer.shutdown();
     try {
       if (!writer.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-        LOG.error("Some entries of the audit log were not written: its disk does not answer");
+        LOG.error("Some audit log entries were not written: the disk is not responding");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

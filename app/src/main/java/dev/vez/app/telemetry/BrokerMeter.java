@@ -95,20 +95,14 @@ final class BrokerMeter implements Telemetry {
             "{message}",
             "Messages removed without an ack: expired, replaced or cancelled");
     latency =
-        histogram(
-            "vez.delivery.latency",
-            "s",
-            "From publishing a message to its delivery",
-            LATENCY_BOUNDS);
+        histogram("vez.delivery.latency", "s", "Time from publish to delivery", LATENCY_BOUNDS);
     throughput = counter("vez.tenant.deliveries", "{message}", "Messages delivered, by tenant");
     rounds =
         counter(
             "vez.scheduler.drr.rounds",
             "{round}",
             "Completed scheduling rounds, in which every active tenant had its turn");
-    visits =
-        counter(
-            "vez.scheduler.drr.turns", "{tenant}", "Turns that tenants had in scheduling rounds");
+    visits = counter("vez.scheduler.drr.turns", "{tenant}", "Tenant turns in scheduling rounds");
     decisions =
         counter(
             "vez.shared_limit.decisions",
@@ -118,15 +112,11 @@ final class BrokerMeter implements Telemetry {
         histogram(
             "vez.commit.latency",
             "s",
-            "Time to make log entries durable: a sync of the disk, in a cluster by a majority of"
-                + " the nodes",
+            "Time to make log entries durable: an fsync, on a majority of the nodes in a cluster",
             COMMIT_BOUNDS);
     hookDuration =
         histogram(
-            "vez.lua.execution_duration_us",
-            "",
-            "How long a script ran, in microseconds",
-            HOOK_BOUNDS);
+            "vez.lua.execution_duration_us", "", "Script run time, in microseconds", HOOK_BOUNDS);
     hookErrors = counter("vez.lua.errors", "{error}", "Script calls that failed");
   }
 
@@ -152,12 +142,12 @@ final class BrokerMeter implements Telemetry {
       case NACKED -> "Messages nacked";
       case EXPIRED -> "Messages whose lease expired while they were running";
       case DISCONNECTED -> "Messages whose worker lost its connection while they were running";
-      case SNOOZED -> "Messages that a worker has snoozed";
-      case STOPPED -> "Running jobs that an operator has told to stop";
-      case RUN_STARTED -> "Runs that recurring schedules have published";
-      case RUN_SKIPPED -> "Runs that were skipped, because the previous run had not ended";
+      case SNOOZED -> "Messages snoozed by a worker";
+      case STOPPED -> "Running jobs stopped by an operator";
+      case RUN_STARTED -> "Runs published by recurring schedules";
+      case RUN_SKIPPED -> "Runs skipped because the previous run had not finished";
       case RELEASED -> "Follow-ups that were released because their batch was complete";
-      case TIMED_OUT -> "Follow-ups that became dead letters because their batch took too long";
+      case TIMED_OUT -> "Follow-ups dead-lettered because their batch timed out";
       case DEAD_LETTERED -> "Messages moved to a dead-letter queue";
       case REDRIVEN -> "Messages moved from a dead-letter queue back to their queue";
     };

@@ -157,7 +157,8 @@ public final class BrokerTelemetry implements AutoCloseable {
             .gaugeBuilder("vez.certificate.expiry")
             .ofLongs()
             .setUnit("s")
-            .setDescription("Time when the TLS certificate expires, in seconds since 1970")
+            .setDescription(
+                "Time when the TLS certificate expires, in seconds since the Unix epoch")
             .buildWithCallback(gauge -> gauge.record(expiry.get().getEpochSecond(), attributes));
   }
 

@@ -6,16 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Assigns labels in metrics to the busiest keys. All other keys share one label, which limits the
- * number of time series for any client behaviour. Thread-safe.
+ * Assigns labels in metrics to the busiest tenants or shared limits. All others share one label,
+ * which bounds cardinality whatever clients do. Thread-safe.
  *
  * <p>Candidates are counted with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi,
- * "Efficient Computation of Frequent and Top-k Elements in Data Streams", 2005). A key keeps its
+ * "Efficient Computation of Frequent and Top-k Elements in Data Streams", 2005). A name keeps its
  * label until the process ends, because a counter must never decrease.
  */
 final class BusiestTenants {
 
-  /** Shared label of all other keys. */
+  /** Shared label of all other names. */
   static final String OTHER = "other";
 
   private static final int CANDIDATES_PER_LABEL = 4;
@@ -28,25 +28,25 @@ final class BusiestTenants {
   private long total;
 
   /**
-   * @param labelsMax maximum number of keys with their own label; 0 to give none to any key
+   * @param labelsMax maximum number of names with their own label; 0 for none
    */
   BusiestTenants(int labelsMax) {
     this.labelsMax = labelsMax;
   }
 
-  /** Cuts a long key, and adds a hash because others may begin in the same way. */
+  /** Truncates a long name, and appends a hash because other names may share its prefix. */
   static String shortened(String tenant) {
     return tenant.length() <= LENGTH_MAX
         ? tenant
         : Utf8.cut(tenant, START_BYTES_MAX) + "~" + Integer.toHexString(tenant.hashCode());
   }
 
-  /** Whether a key has its own label. */
+  /** Whether a name has its own label. */
   synchronized boolean hasLabel(String tenant) {
     return labels.containsKey(shortened(tenant));
   }
 
-  /** Counts events of a key and returns its label. */
+  /** Counts events for a name and returns its label. */
   synchronized String labelOf(String fullTenant, long amount) {
     String tenant = shortened(fullTenant);
     String label = labels.get(tenant);
@@ -58,7 +58,7 @@ final class BusiestTenants {
     }
     total += amount;
     long count = count(tenant, amount);
-    // A key needs a share of at least 1/labelsMax. At most labelsMax keys can have this at any
+    // A name needs a share of at least 1/labelsMax, which at most labelsMax names can have at a
     // time.
     if (count * labelsMax < total) {
       return OTHER;

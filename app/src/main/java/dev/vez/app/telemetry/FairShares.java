@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures how fairly the deliveries of a queue were shared among its labelled tenants. The ratio
- * of a key is its share of the deliveries divided by its share of the weights: 1 is exactly fair,
- * if all keys always had pending messages. Ratios cover a time window, which ends at the first
- * collection after {@link #WINDOW_NANOS_MIN}. Until the next window ends, all collections return
- * the same ratios. Thread-safe.
+ * of a tenant is its share of the deliveries divided by its share of the weights: 1 is exactly
+ * fair, if all tenants always had pending messages. Ratios cover a time window, which ends at the
+ * first collection after {@link #WINDOW_NANOS_MIN}. Until the next window ends, all collections
+ * return the same ratios. Thread-safe.
  */
 final class FairShares {
 

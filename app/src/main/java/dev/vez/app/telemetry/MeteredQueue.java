@@ -22,7 +22,7 @@ final class MeteredQueue {
   /** Cached attributes per label, since every delivery needs them. */
   private final Map<String, Attributes> byLabel = new ConcurrentHashMap<>();
 
-  /** The same for scripts, which run for every message. */
+  /** Likewise for script calls, which happen for every message. */
   private final Map<HookKind, Attributes> byHook = new ConcurrentHashMap<>();
 
   /**

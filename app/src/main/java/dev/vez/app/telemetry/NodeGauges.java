@@ -44,7 +44,8 @@ final class NodeGauges {
             .gaugeBuilder("vez.backup.latest")
             .ofLongs()
             .setUnit("s")
-            .setDescription("Time when the latest backup was created, in seconds since 1970")
+            .setDescription(
+                "Time when the latest backup was created, in seconds since the Unix epoch")
             .buildWithCallback(
                 gauge ->
                     monitor
@@ -56,10 +57,13 @@ final class NodeGauges {
         meter
             .counterBuilder("vez.raft.leader_changes")
             .setUnit("{change}")
-            .setDescription("How often this node has noticed a new leader")
+            .setDescription("Leader changes seen by this node")
             .buildObserver();
     ObservableLongMeasurement applied =
-        gauge("vez.raft.applied_index", "", "Last log entry in the store of this node");
+        gauge(
+            "vez.raft.applied_index",
+            "",
+            "Index of the last log entry applied to this node's store");
     ObservableLongMeasurement diverged =
         gauge(
             "vez.raft.diverged",
@@ -86,10 +90,10 @@ final class NodeGauges {
 
   private void watchSnapshotCopy(NodeMonitor monitor) {
     var size = gauge("vez.snapshot_copy.size", "By", "Size of the snapshot that is being copied");
-    var received =
-        gauge("vez.snapshot_copy.received", "By", "Bytes of the snapshot that have arrived");
+    var received = gauge("vez.snapshot_copy.received", "By", "Snapshot bytes received");
     var remaining =
-        gauge("vez.snapshot_copy.remaining", "s", "Estimated time until the snapshot has arrived");
+        gauge(
+            "vez.snapshot_copy.remaining", "s", "Estimated time until the snapshot copy completes");
     meter.batchCallback(
         () ->
             monitor
@@ -128,7 +132,7 @@ final class NodeGauges {
    */
   void watchMemory(LongSupplier direct, long directMax) {
     ObservableLongMeasurement used = gauge("vez.memory.used", "By", "Memory in use");
-    ObservableLongMeasurement limit = gauge("vez.memory.limit", "By", "Limit of the memory");
+    ObservableLongMeasurement limit = gauge("vez.memory.limit", "By", "Memory limit");
     Attributes ofHeap = common.toBuilder().put(AREA, "heap").build();
     Attributes ofDirect = common.toBuilder().put(AREA, "direct").build();
     meter.batchCallback(
@@ -156,7 +160,7 @@ final class NodeGauges {
                   try {
                     gauge.record(value.getAsLong(), common);
                   } catch (StoreException unknown) {
-                    LOG.debug("{} is missing from this collection", name, unknown);
+                    LOG.debug("Cannot collect metric {}", name, unknown);
                   }
                 });
   }

@@ -77,11 +77,13 @@ final class QueueGauges {
             "Messages in a queue: scheduled, pending, running and retrying");
     leases = count(meter, "vez.queue.running", "{job}", "Running jobs");
     scheduled =
-        count(meter, "vez.queue.scheduled", "{message}", "Messages whose delay has not ended");
-    retrying = count(meter, "vez.queue.retrying", "{message}", "Messages that wait for a retry");
-    batches = count(meter, "vez.queue.batches", "{batch}", "Batches whose follow-ups wait");
+        count(meter, "vez.queue.scheduled", "{message}", "Messages scheduled for later delivery");
+    retrying = count(meter, "vez.queue.retrying", "{message}", "Messages waiting for a retry");
+    batches =
+        count(
+            meter, "vez.queue.batches", "{batch}", "Batches whose follow-up has not been released");
     schedules = count(meter, "vez.queue.schedules", "{schedule}", "Recurring schedules");
-    results = count(meter, "vez.queue.results", "{result}", "Kept outcomes of messages");
+    results = count(meter, "vez.queue.results", "{result}", "Retained message outcomes");
     consumers = count(meter, "vez.queue.workers", "{worker}", "Connected workers");
     oldest =
         value(
@@ -112,15 +114,15 @@ final class QueueGauges {
             meter,
             "vez.scheduler.deficit",
             "{message}",
-            "Messages that a tenant may still deliver in its turn");
+            "Deficit of a tenant: messages it may still have delivered in its turn");
     weight = count(meter, "vez.scheduler.weight", "", "Weight of a tenant");
     longestWait =
         value(
             meter,
             "vez.tenant.longest_wait",
             "s",
-            "Time since the first pending message of a tenant was published, for the tenants that"
-                + " wait longest");
+            "Time since the first pending message of a tenant was published, for the tenants"
+                + " that have waited longest");
     tokens =
         value(meter, "vez.shared_limit.tokens", "{token}", "Available tokens of a shared limit");
     ratio =
@@ -128,7 +130,7 @@ final class QueueGauges {
             meter,
             "vez.tenant.fair_share_ratio",
             "1",
-            "Share of deliveries of a tenant over its share by weight");
+            "A tenant's share of deliveries, divided by its share of the weights");
     meter.batchCallback(
         this::record,
         all.getFirst(),
@@ -175,7 +177,7 @@ final class QueueGauges {
                   longestWait.record(
                       wait.waitMillis() / 1e3, attributesOf(wait.queue(), wait.tenant())));
     }
-    // Keys that are shortened to the same label have the lowest value.
+    // Names that are truncated to the same label report the lowest of their values.
     Map<String, Long> tokensMicros = new TreeMap<>();
     for (SharedLimitStats bucket : readings.sharedLimits()) {
       if (counters.isShown(bucket.sharedLimit())) {
@@ -227,7 +229,7 @@ final class QueueGauges {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("Some metrics are missing from this collection", e);
+      LOG.debug("Some metrics could not be collected", e);
     }
     return Optional.empty();
   }

@@ -60,7 +60,7 @@ public final class CertificateAuthority {
   private static final int KEY_ID_BYTES = 20;
   private static final int SERIAL_BYTES = 16;
 
-  /** Certificates are valid from an hour ago, for machines whose clock is slow. */
+  /** Certificates are backdated by an hour, to tolerate clock skew. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
   private final Identity identity;
@@ -133,7 +133,7 @@ public final class CertificateAuthority {
         CLIENT_AUTHENTICATION);
   }
 
-  /** Creates a certificate with which a node of a cluster identifies itself to the others. */
+  /** Creates a certificate with which a cluster node authenticates to its peers. */
   public Identity issueNode(long nodeId, Duration validity) {
     return issue(
         "node " + nodeId,

@@ -12,8 +12,8 @@ import java.util.Optional;
 public final class NodeCertificate {
 
   /**
-   * The certificate is created at each start, and is valid longer than any process runs. Changing
-   * the secret revokes it.
+   * The certificate is created at each start, and outlives any process. Changing the secret revokes
+   * it.
    */
   private static final Duration VALIDITY = Duration.ofDays(3_650);
 
@@ -23,7 +23,7 @@ public final class NodeCertificate {
    * Creates a certificate that all nodes with the same secret accept.
    *
    * @param secret the cluster secret
-   * @param previous another secret whose nodes are accepted as well, while it is being replaced
+   * @param previous a second secret to accept during rotation
    */
   public static NodeTls derive(
       long nodeId, GeneratedSecret secret, Optional<GeneratedSecret> previous) {

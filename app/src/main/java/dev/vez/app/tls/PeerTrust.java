@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Trusts the certificates that certain CAs have signed, whatever address the other side has. The
- * CAs can be replaced at any time. gRPC's AdvancedTlsX509TrustManager cannot check a certificate
- * again after the handshake, which resumed TLS sessions need.
+ * Trusts certificates signed by the given CAs, regardless of the peer's address. The CAs can be
+ * replaced at any time. gRPC's AdvancedTlsX509TrustManager cannot check a certificate again after
+ * the handshake, which resumed TLS sessions need.
  *
- * <p>Logs rejected certificates, because the other side only learns that it was rejected. At most
- * one per minute, because strangers can present any certificate.
+ * <p>Logs rejected certificates, because the peer is not told the reason. Logs at most one per
+ * minute, because anyone can present any certificate.
  */
 public final class PeerTrust extends X509ExtendedTrustManager {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerTrust.class);
 
   /**
-   * The certificate itself, and those of intermediate CAs. To find a trusted CA, Java tries all
+   * Maximum chain length, including intermediate certificates. To find a trusted CA, Java tries all
    * paths through the certificates that a client has sent: thousands of signatures if there are
    * ten.
    */
@@ -48,7 +48,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     this.isForNodes = isForNodes;
   }
 
-  /** Replaces the CAs. Connections that exist are not affected. */
+  /** Replaces the CAs. Existing connections are not affected. */
   void trust(List<X509Certificate> newAuthorities) {
     authorities = TrustManagers.of(newAuthorities);
   }
@@ -73,12 +73,12 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     try {
       if (chain.length > CHAIN_LENGTH_MAX) {
         throw new CertificateException(
-            "it came with %d other certificates, expected at most %d"
+            "its chain has %d other certificates, but the limit is %d"
                 .formatted(chain.length - 1, CHAIN_LENGTH_MAX - 1));
       }
       byAuthority.run(chain, type);
       if (isForNodes && NodeName.find(chain[0]).isEmpty()) {
-        throw new CertificateException("it lacks the name URI:vez:node:NUMBER of a node");
+        throw new CertificateException("it has no node name (URI:vez:node:NUMBER)");
       }
     } catch (CertificateException problem) {
       throttle.log(System.nanoTime(), suppressed -> report(chain[0], reason(problem), suppressed));
@@ -99,7 +99,9 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         suppressed);
   }
 
-  /** Returns a name for the log. Strangers choose it, and it can be as long as a certificate. */
+  /**
+   * Returns a name for the log. The name is untrusted input, and can be as long as a certificate.
+   */
   private static String name(X500Principal principal) {
     String name = principal.getName();
     return name.length() <= NAME_LENGTH_MAX ? name : name.substring(0, NAME_LENGTH_MAX) + "...";
@@ -116,7 +118,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
           return "it is not valid yet, or a clock is wrong: " + early.getMessage();
         }
         case Throwable path when TrustManagers.isOtherAuthority(path) -> {
-          return "another CA has signed it";
+          return "it was signed by an untrusted CA";
         }
         default -> {}
       }

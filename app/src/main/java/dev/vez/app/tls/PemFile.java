@@ -33,10 +33,10 @@ public final class PemFile {
       if (found.length > 0) {
         return List.of(found);
       }
-      throw new CertificateException("there is none");
+      throw new CertificateException("the file contains no certificate");
     } catch (IOException | CertificateException e) {
       throw new CertificateProblem(
-          "cannot read " + file + " as PEM file with certificates: " + e.getMessage(), e);
+          "cannot read " + file + " as a PEM certificate file: " + e.getMessage(), e);
     }
   }
 
@@ -58,7 +58,7 @@ public final class PemFile {
     try {
       return encode(CERTIFICATE, certificate.getEncoded());
     } catch (CertificateException e) {
-      throw new IllegalArgumentException("Expected a certificate with an encoding", e);
+      throw new IllegalArgumentException("Cannot encode the certificate", e);
     }
   }
 

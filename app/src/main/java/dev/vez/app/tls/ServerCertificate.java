@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The certificate, private key and trusted CAs of a port, read from files. Checks the files every
  * ten seconds. If they have changed, new connections use the new content; existing connections
- * continue. If the new content is invalid, the server keeps what it has. gRPC's key manager can
- * read files too, but would accept a key that does not belong to the certificate.
+ * continue. If the new content is invalid, the server keeps the previous certificate. gRPC's key
+ * manager can read files too, but would accept a key that does not match the certificate.
  */
 public final class ServerCertificate implements AutoCloseable {
 
@@ -36,7 +36,7 @@ public final class ServerCertificate implements AutoCloseable {
 
   private static final int CHECK_SECONDS = 10;
 
-  /** In this time before the certificate expires, the log contains a warning each day. */
+  /** How long before expiry the daily log warnings begin. */
   private static final Duration WARNING_TIME = Duration.ofDays(30);
 
   /** What the files contain. */
@@ -55,20 +55,20 @@ public final class ServerCertificate implements AutoCloseable {
 
   private volatile Content content;
 
-  // Only accessed by one thread at a time: first the one that opens, then the one that checks.
+  // Only accessed by one thread at a time: first the opening thread, then the reload thread.
   private String loggedProblem = "";
   private Instant warnedAt = Instant.MIN;
 
   /**
    * Reads the files and starts to check them for changes.
    *
-   * @param certificateFile PEM file with the certificate, followed by those of intermediate CAs
+   * @param certificateFile PEM file with the certificate, followed by any intermediate certificates
    * @param keyFile PEM file with the private key of the certificate
    * @param authoritiesFile PEM file with the CAs whose certificates are accepted; empty if the
    *     other side needs none
    * @param nodeId the node in a cluster whose certificate this must be; empty for the client port
    * @throws CertificateProblem if a file cannot be used, the key does not match the certificate, or
-   *     the other nodes would not accept the certificate as that of this node
+   *     the other nodes would not accept the certificate for this node
    */
   public ServerCertificate(
       Path certificateFile, Path keyFile, Optional<Path> authoritiesFile, OptionalLong nodeId) {
@@ -95,7 +95,7 @@ public final class ServerCertificate implements AutoCloseable {
     return peers;
   }
 
-  /** Returns the TLS settings of a server that is not gRPC's, with the same certificate and CAs. */
+  /** Returns the TLS settings for a non-gRPC server, with the same certificate and CAs. */
   public SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -105,7 +105,7 @@ public final class ServerCertificate implements AutoCloseable {
           null);
       return context;
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Expected that every JDK supports TLS", impossible);
+      throw new IllegalStateException("This JDK does not support TLS", impossible);
     }
   }
 
@@ -128,7 +128,7 @@ public final class ServerCertificate implements AutoCloseable {
       if (!problem.equals(loggedProblem)) {
         loggedProblem = problem;
         LOG.error(
-            "Cannot reload the TLS certificate, so the previous one stays in use: {}", problem);
+            "Cannot reload the TLS certificate, keeping the previous certificate: {}", problem);
       }
     }
     warnBeforeExpiry(now);
@@ -146,7 +146,7 @@ public final class ServerCertificate implements AutoCloseable {
       throw new CertificateProblem(
           "the private key in "
               + keyFile
-              + " does not belong to the certificate in "
+              + " does not match the certificate in "
               + certificateFile);
     }
     if (nodeId.isPresent()) {
@@ -157,7 +157,7 @@ public final class ServerCertificate implements AutoCloseable {
     content = found;
   }
 
-  /** Checks that the other nodes will accept the certificate as that of this node. */
+  /** Checks that the other nodes will accept the certificate for this node. */
   private void checkNode(long expected, Content found) {
     X509Certificate certificate = found.chain().getFirst();
     OptionalLong named = NodeName.find(certificate);
@@ -166,7 +166,7 @@ public final class ServerCertificate implements AutoCloseable {
           "the certificate in %s is %s, but cluster.node_id is %d; create one with vez cert node %d"
               .formatted(
                   certificateFile,
-                  named.isEmpty() ? "not that of a node" : "that of node " + named.getAsLong(),
+                  named.isEmpty() ? "not a node certificate" : "for node " + named.getAsLong(),
                   expected,
                   expected));
     }
@@ -190,8 +190,8 @@ public final class ServerCertificate implements AutoCloseable {
         && now.isAfter(warnedAt.plus(Duration.ofDays(1)))) {
       warnedAt = now;
       LOG.warn(
-          "The TLS certificate in {} expires on {}. Replace the file before that; the server"
-              + " reloads it",
+          "The TLS certificate in {} expires on {}. Replace the file before then; the server"
+              + " reloads it automatically",
           certificateFile,
           expiry());
     }

@@ -17,7 +17,7 @@ public final class TrustManagers {
 
   private TrustManagers() {}
 
-  /** Trusts certificates that one of these CAs has signed. */
+  /** Trusts certificates signed by one of these CAs. */
   public static X509ExtendedTrustManager of(List<X509Certificate> authorities) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -29,7 +29,7 @@ public final class TrustManagers {
       factory.init(store);
       return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("Expected that every JDK supports PKIX", e);
+      throw new IllegalStateException("This JDK does not support PKIX", e);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Certificates and private keys: read from PEM files, reloaded when they change, and created. */
+/** Reads, reloads and creates certificates and private keys. */
 @NullMarked
 package dev.vez.app.tls;
 

@@ -86,7 +86,7 @@ class AuthCommandsIT {
                   + id
                   + " +billing +\\d+ +never +no\\n");
       assertThat(run("auth", "create", "--name", "x", "--superadmin", "--perm", "produce:orders"))
-          .contains("Expected --superadmin or --perm, but got both");
+          .contains("--superadmin cannot be combined with --perm");
       run("auth", "create", "--name", "root", "--superadmin");
       assertThat(run("auth", "list")).containsPattern(" root +\\d+ +never +yes\\n");
       assertThat(run("auth", "acl", "get", id))
@@ -107,7 +107,7 @@ class AuthCommandsIT {
       assertThat(run("auth", "acl", "set", id, "--perm", "consume:orders*"))
           .contains("did you mean \"orders.*\"?");
       assertThat(run("auth", "acl", "set", id, "--perm", "read:orders"))
-          .contains("Expected produce:PATTERN");
+          .contains("A permission must be produce:PATTERN");
       assertThat(run("auth", "revoke", id)).isEqualTo("Revoked API key " + id + "\n");
       assertThat(run("auth", "revoke", id)).contains("does not exist");
       environment.put("VEZ_API_KEY", key.group(2));

@@ -150,16 +150,16 @@ final class BrokerCommandsTest {
       delimiter = '|',
       value = {
         "queue set q --visibility-timeout 5000 | expected a number and a unit",
-        "queue set q --visibility-timeout 5ms  | expected a duration from 1s to 12h, but got 5ms",
-        "queue set q --max-attempts many       | expected a whole number from 0 to 999999, but got many",
-        "queue set q --max-attempts 4294967297 | expected a whole number from 0 to 999999",
-        "queue set q --fair-by size            | expected \"messages\" or \"time\", but got size",
-        "queue set q --keep-order yes          | expected true or false, but got yes",
+        "queue set q --visibility-timeout 5ms  | must be a duration from 1s to 12h, but is 5ms",
+        "queue set q --max-attempts many       | must be a whole number from 0 to 999999, but is many",
+        "queue set q --max-attempts 4294967297 | must be a whole number from 0 to 999999",
+        "queue set q --fair-by size            | must be \"messages\" or \"time\", but is size",
+        "queue set q --keep-order yes          | must be true or false, but is yes",
         "queue set q --shared-limits a,,b      | expected up to 16 distinct names",
-        "tenant set q acme --weight 0          | expected a whole number from 1 to",
-        "limit set llm --rate 5/week           | expected 0, or a number from 0.000001 to",
-        "limit set llm --rate 0.01/d           | expected 0, or a number from 0.000001 to",
-        "limit set llm --burst 5/s             | expected 0, or a number from 0.000001 to",
+        "tenant set q acme --weight 0          | must be a whole number from 1 to",
+        "limit set llm --rate 5/week           | must be 0, or a number from 0.000001 to",
+        "limit set llm --rate 0.01/d           | must be 0, or a number from 0.000001 to",
+        "limit set llm --burst 5/s             | must be 0, or a number from 0.000001 to",
       })
   void shouldNameTheOptionAndTheExpectedValue(String line, String problem) {
     String[] words = line.split(" ", -1);
@@ -451,7 +451,7 @@ final class BrokerCommandsTest {
             override(ORDERS)
                 .setSettings(Settings.newBuilder().setOnFailure("").setMaxAttempts(0))
                 .build());
-    assertThat(vez("queue", "set", "orders").err()).contains("what to change");
+    assertThat(vez("queue", "set", "orders").err()).contains("Nothing to change");
     assertThat(vez("queue", "set", "orders", "--max-per-consumer", "0").code()).isEqualTo(2);
   }
 
@@ -510,7 +510,7 @@ final class BrokerCommandsTest {
                 id-1     all -> acme       1       - -> api
                 id-3     all               1       llm -> llm=950
                 id-2     error: no tenant
-                Tried the script on 3 of 3010 messages: 2 would change, and it fails for 1
+                Tried the script on 3 of 3010 messages: 2 would change, 1 failed
                 """));
     assertThat(broker.requests)
         .containsExactly(
@@ -655,9 +655,9 @@ final class BrokerCommandsTest {
                 Per second: 0.50 published, 12 succeeded, 2.00 failed. The backlog will be empty in 3m to 5m.
                 Problem: 40 of the last 64 attempts failed (for 30s).
                 Error (40 in 45s, last 1s ago): no user?7
-                No deliveries: 4 workers are connected, but none accepts more messages.
+                No deliveries: 4 workers are connected, but none is accepting more messages.
 
-                  TENANT  WORKER TIME  PENDING  RUNNING  LONGEST WAIT  LAST START IN            WAITING FOR
+                  TENANT  WORKER TIME  PENDING  RUNNING  LONGEST WAIT  TIME TO DRAIN            WAITING FOR
                   small            0%       12        0            4m              ?               its turn
                   big               ?     3000        4            9s      50s to 5m  its concurrency limit
                   and 118 more
@@ -696,14 +696,14 @@ final class BrokerCommandsTest {
         .isEqualTo(
             printed(
                 """
-                No deliveries: 12 workers are connected, but none accepts more messages.
+                No deliveries: 12 workers are connected, but none is accepting more messages.
                 0 pending, 0 running, 0 workers wanted.
                 Per second: 0 published, 0 succeeded, 0 failed.
-                  WAITING FOR                              TENANTS
-                  its turn                                     212
-                  its own limit, or the end of its pause         3
-                  a token of llm (340 in debt)                9871
-                  a slot of smtp (4 of 4 running)                2
+                  WAITING FOR                          TENANTS
+                  its turn                                 212
+                  its own limit, or its pause to end         3
+                  a token of llm (340 in debt)            9871
+                  a slot of smtp (4 of 4 running)            2
                 """));
   }
 
@@ -757,11 +757,11 @@ final class BrokerCommandsTest {
   @Test
   void shouldPauseResumeAndPurgeALane() {
     assertThat(vez("tenant", "pause", "orders", "acme", "--for", "10m").err())
-        .contains("together with --lane");
+        .contains("--for requires --lane");
     assertThat(vez("tenant", "pause", "orders", "acme", "--lane", "a", "--for", "8d").code())
         .isEqualTo(2);
     assertThat(vez("queue", "purge", "orders", "--yes", "--lane", "a").err())
-        .contains("together with --tenant");
+        .contains("--lane requires a lane name and --tenant");
     assertThat(broker.requests).isEmpty();
 
     assertThat(vez("tenant", "pause", "orders", "acme", "--lane", "a", "--for", "10m"))
@@ -809,7 +809,7 @@ final class BrokerCommandsTest {
     broker.settings = broker.overridden;
 
     assertThat(vez("tenant", "resume", "orders", "acme").err())
-        .isEqualTo("Note: it gets no deliveries while the queue \"orders\" is paused\n");
+        .isEqualTo("Note: deliveries will not resume while the queue \"orders\" is paused\n");
     assertThat(broker.requests).hasSize(1);
     assertThat(vez("limit", "show", "llm:a:b").err()).contains("the prefix \"llm:*\" is paused");
 
@@ -1199,7 +1199,7 @@ final class BrokerCommandsTest {
                 "",
                 "Error: the broker at "
                     + broker.address()
-                    + " does not support this call; commands for clusters need cluster.enabled\n"));
+                    + " does not support this call; cluster commands require cluster.enabled\n"));
   }
 
   @Test
@@ -1456,7 +1456,7 @@ final class BrokerCommandsTest {
   private static String noBroker(String address) {
     return "Error: no broker answers at "
         + address
-        + "; start one with \"vez server\", or name another with --addr\n";
+        + "; start one with \"vez server\", or specify its address with --addr\n";
   }
 
   private static Message.Builder message(String id, String payload) {

@@ -64,7 +64,7 @@ final class BrokerVersionTest {
 
     assertThat(run.code()).as(run.err()).isEqualTo(1);
     assertThat(run.err())
-        .contains(brokerVersion, ThisProgram.VERSION.describe(), "Use the command line");
+        .contains(brokerVersion, ThisProgram.VERSION.describe(), "Use a CLI of the same version");
     assertThat(broker.requests).isEmpty();
   }
 }

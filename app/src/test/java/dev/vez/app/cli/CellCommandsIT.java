@@ -81,7 +81,7 @@ final class CellCommandsIT {
     Path file = Files.writeString(folder.resolve("vez.toml"), vez("export --cell a"));
 
     assertThat(vez("import --yes " + file))
-        .containsSubsequence("Cell a:", "has the definitions", "Cell b:", "Applied");
+        .containsSubsequence("Cell a:", "already matches", "Cell b:", "Applied");
     assertThat(vez("--cell b queue list")).contains("imported");
   }
 

@@ -31,7 +31,7 @@ final class CertCommandsTest {
     assertThat(created.out())
         .contains("Created a CA: " + file("ca.pem"))
         .contains("cert_file = \"" + file("10.0.0.1.pem") + "\"")
-        .contains("# In the section [tls] of vez.toml of 10.0.0.1")
+        .contains("# In the [tls] section of vez.toml on 10.0.0.1")
         .contains("--addr https://10.0.0.1:5555 --tls-ca-cert " + file("ca.pem"))
         .doesNotContainPattern(SECTION);
     X509Certificate authority = certificate("ca.pem");
@@ -55,7 +55,7 @@ final class CertCommandsTest {
 
     assertThat(created.code()).isZero();
     assertThat(created.out())
-        .contains("# In the section [cluster] of vez.toml of node 2:")
+        .contains("# In the [cluster] section of vez.toml on node 2:")
         .contains("node_cert_file = \"" + file("node-2.pem") + "\"")
         .contains("node_ca_file = \"" + file("ca.pem") + "\"")
         .doesNotContainPattern(SECTION);
@@ -106,7 +106,7 @@ final class CertCommandsTest {
     Invocation run = cert("new", host);
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("Expected a host name or an IP address without a port");
+    assertThat(run.err()).contains("HOST must be a host name or an IP address without a port");
     assertThat(folder).isEmptyDirectory();
   }
 

@@ -42,7 +42,7 @@ final class ClusterCommandsTest {
                 "",
                 "Error: the broker at "
                     + broker.address()
-                    + " does not support this call; commands for clusters need cluster.enabled\n"));
+                    + " does not support this call; cluster commands require cluster.enabled\n"));
   }
 
   @Test

@@ -109,7 +109,7 @@ final class ContextCommandsTest {
 
     assertThat(vez("--context", "open", "queue", "list").code()).isZero();
     assertThat(vez("--context", "prod", "queue", "list", "--addr", staging.address()).err())
-        .startsWith("Error: Expected --addr or --context, but got both of them");
+        .startsWith("Error: --addr cannot be combined with --context");
 
     assertThat(staging.tokens).containsOnly("none");
   }
@@ -154,8 +154,9 @@ final class ContextCommandsTest {
 
   @Test
   void shouldRejectInvalidContexts() {
-    assertThat(vez("context", "add", "a.b", "--addr", "http://x:1").err()).contains("without dots");
-    assertThat(vez("context", "add", "other").err()).contains("Expected --addr");
+    assertThat(vez("context", "add", "a.b", "--addr", "http://x:1").err())
+        .contains("must not be empty or contain dots");
+    assertThat(vez("context", "add", "other").err()).contains("A context requires --addr");
     assertThat(vez("context", "add", "other", "--addr", "5555").err()).contains("HOST:PORT");
     assertThat(vez("context", "add", "other", "--addr", "x", "--api-key", "secret").err())
         .contains("--api-key-file");

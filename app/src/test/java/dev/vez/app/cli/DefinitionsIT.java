@@ -81,7 +81,7 @@ final class DefinitionsIT {
       assertThat(done(first, "export", "--output", "json"))
           .startsWith("{\n  \"format_version\" : 1,\n  \"limits\" : {\n")
           .endsWith("}\n");
-      assertThat(done(first, "import", file)).startsWith("The broker has the definitions");
+      assertThat(done(first, "import", file)).startsWith("The broker already matches");
 
       String empty = done(second, "export");
       Invocation dryRun = vez(second, "import", file, "--dry-run");
@@ -105,7 +105,7 @@ final class DefinitionsIT {
       done(second, "auth", "create", "--name", "acme", "--tenant", "acme");
       done(second, "import", file, "--yes");
       assertThat(done(second, "export")).isEqualTo(exported);
-      assertThat(done(second, "import", file)).startsWith("The broker has the definitions");
+      assertThat(done(second, "import", file)).startsWith("The broker already matches");
     }
   }
 
@@ -289,17 +289,17 @@ final class DefinitionsIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "queues = {}                                   | expected format_version = 1",
-        "format_version = 2; x = 3                     | expected format_version = 1, but got 2",
+        "queues = {}                                   | format_version must be 1",
+        "format_version = 2; x = 3                     | format_version must be 1, but is 2",
         "format_version = 1; queue = {}                | queue: unknown key; did you mean queues? (line 2",
-        "format_version = 1; config = { a = 3 }        | config.a: expected a string (line 2",
-        "format_version = 1; api_keys.a.permissions = ['b'] | Expected produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but got b (line 2",
-        "format_version = 1; api_keys.a = 1            | api_keys.a: expected a table (line 2",
-        "format_version = 1; queues.q = 1              | queues.q: expected a table (line 2",
+        "format_version = 1; config = { a = 3 }        | config.a: must be a string (line 2",
+        "format_version = 1; api_keys.a.permissions = ['b'] | A permission must be produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but is b (line 2",
+        "format_version = 1; api_keys.a = 1            | api_keys.a: must be a table (line 2",
+        "format_version = 1; queues.q = 1              | queues.q: must be a table (line 2",
         "format_version = 1; queues.q.max_atempts = 1  | did you mean max_attempts? (line 2",
         "format_version = 1; limits.l.weight = 1       | limits.l.weight: unknown key",
         "format_version = 1; queues.q.per_tenant.rate = -1 | per_tenant.rate: Expected 0, or a number",
-        "format_version = 1; queues.q.override.timeout_ms = '5m' | timeout_ms: Expected a number of milliseconds",
+        "format_version = 1; queues.q.override.timeout_ms = '5m' | timeout_ms: must be a number of milliseconds",
         "format_version = 1; queues =                  | expected a value (line 2"
       })
   void shouldSayWhatIsWrongWithAFile(String lines, String problem) throws IOException {

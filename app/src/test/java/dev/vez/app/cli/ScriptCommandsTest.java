@@ -162,7 +162,7 @@ final class ScriptCommandsTest {
             Invocation.of(
                 "script", "check", script.toString(), "--set", "lua.default_timeout_ms=x"))
         .satisfies(run -> assertThat(run.code()).isEqualTo(2))
-        .satisfies(run -> assertThat(run.err()).contains("lua.default_timeout_ms", "whole number"));
+        .satisfies(run -> assertThat(run.err()).contains("lua.default_timeout_ms", "an integer"));
   }
 
   @Test

@@ -261,8 +261,8 @@ final class ConfigLoaderTest {
 
     assertThat(problems(load(Optional.empty(), List.of())))
         .containsExactly(
-            "VEZ_CLUSTER_SECRET: `cluster.secret` must be at least 16 visible characters of"
-                + " ASCII, without blanks");
+            "VEZ_CLUSTER_SECRET: `cluster.secret` must be at least 16 printable ASCII"
+                + " characters, without spaces");
   }
 
   @Test
@@ -366,9 +366,9 @@ final class ConfigLoaderTest {
         .containsExactly(
             file + ":2: unknown key `server.listen_adr`; did you mean `server.listen_addr`?",
             file
-                + ":5: `queue.max_attempts` must be a whole number from 0 to 1000000000, but is"
+                + ":5: `queue.max_attempts` must be an integer from 0 to 1000000000, but is"
                 + " \"many\"",
-            "VEZ_LUA_DEFAULT_TIMEOUT_MS: `lua.default_timeout_ms` must be a whole number from 1 to"
+            "VEZ_LUA_DEFAULT_TIMEOUT_MS: `lua.default_timeout_ms` must be an integer from 1 to"
                 + " 10000, but is \"0\"",
             "--set log.level: `log.level` must be one of \"error\", \"warn\", \"info\", \"debug\","
                 + " \"trace\", but is \"loud\"",
@@ -531,11 +531,11 @@ final class ConfigLoaderTest {
         "max_attempts = 1 | unknown key `max_attempts`",
         "[[server]] | unknown key `server`",
         "server.listen_addr = 5 | `server.listen_addr` must be HOST:PORT, as in"
-            + " \"0.0.0.0:5555\" or \"[::1]:5555\" (port 0 takes any free one; names have letters,"
-            + " digits, hyphens and dots), but is \"5\"",
-        "queue.max_attempts = 1.5 | `queue.max_attempts` must be a whole number from 0 to 1000000000,"
+            + " \"0.0.0.0:5555\" or \"[::1]:5555\" (port 0 picks a free port; host names may contain"
+            + " letters, digits, hyphens and dots), but is \"5\"",
+        "queue.max_attempts = 1.5 | `queue.max_attempts` must be an integer from 0 to 1000000000,"
             + " but is \"1.5\"",
-        "cluster.secret = 5 | `cluster.secret` must be a text in quotes",
+        "cluster.secret = 5 | `cluster.secret` must be a quoted string",
       })
   void shouldRefuseWhatIsNoKeyInASection(String line, String problem) throws IOException {
     Path file = file(line.replace("''", "'") + "\n");

@@ -41,7 +41,7 @@ final class ClusterDemoIT {
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .containsPattern("kill -9 of node [123], the leader; node [123] has replaced it after \\d")
+        .containsPattern("kill -9 of node [123], the leader; node [123] took over after \\d")
         .containsPattern("last quiet message +done after .* done after")
         .containsPattern("last noisy message +done after .* done after")
         .endsWith("Accepted messages that were lost: 0\n");
@@ -54,7 +54,7 @@ final class ClusterDemoIT {
     Invocation run = Invocation.of("demo", "--nodes", "2");
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("--nodes: expected 1 or 3");
+    assertThat(run.err()).contains("--nodes must be 1 or 3");
   }
 
   /** Consumes a message with another client, so that no consumer of the demo receives it. */

@@ -27,8 +27,8 @@ final class BatchCommandsIT {
           .hasLineCount(2);
       assertThat(errorOf(vez(at, "batch", "add", batch, "jobs", "other tenant")))
           .contains("the batch is not open");
-      assertThat(vez(at, "batch", "close", "jobs").err()).contains("expected QUEUE/ID/NAME");
-      assertThat(errorOf(vez(at, "batch", "close", batch))).contains("another tenant");
+      assertThat(vez(at, "batch", "close", "jobs").err()).contains("must be QUEUE/ID/NAME");
+      assertThat(errorOf(vez(at, "batch", "close", batch))).contains("--tenant is wrong");
       outputOf(vez(at, "batch", "close", batch, "--tenant=acme"));
 
       assertThat(outputOf(vez(at, "consume", "jobs", "--count=3")))

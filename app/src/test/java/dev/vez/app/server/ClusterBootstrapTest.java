@@ -116,8 +116,8 @@ final class ClusterBootstrapTest {
       assertThatThrownBy(() -> bootstrap.leaveWithDamage(new StartFailure("a file is missing")))
           .isInstanceOf(StartFailure.class)
           .hasMessageMatching(
-              "a file is missing\nRebuilding this node needs \\d+ MiB of free disk space, but there"
-                  + " are only \\d+ MiB");
+              "a file is missing\nRebuilding this node needs \\d+ MiB of free disk space, but only"
+                  + " \\d+ MiB are available");
       assertThat(requests).hasValue(0);
       assertThat(store).exists();
     }

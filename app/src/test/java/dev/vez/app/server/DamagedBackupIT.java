@@ -82,7 +82,7 @@ final class DamagedBackupIT {
   }
 
   static Stream<Damage> damages() {
-    String changed = "truncated or was changed";
+    String changed = "truncated or has been modified";
     String invalid = "invalid line";
     return Stream.of(
         new Damage("empty manifest", edit(_ -> ""), changed),
@@ -96,7 +96,7 @@ final class DamagedBackupIT {
             manifest ->
                 Files.write(
                     manifest, Files.readAllBytes(manifest.resolveSibling(older + ".manifest"))),
-            "is that of backup " + older),
+            "belongs to backup " + older),
         new Damage("later format", forge("vez backup 2", "vez backup 3"), "another version"),
         new Damage("other data format", forge("format .*", "format x"), "with data format x, but"),
         new Damage("relative path", forge("-OPTIONS-\\d+", "-../../../victim"), invalid),
@@ -204,7 +204,7 @@ final class DamagedBackupIT {
   @ValueSource(strings = {"", "s3:/bucket/vez", "s3:bucket", "s3//bucket", "S3://bucket"})
   void shouldNotTakeAMistakeForAFolder(String target) {
     assertThat(errorOf(vez("backup", "list", target)))
-        .contains("expected a folder or s3://BUCKET/PREFIX, but got \"" + target + "\"");
+        .contains("the target must be a folder or s3://BUCKET/PREFIX, but is \"" + target + "\"");
   }
 
   @Test

@@ -227,7 +227,7 @@ final class NodeTlsIT {
                     "cluster.node_key_file=" + file("node-2.key"),
                     "cluster.node_ca_file=" + file("ca.pem")))
         .isInstanceOf(StartFailure.class)
-        .hasMessageContaining("is that of node 2, but cluster.node_id is 1");
+        .hasMessageContaining("is for node 2, but cluster.node_id is 1");
   }
 
   @Test
@@ -244,7 +244,7 @@ final class NodeTlsIT {
                     "cluster.node_ca_file=" + file("ca.pem")))
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("the other nodes would reject the certificate")
-        .hasMessageContaining("another CA has signed it");
+        .hasMessageContaining("signed by an untrusted CA");
   }
 
   private VezServer startWithCertificate(int port) throws IOException {

@@ -129,7 +129,7 @@ final class S3BackupIT {
         .startsWith("Error: there is no backup in s3://backups/misspelt");
     assertThat(listing("gs://backups/vez"))
         .isEqualTo(
-            "Error: expected a folder or s3://BUCKET/PREFIX, but got \"gs://backups/vez\"\n");
+            "Error: the target must be a folder or s3://BUCKET/PREFIX, but is \"gs://backups/vez\"\n");
 
     System.setProperty("aws.secretAccessKey", "wrong");
     assertThat(listing(TARGET)).contains("cannot use " + TARGET, "SignatureDoesNotMatch");
@@ -141,9 +141,9 @@ final class S3BackupIT {
 
     System.clearProperty("aws.accessKeyId");
     assertThat(listing(TARGET))
-        .startsWith("Error: found no AWS credentials: set AWS_ACCESS_KEY_ID");
+        .startsWith("Error: no AWS credentials found: set AWS_ACCESS_KEY_ID");
     System.clearProperty("aws.region");
-    assertThat(listing(TARGET)).startsWith("Error: found no AWS region: set AWS_REGION");
+    assertThat(listing(TARGET)).startsWith("Error: no AWS region found: set AWS_REGION");
   }
 
   @Test

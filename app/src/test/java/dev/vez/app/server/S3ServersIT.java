@@ -97,7 +97,7 @@ final class S3ServersIT {
 
     try (VezServer server = brokerWithJobs(folder.resolve("old"), JOBS)) {
       assertThat(errorOf(backup("create", TARGET, "--addr", address(server))))
-          .contains("cannot be read back");
+          .contains("cannot read back");
     }
     assertThat(filesIn(folder.resolve("s3")))
         .noneMatch(file -> file.toString().endsWith("manifest"));

@@ -160,7 +160,7 @@ final class ServerProcessIT {
       assertThat(server.lines())
           .singleElement()
           .asString()
-          .contains("contains a database of another program, such as Fila", "--data-dir");
+          .contains("contains another program's database (Fila's, for example)", "--data-dir");
     }
     assertThat(folder).isDirectoryNotContaining("glob:**/{groups,lock}");
   }

@@ -131,14 +131,14 @@ final class TlsIT {
       String address = "https://localhost" + port;
       String authorities = file("ca.pem").toString();
 
-      assertThat(vez("http://localhost" + port)).contains("if it uses TLS, write https://");
-      assertThat(vez(address)).contains("unknown CA; name the CA with --tls-ca-cert");
+      assertThat(vez("http://localhost" + port)).contains("if the broker uses TLS, use https://");
+      assertThat(vez(address)).contains("unknown CA; specify the CA with --tls-ca-cert");
       assertThat(vez(address, "--tls-ca-cert", file("namesake.pem").toString()))
           .as("another CA with the same name")
-          .contains("unknown CA; name the CA with --tls-ca-cert")
+          .contains("unknown CA; specify the CA with --tls-ca-cert")
           .doesNotContain("http://");
       assertThat(vez("https://127.0.0.1" + port, "--tls-ca-cert", authorities))
-          .contains("is for other names; use one of them in --addr: ", "localhost")
+          .contains("does not match the host name; use one of these names in --addr: ", "localhost")
           .doesNotContain("SNIHostName");
       assertThat(vez(address, "--tls-ca-cert", authorities))
           .contains("requires a client certificate", "check --tls-cert and --tls-key");
@@ -151,7 +151,7 @@ final class TlsIT {
                   file("stranger.pem").toString(),
                   "--tls-key",
                   file("stranger.key").toString()))
-          .contains("requires a client certificate that its CA has signed");
+          .contains("requires a client certificate signed by its CA");
     }
   }
 
@@ -165,7 +165,7 @@ final class TlsIT {
           .doesNotContain("http://");
     }
     try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("plaintext")))) {
-      assertThat(vez("https://localhost:" + server.port())).contains("it does not use TLS");
+      assertThat(vez("https://localhost:" + server.port())).contains("the broker does not use TLS");
     }
   }
 
@@ -228,7 +228,7 @@ final class TlsIT {
     assertThatThrownBy(() -> start("tls.key_file=" + file("app.key")))
         .isInstanceOf(StartFailure.class)
         .hasMessage(
-            "cannot enable TLS: the private key in %s does not belong to the certificate in %s",
+            "cannot enable TLS: the private key in %s does not match the certificate in %s",
             file("app.key"), file("broker.pem"));
   }
 

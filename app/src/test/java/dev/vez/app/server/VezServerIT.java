@@ -137,7 +137,7 @@ final class VezServerIT {
 
     assertThat(vez("queue", "set", "orders", "--on-enqueue", script, "--dry-run").out())
         .contains("zenith")
-        .endsWith("of 111 messages: 1 would change, and it fails for 0\n");
+        .endsWith("of 111 messages: 1 would change, 0 failed\n");
   }
 
   @Test
@@ -154,7 +154,7 @@ final class VezServerIT {
             new Invocation(
                 0,
                 "Set \"tenant\" = \"acme\"\n",
-                "Note: the broker has no setting of this name; only scripts can read it\n"));
+                "Note: this key is not a broker setting; only scripts can read it\n"));
     join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
     stop();
     start();
@@ -218,7 +218,7 @@ final class VezServerIT {
     assertThat(deleted.err())
         .isEqualTo(
             "Note: until you create \"orders.dlq\" again, failed messages of \"orders\" are retried"
-                + " without a limit\n");
+                + " indefinitely\n");
   }
 
   @Test

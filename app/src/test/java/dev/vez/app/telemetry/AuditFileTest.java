@@ -126,7 +126,7 @@ class AuditFileTest {
       for (int i = 0; i < 100_000; i++) {
         audit.record(entry("x".repeat(400)));
       }
-      assertThat(lines.list).singleElement().asString().contains("The audit log has lost an entry");
+      assertThat(lines.list).singleElement().asString().contains("Dropped an audit log entry");
 
       try (InputStream late = Files.newInputStream(pipe)) {
         // More than the pipe holds, so the audit log continues.

@@ -53,7 +53,7 @@ final class GeneratedSecretTest {
     assertThatThrownBy(() -> GeneratedSecret.parse(mistyped))
         .isInstanceOf(CertificateProblem.class)
         .hasMessage(
-            "was not created by vez cluster secret, or is incomplete: copy the whole output of this"
+            "was not created by vez cluster secret, or is incomplete: copy the whole output of that"
                 + " command");
   }
 

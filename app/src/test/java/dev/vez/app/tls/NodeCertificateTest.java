@@ -86,10 +86,10 @@ final class NodeCertificateTest {
           .satisfiesExactly(
               ofOtherNode ->
                   assertThat(ofOtherNode)
-                      .contains("the previous one stays in use", "is that of node 2"),
+                      .contains("keeping the previous certificate", "is for node 2"),
               ofOtherAuthority ->
                   assertThat(ofOtherAuthority)
-                      .contains("the previous one stays in use", "another CA has signed it"));
+                      .contains("keeping the previous certificate", "signed by an untrusted CA"));
     }
   }
 

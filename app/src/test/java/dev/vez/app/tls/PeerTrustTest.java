@@ -29,7 +29,7 @@ final class PeerTrustTest {
 
     assertThatThrownBy(() -> check(authority, 6))
         .isInstanceOf(CertificateException.class)
-        .hasMessageContaining("expected at most 4");
+        .hasMessageContaining("the limit is 4");
   }
 
   /** Strangers choose the names of their CAs. */
@@ -41,7 +41,7 @@ final class PeerTrustTest {
         assertThatThrownBy(() -> check(stranger, 1)).isInstanceOf(CertificateException.class);
       }
 
-      assertThat(log.lines()).singleElement().asString().contains("another CA has signed it");
+      assertThat(log.lines()).singleElement().asString().contains("signed by an untrusted CA");
     }
   }
 

@@ -90,8 +90,8 @@ final class ServerCertificateTest {
 
       assertThat(log.lines())
           .hasSize(2)
-          .allMatch(line -> line.contains("the previous one stays in use"))
-          .anyMatch(line -> line.contains("does not belong to the certificate"));
+          .allMatch(line -> line.contains("keeping the previous certificate"))
+          .anyMatch(line -> line.contains("does not match the certificate"));
     }
   }
 
@@ -107,7 +107,7 @@ final class ServerCertificateTest {
 
         assertThat(log.lines())
             .satisfiesExactly(
-                problem -> assertThat(problem).contains("the previous one stays in use"),
+                problem -> assertThat(problem).contains("keeping the previous certificate"),
                 warning -> assertThat(warning).contains("expires on"));
       }
     }

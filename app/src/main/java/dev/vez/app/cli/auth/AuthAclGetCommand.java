@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  vez auth acl get 01a20b7e-8250-7000-85c8-923e69af1108"})
 final class AuthAclGetCommand extends BrokerCommand {
 
-  @Parameters(paramLabel = "KEY_ID", description = "ID of the key.")
+  @Parameters(paramLabel = "KEY_ID", description = "ID of the API key.")
   private String id = "";
 
   @Override

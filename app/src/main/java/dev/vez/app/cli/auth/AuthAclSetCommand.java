@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     })
 final class AuthAclSetCommand extends BrokerCommand {
 
-  @Parameters(paramLabel = "KEY_ID", description = "ID of the key.")
+  @Parameters(paramLabel = "KEY_ID", description = "ID of the API key.")
   private String id = "";
 
   @Option(

@@ -28,16 +28,16 @@ import picocli.CommandLine.Option;
     })
 final class AuthCreateCommand extends BrokerCommand {
 
-  @Option(names = "--name", required = true, paramLabel = "NAME", description = "Name for people.")
+  @Option(names = "--name", required = true, paramLabel = "NAME", description = "Display name.")
   private String name = "";
 
   @Option(
       names = "--expires-at",
       paramLabel = "MS",
-      description = "When the key expires, in milliseconds since 1970 (default: never).")
+      description = "Expiry time, in milliseconds since the Unix epoch (default: never).")
   private long expiresAtMillis;
 
-  @Option(names = "--superadmin", description = "The key may do everything.")
+  @Option(names = "--superadmin", description = "Grant all permissions.")
   private boolean superadmin;
 
   @Option(
@@ -50,27 +50,27 @@ final class AuthCreateCommand extends BrokerCommand {
       names = "--perm",
       paramLabel = "KIND:PATTERN",
       description =
-          "Permission: produce, consume, admin or view, and *, a queue, or a prefix such as orders.*;"
-              + " repeatable.")
+          "Permission to grant; repeatable. KIND is produce, consume, admin or view. PATTERN"
+              + " is *, a queue, or a prefix such as orders.*.")
   private List<String> permissions = new ArrayList<>();
 
   @Override
   protected void check() {
     if (expiresAtMillis != 0 && expiresAtMillis <= System.currentTimeMillis()) {
       throw usageError(
-          "--expires-at: expected a time in the future, in milliseconds since 1970, but got "
+          "--expires-at must be in the future, in milliseconds since the Unix epoch, but is "
               + expiresAtMillis);
     }
     if (superadmin && !permissions.isEmpty()) {
-      throw usageError("Expected --superadmin or --perm, but got both: a superadmin may do all");
+      throw usageError(
+          "--superadmin cannot be combined with --perm: a superadmin has all permissions");
     }
     List<Permission> parsed = Permissions.parse(this, permissions);
     if ("".equals(tenant)) {
-      throw usageError("--tenant: expected the name of a tenant, but got an empty text");
+      throw usageError("--tenant must not be empty");
     }
     if (tenant != null && (superadmin || !Permissions.areOnlyProduce(parsed))) {
-      throw usageError(
-          "--tenant: a key that is bound to a tenant can only have produce permissions");
+      throw usageError("--tenant: a tenant-bound API key can only have produce permissions");
     }
   }
 
@@ -103,7 +103,7 @@ final class AuthCreateCommand extends BrokerCommand {
       print(created);
       throw new CommandFailure(
           failure.getMessage()
-              + "; the new API key has no permissions yet, set them with vez auth acl set "
+              + "; the new API key has no permissions yet; set them with vez auth acl set "
               + created.getKeyId(),
           failure);
     }

@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "Remove auth.bootstrap_apikey from the configuration of all nodes first: a node with a"
-          + " bootstrap key still requires keys, and enables them everywhere when it starts.",
+          + " bootstrap key still requires keys, and re-enables authentication on all nodes when"
+          + " it starts.",
       "",
       "Example:",
       "  vez auth disable"

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 /** {@code vez auth list}. */
 @Command(
     name = "list",
-    description = "Lists all API keys, the oldest first.",
+    description = "Lists all API keys, oldest first.",
     footer = {"", "Example:", "  vez auth list"})
 final class AuthListCommand extends BrokerCommand {
 

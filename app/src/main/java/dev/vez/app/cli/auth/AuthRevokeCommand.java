@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code vez auth revoke}. */
 @Command(
     name = "revoke",
-    description = "Revokes an API key on all nodes, and ends its streams.",
+    description = "Revokes an API key on all nodes and closes its streams.",
     footer = {
       "",
       "vez auth list shows the IDs.",
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     })
 final class AuthRevokeCommand extends BrokerCommand {
 
-  @Parameters(paramLabel = "KEY_ID", description = "ID of the key.")
+  @Parameters(paramLabel = "KEY_ID", description = "ID of the API key.")
   private String id = "";
 
   @Override

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code vez auth token}. */
 @Command(
     name = "token",
-    description = "Prints a new random key for auth.bootstrap_apikey. Calls no broker.",
+    description = "Prints a new random key for auth.bootstrap_apikey. Does not contact a broker.",
     footer = {"", "Example:", "  VEZ_BOOTSTRAP_APIKEY=$(vez auth token) vez server"})
 final class AuthTokenCommand extends BaseCommand {
 

@@ -31,19 +31,20 @@ public final class Permissions {
   /**
    * Parses a permission.
    *
-   * @throws IllegalArgumentException if the text has another form; the message names the valid ones
+   * @throws IllegalArgumentException if the text is malformed; the message lists the valid forms
    */
   public static Permission parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "Expected produce:PATTERN, consume:PATTERN, admin:PATTERN or view:PATTERN, but got "
+          "A permission must be produce:PATTERN, consume:PATTERN, admin:PATTERN or"
+              + " view:PATTERN, but is "
               + text);
     }
     return Permission.newBuilder().setKind(parts.group(1)).setPattern(parts.group(2)).build();
   }
 
-  /** Whether a key that is bound to a tenant can have these permissions. */
+  /** Whether a tenant-bound API key can have these permissions. */
   public static boolean areOnlyProduce(List<Permission> permissions) {
     return permissions.stream().allMatch(permission -> permission.getKind().equals("produce"));
   }

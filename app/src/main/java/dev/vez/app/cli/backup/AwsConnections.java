@@ -39,7 +39,7 @@ final class AwsConnections implements UrlConnectionFactory {
   /** Empty to trust the CAs of the Java runtime. */
   private final Optional<SSLSocketFactory> tls;
 
-  /** One instance for each scheme, because Java only reuses connections with the same one. */
+  /** One instance per scheme, because Java reuses a connection only with the same instance. */
   private final ProxyLogin httpLogin = new ProxyLogin("http");
 
   private final ProxyLogin httpsLogin = new ProxyLogin("https");
@@ -153,7 +153,7 @@ final class AwsConnections implements UrlConnectionFactory {
             + "_PROXY must have the form http://[USER:PASSWORD@]HOST:PORT");
   }
 
-  /** Gives a proxy the user and password from its URL. */
+  /** Authenticates to a proxy with the credentials in its URL. */
   private final class ProxyLogin extends Authenticator {
 
     private final String scheme;

@@ -27,7 +27,7 @@ final class AwsSettings {
       throw new CommandFailure(
           "cannot read the AWS config or credentials file: " + invalid.getMessage(), invalid);
     }
-    // The SDK would continue with other credentials, such as the role of the machine.
+    // The SDK would continue with other credentials, such as the instance role.
     if (profile.isEmpty() && !name.isEmpty() && !name.equals("default")) {
       throw new CommandFailure(
           "AWS_PROFILE names the profile \"%s\", which is not in the AWS config or credentials file"

@@ -14,16 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A backup, as its manifest describes it. A manifest is a text file whose last line is the checksum
- * of all others, so that a truncated or edited one is detected.
+ * A backup, as described by its manifest. A manifest is a text file whose last line is the checksum
+ * of the preceding lines, so that truncation and edits are detected.
  *
- * @param id time of its creation, such as 2026-12-23T08-15-00.042Z
+ * @param id creation time, such as 2026-12-23T08-15-00.042Z
  * @param broker name of the broker or cluster
- * @param version version of the broker that it is a copy of
+ * @param version version of the broker that was backed up
  * @param format data format of that version
  * @param queues number of queues, including dead-letter queues
  * @param messages number of messages in any state, counted just after the checkpoint
- * @param logIndex log index of the last entry in it
+ * @param logIndex log index of the last entry included
  * @param digest checksum of the state
  */
 record Backup(
@@ -39,7 +39,7 @@ record Backup(
 
   /**
    * Name of a file in the folder or bucket: its revision, and its name in the checkpoint. Only
-   * names of RocksDB match, so none can lead out of a folder.
+   * RocksDB file names match, which rules out path traversal.
    */
   static final Pattern STORED_NAME =
       Pattern.compile("\\d{1,19}-(?:CURRENT|(?:MANIFEST|OPTIONS)-\\d+|\\d+\\.(?:sst|log))");
@@ -126,14 +126,14 @@ record Backup(
     String all = new String(manifest.readNBytes(MANIFEST_BYTES_MAX), US_ASCII);
     String text = all.substring(0, all.lastIndexOf('\n', all.length() - 2) + 1);
     if (!all.equals(text + checksumLine(text))) {
-      throw new IOException("its manifest is truncated or was changed");
+      throw new IOException("its manifest is truncated or has been modified");
     }
     Matcher header = HEADER.matcher(text);
     if (!header.lookingAt()) {
       throw new IOException("its manifest is invalid, or was written by another version of Vez");
     }
     if (!header.group("id").equals(id)) {
-      throw new IOException("its manifest is that of backup " + header.group("id"));
+      throw new IOException("its manifest belongs to backup " + header.group("id"));
     }
     return new Backup(
         id,

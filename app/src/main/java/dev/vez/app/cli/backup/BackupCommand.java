@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code vez backup}. */
 @Command(
     name = "backup",
-    description = "Backs up a running broker, and restores it.",
+    description = "Creates, verifies and restores backups.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       BackupCreateCommand.class,

@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description = {
-      "Copies everything that the broker has, as of one moment, to a folder on this machine or to",
-      "an S3 bucket. Messages flow on meanwhile. What earlier backups contain is not copied again.",
+      "Copies a point-in-time snapshot of the broker to a local folder or an S3 bucket, without",
+      "interrupting traffic. Backups are incremental: files in earlier backups are not"
+          + " copied again.",
       "Verifies every file of the new backup in the target.",
       "Needs a superadmin key if the broker requires API keys."
     },
@@ -62,7 +63,7 @@ final class BackupCreateCommand extends BrokerCommand {
       names = "--rate",
       paramLabel = "MIB",
       defaultValue = "50",
-      description = "Maximum number of MiB to copy per second (default: ${DEFAULT-VALUE}).")
+      description = "Maximum copy rate in MiB per second (default: ${DEFAULT-VALUE}).")
   private int rate = 50;
 
   @Option(
@@ -73,7 +74,7 @@ final class BackupCreateCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (rate < 1) {
-      throw usageError("--rate must be 1 or more");
+      throw usageError("--rate must be at least 1");
     }
   }
 
@@ -158,10 +159,10 @@ final class BackupCreateCommand extends BrokerCommand {
                     .printf(
                         """
                         Warning: the older backup %s is dated later than this one, so "vez backup restore" will need --backup.
-                        The broker's clock is or was wrong. Correct it, or delete the backups that are dated in the future.
+                        The broker's clock is or was wrong. Correct the clock, or delete the future-dated backups.
                         """,
                         later));
-    // For the metric and its alert.
+    // Feeds the backup metric and its alert.
     setConfig(
         session,
         ConfigView.LATEST_BACKUP,
@@ -169,7 +170,8 @@ final class BackupCreateCommand extends BrokerCommand {
   }
 
   /**
-   * Returns the name of the broker. It is part of the state, so a broker loses it with its data.
+   * Returns the name of the broker. The name is part of the state, so it is lost with the broker's
+   * data.
    */
   private static String brokerName(BrokerSession session) {
     String name =
@@ -207,7 +209,7 @@ final class BackupCreateCommand extends BrokerCommand {
           shared.remove(file);
         }
         progress.add(file.getBytes());
-        // Reads nothing, but the broker deletes a checkpoint that is unused for some minutes.
+        // An empty read as a keep-alive: the broker deletes a checkpoint after a few idle minutes.
         read(session, checkpoint, file, file.getBytes());
       }
     }

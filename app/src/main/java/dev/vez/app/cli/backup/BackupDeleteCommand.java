@@ -9,11 +9,14 @@ import picocli.CommandLine.Parameters;
 /** {@code vez backup delete}. */
 @Command(
     name = "delete",
-    description = "Deletes a backup. Files that other backups need remain.",
+    description = "Deletes a backup. Keeps files that other backups need.",
     footer = {"", "Example: vez backup delete /backups/vez 2026-12-23T08-15-00.042Z"})
 final class BackupDeleteCommand extends BackupSubcommand {
 
-  @Parameters(index = "1", paramLabel = "BACKUP", description = "Name, as in vez backup list.")
+  @Parameters(
+      index = "1",
+      paramLabel = "BACKUP",
+      description = "Backup name, as shown by vez backup list.")
   private String id = "";
 
   @Override

@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     description = {
-      "Creates the data folder of a new broker from a backup. Start it as a standalone broker, or as",
-      "the first node of a new cluster. If the command fails, no broker starts with the folder."
+      "Restores a backup into a new data folder, for a standalone broker or the first node"
+          + " of a new",
+      "cluster. If the restore fails, brokers refuse to start with the folder."
     },
     footer = {"", "Example: vez backup restore /backups/vez --data-dir data"})
 final class BackupRestoreCommand extends BackupSubcommand {
@@ -25,19 +26,19 @@ final class BackupRestoreCommand extends BackupSubcommand {
       names = "--backup",
       paramLabel = "BACKUP",
       defaultValue = "",
-      description = "Name, as in vez backup list (default: the latest).")
+      description = "Backup name, as shown by vez backup list (default: the latest).")
   private String id = "";
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       required = true,
-      description = "New data folder. Must not exist, or be empty.")
+      description = "New data folder. Must be empty or not exist yet.")
   private Path dataFolder = Path.of("");
 
   @Override
   void run() throws IOException {
-    // First, so that no failure leaves a folder with which an empty broker would start.
+    // Done first, so that a failure cannot leave a folder from which an empty broker would start.
     try (RestoredFolder folder = RestoredFolder.begin(dataFolder)) {
       Backups backups = readBackups();
       String chosen = id.isEmpty() ? backups.latest() : id;
@@ -47,8 +48,8 @@ final class BackupRestoreCommand extends BackupSubcommand {
         throw new CommandFailure(
             """
             cannot restore backup %s: %s%s
-            No broker starts with %s until a restore succeeds.
-            "vez backup verify" finds damaged backups, and --backup chooses another one."""
+            Brokers refuse to start with %s until a restore succeeds.
+            "vez backup verify" finds damaged backups, and --backup selects a different backup."""
                 .formatted(
                     TerminalText.of(chosen),
                     Backups.reason(e),
@@ -76,7 +77,7 @@ final class BackupRestoreCommand extends BackupSubcommand {
         .printf(
             """
             Restored backup %s of broker %s to %s (queues: %d, messages: %d)
-            Messages that were accepted later are missing. Messages that were acked later will be delivered again.
+            Messages accepted after the backup are missing. Messages acked since then will be delivered again.
             """,
             backup.id(), backup.broker(), dataFolder, contents.queues(), contents.messages());
     if (id.isEmpty()) {

@@ -5,7 +5,7 @@ import dev.vez.app.cli.support.CommandFailure;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
-/** Common part of the commands that use existing backups. They need no broker. */
+/** Base class of the commands that work on existing backups, without a broker. */
 abstract class BackupSubcommand extends BaseCommand {
 
   @Parameters(

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Where backups are stored: a folder or a bucket. Its files have names without folders. */
+/** Where backups are stored: a folder or a bucket. The namespace is flat. */
 interface BackupTarget {
 
   /** A complete file. */
@@ -27,7 +27,7 @@ interface BackupTarget {
    * @throws CommandFailure if it is neither a folder nor a bucket, or if credentials are missing
    */
   static BackupTarget of(String address, Map<String, String> environment) {
-    // An unset variable or a misspelt bucket must not become a folder without notice.
+    // An unset variable or a misspelt bucket must not silently become a folder.
     boolean isFolder = !address.isBlank() && !address.matches("(?is)s3(:|//).*|.*://.*");
     return isFolder ? new FolderTarget(Path.of(address)) : S3Target.of(address, environment);
   }
@@ -43,7 +43,7 @@ interface BackupTarget {
   InputStream read(String name) throws IOException;
 
   /**
-   * Writes or replaces a file completely, or not at all. It is durable when this method returns.
+   * Writes or replaces a file atomically and durably.
    *
    * @param bytes length of the content
    */

@@ -19,8 +19,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "verify",
     description = {
-      "Reads all backups in a folder or bucket, and compares their checksums. Fails if one is",
-      "damaged or has the data format of another version, or if there is none."
+      "Verifies the checksums of all backups in a folder or bucket. Fails if a backup is"
+          + " damaged or",
+      "uses another version's data format, or if there are no backups."
     },
     footer = {"", "Example: vez backup verify /backups/vez"})
 final class BackupVerifyCommand extends BackupSubcommand {

@@ -36,21 +36,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The backups in a folder or bucket, as of the moment when this object was created. Each backup is
- * a manifest, which lists its files. Backups share the files that have not changed in between. The
- * manifest is written last, so without it there is no backup.
+ * A snapshot of the backups in a folder or bucket. Each backup is a manifest that lists its files,
+ * and unchanged files are shared between backups. The manifest is written last, so a backup exists
+ * only once its manifest does.
  */
 final class Backups {
 
   private static final String MANIFEST = ".manifest";
-  private static final String NOT_READ_BACK = "what was just written cannot be read back: ";
+  private static final String NOT_READ_BACK = "cannot read back the data just written: ";
 
-  /** No backup takes as long. */
+  /** Longer than any backup takes. */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
 
   /**
-   * What an interrupted backup may leave. Revisions are times in milliseconds or nanoseconds, so
-   * this does not match other files in the target, such as {@code 2026-12.log}.
+   * Matches the leftovers of an interrupted backup. Revisions are times in milliseconds or
+   * nanoseconds, so this does not match other files in the target, such as {@code 2026-12.log}.
    */
   private static final Pattern LEFTOVER =
       Pattern.compile(
@@ -98,7 +98,7 @@ final class Backups {
     return readable.values();
   }
 
-  /** The names of the other backups, each with its problem. */
+  /** The names of the backups with invalid manifests, each with its problem. */
   SortedMap<String, String> unreadable() {
     return unreadable;
   }
@@ -113,7 +113,7 @@ final class Backups {
     ids.addAll(unreadable.keySet());
     if (ids.isEmpty()) {
       throw new CommandFailure(
-          "there is no backup in " + target + "; check the address, and that its disk is mounted");
+          "there is no backup in " + target + "; check the location, and that the disk is mounted");
     }
     return ids;
   }
@@ -160,8 +160,8 @@ final class Backups {
   }
 
   /**
-   * Returns a warning, with a line break at its end, if there are backups of another broker than
-   * this one. A broker that has lost its data folder starts as another one.
+   * Returns a newline-terminated warning if the target contains backups of a different broker. A
+   * broker that has lost its data folder restarts under a new name.
    */
   Optional<String> warningOfAnother(String broker) {
     return readable.reversed().values().stream()
@@ -193,8 +193,7 @@ final class Backups {
   }
 
   /**
-   * Stores a file durably, and reads it back. Keeps an intact copy that an interrupted backup has
-   * left.
+   * Stores a file durably, and reads it back. Reuses an intact copy left by an interrupted backup.
    */
   StoredFile store(CheckpointFile file, Content content) throws IOException {
     String name = nameOf(file);
@@ -226,7 +225,8 @@ final class Backups {
     String name = file.getRevision() + "-" + file.getName();
     if (!Backup.STORED_NAME.matcher(name).matches()) {
       throw new CommandFailure(
-          "the broker has sent the unknown file name \"%s\"; use the command line of its version"
+          ("the broker sent an unknown file name, \"%s\"; use a CLI of the same version as"
+                  + " the broker")
               .formatted(TerminalText.of(name)));
     }
     return name;
@@ -236,7 +236,8 @@ final class Backups {
   void complete(Backup backup) throws IOException {
     Set<String> present = target.list().stream().map(Item::name).collect(Collectors.toSet());
     if (!backup.files().stream().map(StoredFile::stored).allMatch(present::contains)) {
-      throw new IOException("an earlier backup was deleted meanwhile; run the command again");
+      throw new IOException(
+          "an earlier backup was deleted while this backup was running; run the command again");
     }
     byte[] manifest = backup.manifest();
     target.write(backup.id() + MANIFEST, manifest.length, () -> new ByteArrayInputStream(manifest));
@@ -250,9 +251,9 @@ final class Backups {
 
   /**
    * Deletes a backup, and files that no other backup needs. Deletes no files while another manifest
-   * is unreadable, because it may need any of them.
+   * is unreadable, because that backup may need any of them.
    *
-   * @return the names of such other backups
+   * @return the names of the backups with unreadable manifests
    * @throws CommandFailure if the backup does not exist
    */
   Set<String> delete(String id) throws IOException {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongFunction;
 
-/** Reads a file of a checkpoint from the broker, one part after the other. */
+/** Reads a file of a checkpoint from the broker, chunk by chunk. */
 final class CheckpointStream extends InputStream {
 
   private final CheckpointFile file;

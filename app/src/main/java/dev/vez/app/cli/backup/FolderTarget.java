@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Backups in a folder of this machine. Only the user who has written a file can read it. */
+/** Backups in a local folder. Files are readable only by their owner. */
 record FolderTarget(Path folder) implements BackupTarget {
 
   /** Suffix of files that are being written. */
@@ -33,7 +33,7 @@ record FolderTarget(Path folder) implements BackupTarget {
     }
   }
 
-  /** Unlike {@link Files}, this accepts that another backup has just deleted the file. */
+  /** Unlike {@link Files}, this tolerates a file that another backup has just deleted. */
   private static Item describe(File file) {
     return new Item(file.getName(), file.length(), Instant.ofEpochMilli(file.lastModified()));
   }
@@ -70,7 +70,7 @@ record FolderTarget(Path folder) implements BackupTarget {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(folder.resolve(name));
-    // A manifest must not return after a power failure if its files are gone.
+    // A manifest must not reappear after a power failure if its files are gone.
     StoreFolders.sync(folder);
   }
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Counts copied bytes, limits their rate, and shows them on a terminal until it is closed. */
+/** Counts and rate-limits copied bytes, and shows the progress on a terminal until closed. */
 final class Progress implements AutoCloseable {
 
   static final long MIB = 1 << 20;
@@ -32,7 +32,7 @@ final class Progress implements AutoCloseable {
     this.terminal = terminal;
   }
 
-  /** Counts bytes that were copied. Waits if they came too early. */
+  /** Counts copied bytes. Sleeps if needed to keep to the rate limit. */
   void add(long bytes) {
     copiedBytes += bytes;
     double dueNanos = (double) copiedBytes * TimeUnit.SECONDS.toNanos(1) / bytesPerSecondMax;

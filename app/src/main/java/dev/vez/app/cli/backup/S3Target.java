@@ -56,7 +56,7 @@ final class S3Target implements BackupTarget {
     Matcher parts = ADDRESS.matcher(address);
     if (!parts.matches()) {
       throw new CommandFailure(
-          "expected a folder or s3://BUCKET/PREFIX, but got \"" + address + "\"");
+          "the target must be a folder or s3://BUCKET/PREFIX, but is \"" + address + "\"");
     }
     AwsSettings settings = new AwsSettings(environment);
     AwsConnections connections = new AwsConnections(settings);
@@ -68,8 +68,8 @@ final class S3Target implements BackupTarget {
     } catch (SdkException missing) {
       // The long text says why a profile or role cannot be used.
       throw new CommandFailure(
-          "found no AWS credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a"
-              + " profile or role\n"
+          "no AWS credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use"
+              + " a profile or role\n"
               + missing.getMessage(),
           missing);
     }
@@ -96,7 +96,7 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /** Like the AWS CLI: AWS_REGION, then AWS_DEFAULT_REGION, the profile, and the machine. */
+  /** Like the AWS CLI: AWS_REGION, then AWS_DEFAULT_REGION, the profile, and instance metadata. */
   private static Region region(AwsSettings settings) {
     // A property, so that the STS client sees it too. Without a region, that client ignores
     // AWS_ENDPOINT_URL and sends its token to Amazon.
@@ -109,7 +109,7 @@ final class S3Target implements BackupTarget {
       return new DefaultAwsRegionProviderChain().getRegion();
     } catch (SdkException missing) {
       throw new CommandFailure(
-          "found no AWS region: set AWS_REGION, to any value if the store is not Amazon's",
+          "no AWS region found: set AWS_REGION (any value works if the store is not Amazon S3)",
           missing);
     }
   }
@@ -165,7 +165,7 @@ final class S3Target implements BackupTarget {
       throw new NoSuchFileException(prefix + name);
     } catch (SdkException e) {
       for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-        // The broker has failed while the client read from it.
+        // The broker failed while the S3 client was reading from it.
         if (cause instanceof CommandFailure failure) {
           throw failure;
         }

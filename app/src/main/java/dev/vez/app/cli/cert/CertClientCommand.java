@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "client",
     description = {
-      "Creates a certificate for a client, signed by the CA of vez cert new.",
+      "Creates a certificate for a client, signed by the CA from vez cert new.",
       "Brokers require one if tls.ca_file is set."
     },
     footer = {"", "Example: vez cert client billing"})
@@ -23,7 +23,7 @@ final class CertClientCommand extends CertSubcommand {
   public Integer call() {
     if (!name.matches("[A-Za-z0-9_][A-Za-z0-9._-]{0,63}")) {
       throw usageError(
-          "Expected a name of up to 64 letters, digits, dots, hyphens and underscores, but got "
+          "The client name must be 1 to 64 letters, digits, dots, hyphens or underscores, but is "
               + name);
     }
     CertificateFolder folder = folder();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
     name = "new",
     description = {
       "Creates a certificate for each broker, and a CA that signs them.",
-      "If the folder already has a CA, it signs the new certificates too."
+      "If the folder already has a CA, that CA signs the new certificates."
     },
     footer = {"", "Example: vez cert new 10.0.0.1 10.0.0.2 broker.example"})
 final class CertNewCommand extends CertSubcommand {
@@ -32,7 +32,8 @@ final class CertNewCommand extends CertSubcommand {
   public Integer call() {
     for (String host : hosts) {
       if (!isHost(host)) {
-        throw usageError("Expected a host name or an IP address without a port, but got " + host);
+        throw usageError(
+            "HOST must be a host name or an IP address without a port, but is " + host);
       }
     }
     CertificateFolder folder = folder();
@@ -56,7 +57,7 @@ final class CertNewCommand extends CertSubcommand {
       out().println();
       out()
           .println(
-              "# In the section [tls] of vez.toml of "
+              "# In the [tls] section of vez.toml on "
                   + host
                   + " (add the section if it is missing):");
       out().println("cert_file = \"" + path().resolve(nameFor(host) + ".pem") + "\"");

@@ -5,12 +5,12 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code vez cert node}: certificates with which the nodes of a cluster identify themselves. */
+/** {@code vez cert node}: certificates for authentication between cluster nodes. */
 @Command(
     name = "node",
     description = {
       "Creates a certificate for each node of a cluster, and a CA that signs them.",
-      "Not needed if the nodes have a secret of vez cluster secret."
+      "Not needed if the nodes share a secret from vez cluster secret."
     },
     footer = {"", "Example: vez cert node 1 2 3"})
 final class CertNodeCommand extends CertSubcommand {
@@ -25,7 +25,7 @@ final class CertNodeCommand extends CertSubcommand {
   public Integer call() {
     for (int node : nodes) {
       if (node < 1) {
-        throw usageError("Expected a node ID of 1 or more, but got " + node);
+        throw usageError("A node ID must be at least 1, but is " + node);
       }
     }
     CertificateFolder folder = folder();
@@ -44,7 +44,7 @@ final class CertNodeCommand extends CertSubcommand {
     }
     for (int node : nodes) {
       out().println();
-      out().println("# In the section [cluster] of vez.toml of node " + node + ":");
+      out().println("# In the [cluster] section of vez.toml on node " + node + ":");
       out().println("node_cert_file = \"" + path().resolve("node-" + node + ".pem") + "\"");
       out().println("node_key_file = \"" + path().resolve("node-" + node + ".key") + "\"");
       out().println("node_ca_file = \"" + folder.authorityCertificate() + "\"");

@@ -17,7 +17,7 @@ abstract class CertSubcommand extends BaseCommand {
   @Option(
       names = "--days",
       paramLabel = "N",
-      description = "Days for which the certificate is valid (default: 365).")
+      description = "Validity of the certificate, in days (default: 365).")
   private int days = 365;
 
   final CertificateFolder folder() {
@@ -30,7 +30,7 @@ abstract class CertSubcommand extends BaseCommand {
 
   final Duration validity() {
     if (days < 1) {
-      throw usageError("Expected 1 or more for --days, but got " + days);
+      throw usageError("--days must be at least 1, but is " + days);
     }
     return Duration.ofDays(days);
   }

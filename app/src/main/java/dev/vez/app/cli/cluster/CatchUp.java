@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whether all replicas exist and have caught up: each has applied every entry that the leader had
- * applied when it was first seen. Later entries do not count. Otherwise, a busy cluster would never
- * be in sync.
+ * Tracks whether all replicas exist and have caught up. The target is the leader's applied index
+ * when first observed; with a moving target, a busy cluster would never be in sync.
  *
- * <p>The committed index is no suitable target: it counts entries that the consensus library writes
- * for itself, which no replica applies.
+ * <p>The commit index is not a suitable target: it counts the consensus library's internal entries,
+ * which no replica applies.
  */
 final class CatchUp {
 

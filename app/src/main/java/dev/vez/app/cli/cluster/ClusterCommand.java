@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code vez cluster}: commands for clusters. */
 @Command(
     name = "cluster",
-    description = "Shows and changes a cluster.",
+    description = "Inspects and manages a cluster.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterStatusCommand.class,

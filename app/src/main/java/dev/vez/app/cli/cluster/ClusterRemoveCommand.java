@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 /** {@code vez cluster remove}. */
 @Command(
     name = "remove",
-    description = "Removes a node from the cluster. Its data folder remains.",
+    description = "Removes a node from the cluster. Does not delete its data folder.",
     footer = {"", "Example: vez cluster remove 3"})
 final class ClusterRemoveCommand extends ClusterSubcommand {
 

@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
     description = "Creates a random secret for the nodes of a cluster.",
     footer = {
       "",
-      "Set it as cluster.secret, or in the variable VEZ_CLUSTER_SECRET, on all nodes. They derive"
-          + " their certificates from it.",
+      "Set it as cluster.secret, or VEZ_CLUSTER_SECRET, on every node. Nodes derive their"
+          + " certificates from the secret.",
       "",
       "Example: vez cluster secret"
     })

@@ -45,7 +45,7 @@ final class ClusterStatusCommand extends ClusterSubcommand {
   @Override
   protected void check() {
     if (waitSeconds < 0) {
-      throw usageError("--wait-in-sync: expected 0 or more seconds");
+      throw usageError("--wait-in-sync must not be negative");
     }
     startNanos = System.nanoTime();
   }

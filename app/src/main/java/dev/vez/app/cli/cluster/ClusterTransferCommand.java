@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 /** {@code vez cluster transfer}. */
 @Command(
     name = "transfer",
-    description = "Transfers the leadership to a voter.",
+    description = "Transfers leadership to a voter.",
     footer = {"", "Example: vez cluster transfer 3"})
 final class ClusterTransferCommand extends ClusterSubcommand {
 

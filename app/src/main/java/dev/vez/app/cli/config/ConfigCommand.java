@@ -8,7 +8,9 @@ import picocli.CommandLine.Mixin;
 /** {@code vez config}: commands for the runtime configuration. */
 @Command(
     name = "config",
-    description = "Sets and shows values that scripts read, and settings under Fila's names.",
+    description =
+        "Manages the runtime configuration: values for scripts, and settings under their"
+            + " Fila names.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {ConfigSetCommand.class, ConfigGetCommand.class, ConfigListCommand.class})
 public final class ConfigCommand {

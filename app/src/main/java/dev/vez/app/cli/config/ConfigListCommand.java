@@ -15,14 +15,14 @@ import picocli.CommandLine.Option;
 /** {@code vez config list}. */
 @Command(
     name = "list",
-    description = "Lists keys and values, sorted by key, at most 10000.",
+    description = "Lists up to 10000 keys and values, sorted by key.",
     footer = {"", "Example:", "  vez config list --prefix plan."})
 final class ConfigListCommand extends BrokerCommand {
 
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "Only keys that begin with this text (default: all).")
+      description = "List only keys with this prefix (default: all).")
   private String prefix = "";
 
   @Override

@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
       "",
       "Scripts read the value with vez.get(key). These keys configure the broker:",
       "  idempotency.window_ms   how long idempotency keys are remembered",
-      "Fila's names of settings, such as throttle.NAME, work as well; vez queue set, vez tenant set"
-          + " and vez limit set do the same. A key that looks like a typing error is rejected.",
+      "Fila's setting names, such as throttle.NAME, also work; they are equivalent to vez"
+          + " queue set, vez tenant set and vez limit set. A key that looks like a typo is"
+          + " rejected.",
       "",
       "Examples:",
       "  vez config set plan.acme gold",
@@ -58,7 +59,7 @@ final class ConfigSetCommand extends BrokerCommand {
             ? "Removed " + name
             : "Set " + name + " = \"" + TerminalText.of(value) + "\"");
     if (!value.isEmpty() && !OF_BROKER.matcher(key).matches()) {
-      err().println("Note: the broker has no setting of this name; only scripts can read it");
+      err().println("Note: this key is not a broker setting; only scripts can read it");
     }
   }
 }

@@ -22,11 +22,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What a broker has of everything that {@link Definitions} can contain.
+ * A broker's current values for everything that {@link Definitions} can contain.
  *
  * @param targets all queues including dead-letter queues, and other targets that have settings
  * @param config values of the runtime configuration by key, including settings under Fila's names
- * @param apiKeys API keys except superadmins, who need no permissions; the oldest first
+ * @param apiKeys API keys except superadmins, who need no permissions; oldest first
  */
 record BrokerState(
     NavigableMap<Target, Layers> targets,
@@ -73,8 +73,8 @@ record BrokerState(
 
   /**
    * Returns the definitions from which another broker can be set up. Dead-letter queues are created
-   * with their queues, so they are missing unless they have settings. If several API keys have the
-   * same name, the newest one counts. A burst whose rate was removed is missing, because a broker
+   * with their queues, so they are omitted unless they have settings. If several API keys have the
+   * same name, the newest one wins. A burst whose rate was removed is omitted, because a broker
    * would reject it.
    */
   Definitions definitions() {
@@ -89,7 +89,7 @@ record BrokerState(
           .filter(Objects::nonNull)
           .forEach(portable.config()::remove);
     }
-    // An import would make another broker look like this one, and as if it had been backed up.
+    // Importing these would give another broker this broker's name and backup time.
     portable.config().remove(ConfigView.BACKUP_BROKER);
     portable.config().remove(ConfigView.LATEST_BACKUP);
     return portable;

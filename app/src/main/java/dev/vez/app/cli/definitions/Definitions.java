@@ -33,7 +33,7 @@ record Definitions(
   private static final String HEADER =
       "# Written by \"vez export\". To apply it to a broker: vez import FILE\n";
 
-  /** Text that TOML can contain between triple apostrophes. */
+  /** Text that fits in a TOML multi-line literal string. */
   private static final Pattern LITERAL =
       Pattern.compile("(?s)(?!.*''')[\\t\\n -~\\xa0-\\x{10ffff}]+(?<!')");
 
@@ -99,7 +99,7 @@ record Definitions(
     return values.only(each -> each != Setting.BURST && each != Setting.PER_TENANT_BURST);
   }
 
-  /** Returns the value of a setting as the file has it; empty if it is not set. */
+  /** Returns the value of a setting as written in the file; empty if it is not set. */
   static Object valueOf(Settings values, Setting setting) {
     if (!values.has(setting)) {
       return "";

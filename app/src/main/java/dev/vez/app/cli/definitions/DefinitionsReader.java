@@ -67,9 +67,9 @@ final class DefinitionsReader {
     Object version = toml.get("format_version");
     if (!Objects.equals(version, Definitions.VERSION)) {
       problems.add(
-          "expected format_version = "
+          "format_version must be "
               + Definitions.VERSION
-              + (version == null ? "" : ", but got " + version));
+              + (version == null ? "" : ", but is " + version));
       return;
     }
     requireKnown(List.of(), List.of("format_version", "queues", "limits", "config", "api_keys"));
@@ -87,7 +87,7 @@ final class DefinitionsReader {
 
   private void readTarget(List<String> table, Target target) {
     if (table.getLast().isEmpty()) {
-      problem(table, "expected a name");
+      problem(table, "the name is empty");
       return;
     }
     Set<String> tables =
@@ -126,11 +126,11 @@ final class DefinitionsReader {
       }
       Object value = value(setting, toml.get(path));
       String problem =
-          value == null ? "Expected " + setting.type().expected() : setting.type().problem(value);
+          value == null ? "must be " + setting.type().expected() : setting.type().problem(value);
       if (problem != null) {
         problem(path, problem);
       } else if (List.of().equals(value)) {
-        problem(path, "expected at least one name");
+        problem(path, "must contain at least one name");
       } else if (value != null) {
         values = values.with(setting, value);
       }
@@ -174,7 +174,7 @@ final class DefinitionsReader {
     ApiKey.Builder key = ApiKey.newBuilder().setTenant(string(below(table, "tenant")));
     List<String> permissions = strings(toml.get(below(table, "permissions")));
     if (permissions == null) {
-      problem(table, "expected permissions, a list of strings");
+      problem(table, "permissions must be a list of strings");
       return;
     }
     try {
@@ -189,7 +189,7 @@ final class DefinitionsReader {
   private String string(List<String> path) {
     Object value = toml.get(path);
     if (value != null && !(value instanceof String)) {
-      problem(path, "expected a string");
+      problem(path, "must be a string");
     }
     return Objects.toString(value, "");
   }
@@ -204,7 +204,7 @@ final class DefinitionsReader {
       return found.keySet().stream().map(key -> below(table, key)).toList();
     }
     if (value != null) {
-      problem(table, "expected a table");
+      problem(table, "must be a table");
     }
     return List.of();
   }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A setting that has another value in a file than in the broker.
+ * A setting whose value differs between a file and the broker.
  *
- * @param setting its place in the file, such as {@code queues.orders.on_enqueue}
+ * @param setting its path in the file, such as {@code queues.orders.on_enqueue}
  * @param before its value in the broker, empty for none
  * @param after its value in the file, empty for none
  */

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
       "Prints the definitions of a broker, for vez import: the declared and overridden"
           + " settings of queues, tenants and shared limits, the runtime configuration, and the"
           + " permissions of API keys.",
-      "Contains no messages, and no secrets of API keys."
+      "Does not export messages or API key tokens."
     },
     footer = {"", "Example:", "  vez export > vez.toml"})
 public final class ExportCommand extends BrokerCommand {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Shows how a broker differs from the definitions in a file, and applies them.",
-      "Deletes no queue, override or API key: what only the broker has remains."
+      "Never deletes queues, overrides or API keys that are missing from the file."
     },
     footer = {
       "",
@@ -56,7 +56,7 @@ public final class ImportCommand extends BrokerCommand {
   private Definitions wanted = new Definitions();
   private final List<Change> changes = new ArrayList<>();
 
-  /** What only the broker has, as the file would name it. */
+  /** Definitions that exist only in the broker, by their paths in the file. */
   private final List<String> remaining = new ArrayList<>();
 
   /**
@@ -102,7 +102,7 @@ public final class ImportCommand extends BrokerCommand {
     noteWhatRemains(present.definitions());
     noteMissingApiKeys(present.definitions());
     if (changes.isEmpty()) {
-      report("The broker has the definitions of " + file);
+      report("The broker already matches " + file);
     } else if (dryRun) {
       checkAll();
     } else {
@@ -137,7 +137,7 @@ public final class ImportCommand extends BrokerCommand {
                 "the tenant of an API key cannot change; revoke the key first");
           }
           if (!key.getTenant().isEmpty() && !Permissions.areOnlyProduce(permissions)) {
-            throw new CommandFailure("a key that is bound to a tenant can only produce");
+            throw new CommandFailure("a tenant-bound API key can only produce");
           }
           requireNoProblem(
               RequestValidator.permissions(
@@ -241,7 +241,7 @@ public final class ImportCommand extends BrokerCommand {
       change.call().run();
     } catch (CommandFailure failure) {
       throw new CommandFailure(
-          "%s: %s%nThe changes above it are applied. Correct the file, and import it again."
+          "%s: %s%nThe preceding changes were applied. Fix the file and import it again."
               .formatted(change.name(), failure.getMessage()),
           failure);
     }

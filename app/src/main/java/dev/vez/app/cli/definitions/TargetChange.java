@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What an import changes in the settings of one target. As for an application, declared settings
- * replace the whole layer except for omitted scripts, unless there are none. Overrides that the
- * file does not name remain.
+ * The changes that an import makes to one target's settings. As with an application's declaration,
+ * declared settings replace the whole layer, except for omitted scripts; if the file declares
+ * nothing, the layer is left alone. Overrides missing from the file are kept.
  */
 final class TargetChange {
 
@@ -85,7 +85,7 @@ final class TargetChange {
     return all.only(each -> !kept.has(each) || !all.value(each).equals(before.get(each)));
   }
 
-  /** Returns the overrides that only the broker has, as the file would name them. */
+  /** Returns the overrides that exist only in the broker, by their paths in the file. */
   Stream<String> remainingOverrides() {
     return present.overridden().overriddenBy(changedOverrides()).present().stream()
         .filter(setting -> !wanted.overridden().has(setting))

@@ -41,7 +41,7 @@ final class ActivityTexts {
     if (rates.hasEmptyIn()) {
       return text + " The backlog will be empty in " + of(rates.getEmptyIn()) + ".";
     }
-    return change > 0 ? text + " The backlog grows by " + rate(change) + " per second." : text;
+    return change > 0 ? text + " The backlog is growing by " + rate(change) + " per second." : text;
   }
 
   static String of(Estimate estimate) {

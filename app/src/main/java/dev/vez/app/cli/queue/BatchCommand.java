@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 /** {@code vez batch}: opens, fills and closes a batch of jobs. */
 @Command(
     name = "batch",
-    description = "Runs a follow-up once a batch of jobs has ended.",
+    description = "Runs a follow-up once all jobs of a batch have finished.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {BatchCommand.Open.class, BatchCommand.Add.class, BatchCommand.Close.class},
     footer = {
@@ -45,7 +45,7 @@ public final class BatchCommand {
   /** Options before the name of the subcommand. */
   @Mixin @Nullable BrokerOptions broker;
 
-  /** What the subcommands share. */
+  /** Base class of the subcommands. */
   abstract static class OfTenant extends BrokerCommand {
     @Option(
         names = "--tenant",
@@ -77,7 +77,7 @@ public final class BatchCommand {
     @Parameters(
         index = "0",
         paramLabel = "BATCH",
-        description = "What `vez batch open` has printed.")
+        description = "The batch, as printed by `vez batch open`.")
     private String text = "";
 
     BatchRef batch = BatchRef.getDefaultInstance();
@@ -91,7 +91,7 @@ public final class BatchCommand {
     protected final void check() {
       String[] parts = text.split("/", 3);
       if (parts.length < 3) {
-        throw usageError("BATCH: expected QUEUE/ID/NAME, as `vez batch open` prints it");
+        throw usageError("BATCH must be QUEUE/ID/NAME, as printed by `vez batch open`");
       }
       batch =
           BatchRef.newBuilder().setQueue(parts[0]).setMessageId(parts[1]).setName(parts[2]).build();
@@ -123,7 +123,7 @@ public final class BatchCommand {
         names = "--batch-timeout",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description = "Make the follow-up a dead letter if the batch takes longer (default: 7d).")
+        description = "Dead-letter the follow-up if the batch takes longer (default: 7d).")
     private Duration timeout = Duration.ofDays(7);
 
     @Override
@@ -134,7 +134,7 @@ public final class BatchCommand {
     @Override
     protected void check() {
       if (timeout.toMillis() < 1) {
-        throw usageError("--batch-timeout: expected 1ms or more");
+        throw usageError("--batch-timeout must be at least 1ms");
       }
     }
 
@@ -183,7 +183,7 @@ public final class BatchCommand {
   /** {@code vez batch close}. */
   @Command(
       name = "close",
-      description = "Closes a batch. Its follow-up runs once all members have ended.",
+      description = "Closes a batch. Its follow-up runs once all members have finished.",
       footer = {"", "Example: vez batch close $batch --tenant acme"})
   static final class Close extends OfBatch {
     @Override
@@ -198,7 +198,7 @@ public final class BatchCommand {
       if (session.callRepeatable(VezServiceGrpc.getLookupMethod(), lookup).getState()
           == JobState.JOB_STATE_UNKNOWN) {
         throw new CommandFailure(
-            "no batch %s is waiting; it has ended, or --tenant names another tenant"
+            "no batch %s is waiting; it has already finished, or --tenant is wrong"
                 .formatted(TerminalText.of(batch.getName())));
       }
       CloseBatchRequest request =

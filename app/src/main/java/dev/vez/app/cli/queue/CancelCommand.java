@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "cancel",
     description = {
       "Cancels messages by name, or all messages of a tenant.",
-      "They are not delivered any more, and running jobs are told to stop."
+      "Cancelled messages are no longer delivered, and running jobs are told to stop."
     },
     footer = {
       "",
@@ -39,13 +39,13 @@ public final class CancelCommand extends BrokerCommand {
       index = "1..*",
       arity = "0..*",
       paramLabel = "NAME",
-      description = "Names that were given with `vez publish --name`, at most 1,000.")
+      description = "Up to 1,000 names, as given to `vez publish --name`.")
   private List<String> names = new ArrayList<>();
 
   @Option(
       names = "--tenant",
       paramLabel = "TENANT",
-      description = "The tenant with which the messages were published.")
+      description = "Tenant the messages were published for.")
   private String tenant = "";
 
   @Option(
@@ -58,10 +58,10 @@ public final class CancelCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (all != names.isEmpty()) {
-      throw usageError("expected either NAME or --all");
+      throw usageError("specify either NAME or --all");
     }
     if (all && tenant.isEmpty()) {
-      throw usageError("--all: requires --tenant");
+      throw usageError("--all requires --tenant");
     }
     if (all) {
       confirmation.require("Cancel all messages of " + whose() + ", and stop its running jobs?");

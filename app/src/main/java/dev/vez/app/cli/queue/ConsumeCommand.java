@@ -37,10 +37,10 @@ import picocli.CommandLine.Parameters;
     description = "Prints the messages of a queue as they are delivered.",
     footer = {
       "",
-      "Runs until Ctrl-C, until --count messages were printed, or until no message arrived for"
-          + " the --timeout. Acks each message after printing it, which removes it from the"
-          + " queue. With --no-ack, all messages return to the queue when the command ends. End it"
-          + " before their leases expire: an expired lease counts as a failed attempt.",
+      "Runs until Ctrl-C, until --count messages have been printed, or until no message"
+          + " arrives within --timeout. Acks each message after printing it, which removes it from"
+          + " the queue. With --no-ack, all messages return to the queue when the command exits."
+          + " Exit before their leases expire: an expired lease counts as a failed attempt.",
       "",
       "Reconnects if the broker restarts, and reports this on standard error.",
       "",
@@ -52,7 +52,7 @@ public final class ConsumeCommand extends BrokerCommand {
 
   private static final int NOTHING_ARRIVED = 3;
 
-  /** Few, because the leases are not extended while a slow reader blocks the output. */
+  /** Kept small, because leases are not extended while a slow reader blocks the output. */
   private static final int RECEIVE_MAX = 32;
 
   private static final int RELEASE_MAX = 1_000;
@@ -60,11 +60,19 @@ public final class ConsumeCommand extends BrokerCommand {
   /** Short, because Ctrl-C takes effect between calls. */
   private static final int WAIT_MILLIS = 1_000;
 
-  /** Shorter with several cells, which are asked in turn. */
+  /** Shorter with several cells, which are polled in turn. */
   private static final int CELL_WAIT_MILLIS = 50;
 
   /** How long Ctrl-C waits for the last acks and releases. */
   private static final int STOP_SECONDS = 5;
+
+  /** Bounds of a queue's visibility timeout: 1 second to 12 hours. */
+  private static final long VISIBILITY_MILLIS_MIN = 1_000;
+
+  private static final long VISIBILITY_MILLIS_MAX = 43_200_000;
+
+  /** Maximum age at which a lease is trusted without an extension. */
+  private static final long UNCONFIRMED_MILLIS_MAX = 5_000;
 
   @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
@@ -72,7 +80,7 @@ public final class ConsumeCommand extends BrokerCommand {
   @Option(
       names = "--count",
       paramLabel = "N",
-      description = "End after N messages (default: no limit).")
+      description = "Exit after N messages (default: no limit).")
   private @Nullable Long count;
 
   @Option(
@@ -80,7 +88,7 @@ public final class ConsumeCommand extends BrokerCommand {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "End with exit code "
+          "Exit with code "
               + NOTHING_ARRIVED
               + " if no message arrives for this long, such as 10s (default: never)."
               + " If a cell was skipped or is down, fail with its error instead.")
@@ -109,20 +117,20 @@ public final class ConsumeCommand extends BrokerCommand {
     @Option(names = "--nack", description = "Nack each message after printing it.")
     private boolean nack;
 
-    @Option(names = "--no-ack", description = "Do not settle: all messages stay in the queue.")
+    @Option(names = "--no-ack", description = "Do not ack or nack; all messages stay in the queue.")
     private boolean none;
   }
 
   @Override
   protected void check() {
     if (count != null && count < 1) {
-      throw usageError("--count: expected 1 or more");
+      throw usageError("--count must be at least 1");
     }
     if (timeout != null && timeout.isZero()) {
-      throw usageError("--timeout: expected more than 0");
+      throw usageError("--timeout must be greater than 0");
     }
     if (error != null && !settlement.nack) {
-      throw usageError("--error: requires --nack");
+      throw usageError("--error requires --nack");
     }
   }
 
@@ -227,7 +235,7 @@ public final class ConsumeCommand extends BrokerCommand {
       }
       new MessagePrinter(format(), out()).print(delivery.getMessage());
       if (out().checkError()) {
-        // The reader of the output has ended, as in "vez consume q | head".
+        // The output pipe was closed, as in "vez consume q | head".
         isStopping = true;
         toRelease.add(delivery.getLeaseId());
       } else if (settlement.none) {
@@ -246,10 +254,11 @@ public final class ConsumeCommand extends BrokerCommand {
    * output, an extension must confirm that.
    */
   private boolean holdsLease(BrokerSession session, Delivery delivery) {
-    long timeoutMillis = Math.clamp(delivery.getVisibilityTimeoutMs(), 1_000, 43_200_000);
+    long timeoutMillis =
+        Math.clamp(delivery.getVisibilityTimeoutMs(), VISIBILITY_MILLIS_MIN, VISIBILITY_MILLIS_MAX);
     long nowMillis = System.currentTimeMillis();
     long leftMillis = delivery.getClientDeadlineMs() - nowMillis;
-    if (leftMillis >= Math.max(timeoutMillis / 2, timeoutMillis - 5_000)
+    if (leftMillis >= Math.max(timeoutMillis / 2, timeoutMillis - UNCONFIRMED_MILLIS_MAX)
         && leftMillis <= timeoutMillis) {
       return true;
     }
@@ -318,7 +327,9 @@ public final class ConsumeCommand extends BrokerCommand {
             SettleRequest.newBuilder().setQueue(queue).addAllReleases(leases).build());
       }
     } catch (CommandFailure failure) {
-      note("Warning: messages return only when their leases expire: " + failure.getMessage());
+      note(
+          "Warning: messages will not be redelivered until their leases expire: "
+              + failure.getMessage());
     }
   }
 

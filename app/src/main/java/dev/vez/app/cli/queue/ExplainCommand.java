@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "explain",
     description =
-        "Explains what is wrong with a queue or tenant, why its messages wait, and for how long.",
+        "Explains what is wrong with a queue or tenant, why its messages are waiting, and"
+            + " for how long.",
     footer = {"", "Examples:", "  vez explain orders", "  vez explain orders acme"})
 public final class ExplainCommand extends BrokerCommand {
 
@@ -46,7 +47,7 @@ public final class ExplainCommand extends BrokerCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "TENANT",
-      description = "Tenant; without it, the whole queue is explained.")
+      description = "Tenant to explain (default: the whole queue).")
   private @Nullable String tenant;
 
   @Option(
@@ -58,7 +59,7 @@ public final class ExplainCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (lane != null && (lane.isEmpty() || tenant == null)) {
-      throw usageError("--lane: expected the name of a lane, together with a TENANT");
+      throw usageError("--lane requires a lane name and a TENANT");
     }
   }
 
@@ -125,7 +126,7 @@ public final class ExplainCommand extends BrokerCommand {
     ActivityTexts.printErrors(explanation.getErrorsList(), out());
   }
 
-  /** Shows whose messages fill the queue. */
+  /** Shows the tenants with the largest backlogs. */
   private void printLongestBacklogs(List<TenantStatus> tenants) {
     Columns columns = new Columns("  ", List.of("LONGEST BACKLOGS", "PENDING"), 8);
     tenants.stream()

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     name = "lookup",
     description = {
       "Shows the state, progress and result of a named message.",
-      "Outcomes are only known for messages that were published with --keep."
+      "Outcomes are available only for messages published with --keep."
     },
     footer = {
       "",
@@ -47,14 +47,14 @@ public final class LookupCommand extends BrokerCommand {
   @Option(
       names = "--tenant",
       paramLabel = "TENANT",
-      description = "The tenant with which the message was published.")
+      description = "Tenant the message was published for.")
   private String tenant = "";
 
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Wait this long for the message to end, such as 1m.")
+      description = "Wait up to this long for the message to finish, such as 1m.")
   private Duration wait = Duration.ZERO;
 
   @Override

@@ -48,13 +48,14 @@ public final class MessageCommand {
         index = "1",
         paramLabel = "ID",
         description =
-            "ID of the message, or its place from the console or a JSON list, which needs no search.")
+            "Message ID, or its place as shown in the console or in JSON output, which"
+                + " avoids a search.")
     String id = "";
 
     @Option(
         names = "--tenant",
         paramLabel = "TENANT",
-        description = "Search only the messages of this tenant, which is faster in a deep queue.")
+        description = "Search only this tenant's messages; faster in a deep queue.")
     private @Nullable String tenant;
 
     @Override
@@ -100,7 +101,7 @@ public final class MessageCommand {
 
     final CommandFailure notFound() {
       return new CommandFailure(
-          "queue \"%s\" has no message %s; a dead message is in the dead-letter queue"
+          "queue \"%s\" has no message %s; look for dead messages in the dead-letter queue"
               .formatted(queue, messageId()));
     }
 

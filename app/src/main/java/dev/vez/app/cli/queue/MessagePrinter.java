@@ -32,7 +32,7 @@ final class MessagePrinter {
   }
 
   /**
-   * Prints a message for people.
+   * Prints a message in human-readable form.
    *
    * @param details printed after its ID, tenant and attempts
    */

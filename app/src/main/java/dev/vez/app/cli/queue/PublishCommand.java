@@ -66,16 +66,16 @@ public final class PublishCommand extends BrokerCommand {
       description = "Read the payload from a file instead; - for standard input.")
   private @Nullable Path file;
 
-  @Option(names = "--tenant", paramLabel = "TENANT", description = "Whose message it is.")
+  @Option(names = "--tenant", paramLabel = "TENANT", description = "Tenant the message belongs to.")
   private @Nullable String tenant;
 
-  @Option(names = "--lane", paramLabel = "LANE", description = "Lane of the tenant.")
+  @Option(names = "--lane", paramLabel = "LANE", description = "Lane within the tenant.")
   private String lane = "";
 
   @Option(
       names = "--limit",
       paramLabel = "NAME=AMOUNT",
-      description = "How much the message takes from a shared limit of the queue; repeatable.")
+      description = "Amount the message takes from one of the queue's shared limits; repeatable.")
   private Map<String, Long> limits = new LinkedHashMap<>();
 
   @Option(names = "--header", paramLabel = "NAME=VALUE", description = "Header; repeatable.")
@@ -85,15 +85,15 @@ public final class PublishCommand extends BrokerCommand {
       names = "--delay",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Deliver the message after this time at the earliest, such as 2h.")
+      description = "Delay delivery by this long, such as 2h.")
   private @Nullable Duration delay;
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Deliver it at this time at the earliest, such as 2026-12-24T09:00 in the time zone of this"
-              + " machine, or 2026-12-24T09:00:00Z.")
+          "Delay delivery until this time, such as 2026-12-24T09:00 (local time) or"
+              + " 2026-12-24T09:00:00Z.")
   private @Nullable String at;
 
   private @Nullable Instant deliverAt;
@@ -103,34 +103,35 @@ public final class PublishCommand extends BrokerCommand {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Remove it if nobody has received it this long after its delay, such as 5m; 0 for never.")
+          "Time to live, such as 5m: drop the message if it is still undelivered this long"
+              + " after its delay; 0 for never.")
   private @Nullable Duration ttl;
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Name for `vez cancel`. Replaces the message that waits under this name.")
+      description = "Name for `vez cancel`. Replaces any message waiting under this name.")
   private String name = "";
 
   @Option(
       names = "--max-delay",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Deliver it after this time at the latest, however often it is replaced.")
+      description = "Maximum total delay, however often the message is replaced.")
   private Duration maxDelay = Duration.ZERO;
 
   @Option(
       names = "--every",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description =
-          "Make it a recurring schedule with this interval, such as 15m. Requires --name.")
+      description = "Create a recurring schedule with this interval, such as 15m. Requires --name.")
   private @Nullable Duration every;
 
   @Option(
       names = "--cron",
       paramLabel = "EXPRESSION",
-      description = "Make it a recurring schedule with five cron fields. Requires --name.")
+      description =
+          "Create a recurring schedule from a five-field cron expression. Requires --name.")
   private @Nullable String cron;
 
   @Option(
@@ -143,13 +144,13 @@ public final class PublishCommand extends BrokerCommand {
       names = "--keep",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Keep its outcome and result this long for `vez lookup`. Requires --name.")
+      description = "Keep the outcome and result this long for `vez lookup`. Requires --name.")
   private @Nullable Duration keep;
 
   @Option(
       names = "--idempotency-key",
       paramLabel = "KEY",
-      description = "Publish nothing if a message with this key was already accepted.")
+      description = "Skip publishing if a message with this key was already accepted.")
   private String idempotencyKey = "";
 
   @Option(names = "--count", paramLabel = "N", description = "Number of copies (default: 1).")
@@ -158,10 +159,10 @@ public final class PublishCommand extends BrokerCommand {
   @Override
   protected void check() {
     if ((text == null) == (file == null)) {
-      throw usageError("expected either PAYLOAD or --file FILE (- for standard input)");
+      throw usageError("specify either PAYLOAD or --file FILE (- for standard input)");
     }
     if ("".equals(tenant)) {
-      throw usageError("--tenant: expected the name of a tenant, but got an empty text");
+      throw usageError("--tenant must not be empty");
     }
     for (String header : headers.keySet()) {
       if (BrokerHeaders.contains(header)) {
@@ -169,16 +170,16 @@ public final class PublishCommand extends BrokerCommand {
       }
     }
     if (count < 1) {
-      throw usageError("--count: expected 1 or more");
+      throw usageError("--count must be at least 1");
     }
     if (delay != null && at != null) {
-      throw usageError("expected either --delay or --at");
+      throw usageError("--delay cannot be combined with --at");
     }
     if (every != null && cron != null) {
-      throw usageError("expected either --every or --cron");
+      throw usageError("--every cannot be combined with --cron");
     }
     if (zone != null && cron == null) {
-      throw usageError("--zone: requires --cron");
+      throw usageError("--zone requires --cron");
     }
     if (name.isEmpty() && (every != null || cron != null || keep != null)) {
       throw usageError("--every, --cron and --keep require --name");
@@ -233,7 +234,7 @@ public final class PublishCommand extends BrokerCommand {
     try {
       return ZoneId.of(zone == null ? "UTC" : zone);
     } catch (DateTimeException unknown) {
-      throw usageError("--zone: expected a time zone such as Europe/Berlin, but got " + zone);
+      throw usageError("--zone must be a time zone such as Europe/Berlin, but is " + zone);
     }
   }
 
@@ -244,13 +245,12 @@ public final class PublishCommand extends BrokerCommand {
               ? Instant.parse(text)
               : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
       if (time.isBefore(Instant.now())) {
-        throw usageError("--at: expected a time in the future, but got " + text);
+        throw usageError("--at must be in the future, but is " + text);
       }
       return time;
     } catch (DateTimeParseException e) {
       throw usageError(
-          "--at: expected a time such as 2026-12-24T09:00 or 2026-12-24T09:00:00Z, but got "
-              + text);
+          "--at must be a time such as 2026-12-24T09:00 or 2026-12-24T09:00:00Z, but is " + text);
     }
   }
 

@@ -12,9 +12,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "create",
     description = {
-      "Creates a queue and its dead-letter queue, and declares their settings as an application does.",
-      "If the queue exists, the given settings replace all its declared settings, except for scripts"
-          + " that are not given. To change single settings, use vez queue set."
+      "Creates a queue and its dead-letter queue, and declares their settings as an"
+          + " application would.",
+      "If the queue exists, the given settings replace all its declared settings, but"
+          + " omitted scripts are kept. To change individual settings, use vez queue set."
     },
     footer = {
       "",
@@ -42,7 +43,10 @@ final class QueueCreateCommand extends ValuesCommand {
     }
   }
 
-  /** Only chooses the text. If the call fails for another reason, Declare reports that reason. */
+  /**
+   * Only affects the wording of the output. If the call fails for another reason, Declare reports
+   * that reason.
+   */
   private boolean exists(BrokerSession session) {
     try {
       view(session);

@@ -27,7 +27,8 @@ final class QueueDeleteCommand extends BrokerCommand {
   protected void check() {
     confirmation.require(
         name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)
-            ? "Delete the dead-letter queue \"%s\" and all its messages, so that failed messages are retried without a limit?"
+            ? ("Delete the dead-letter queue \"%s\" and all its messages, so that failed"
+                    + " messages are retried indefinitely?")
                 .formatted(name)
             : "Delete queue \"%s\", its dead-letter queue and all their messages, including scheduled and running ones?"
                 .formatted(name));
@@ -48,8 +49,8 @@ final class QueueDeleteCommand extends BrokerCommand {
     if (name.endsWith(Catalogue.DEAD_LETTER_SUFFIX)) {
       err()
           .printf(
-              "Note: until you create \"%s\" again, failed messages of \"%s\" are retried without a"
-                  + " limit%n",
+              "Note: until you create \"%s\" again, failed messages of \"%s\" are retried"
+                  + " indefinitely%n",
               name, name.substring(0, name.length() - Catalogue.DEAD_LETTER_SUFFIX.length()));
     }
   }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows messages of a queue without receiving them.",
       "Prints the ID, state, tenant, attempts, age, size and headers of each message,",
-      "and the worker that runs it."
+      "and the worker running it."
     },
     footer = {
       "",
@@ -63,13 +63,13 @@ final class QueuePeekCommand extends BrokerCommand {
   @Option(
       names = "--tenant",
       paramLabel = "TENANT",
-      description = "Show only messages of this tenant.")
+      description = "Show only this tenant's messages.")
   private @Nullable String tenant;
 
   @Option(
       names = "--lane",
       paramLabel = "LANE",
-      description = "Show only messages of this lane of the --tenant.")
+      description = "Show only messages in this lane of --tenant.")
   private String lane = "";
 
   @Option(names = "--name", paramLabel = "NAME", description = "Show only messages with this name.")
@@ -95,7 +95,7 @@ final class QueuePeekCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (limit < 0) {
-      throw usageError("--limit: expected 0 or more");
+      throw usageError("--limit must not be negative");
     }
   }
 

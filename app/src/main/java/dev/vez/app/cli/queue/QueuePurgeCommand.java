@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
     name = "purge",
     description = {
       "Permanently deletes messages of a queue, including scheduled ones.",
-      "Running jobs remain. A purge continues in the broker even if this"
-          + " command is interrupted."
+      "Running jobs are not affected. The broker finishes the purge even if this command is"
+          + " interrupted."
     },
     footer = {
       "",
@@ -37,20 +37,20 @@ final class QueuePurgeCommand extends BrokerCommand {
   @Option(
       names = "--tenant",
       paramLabel = "TENANT",
-      description = "Delete only messages of this tenant.")
+      description = "Delete only this tenant's messages.")
   private @Nullable String tenant;
 
   @Option(
       names = "--older-than",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Delete only messages that are older, such as 90s, 15m, 2h or 7d.")
+      description = "Delete only messages older than this, such as 90s, 15m, 2h or 7d.")
   private Duration olderThan = Duration.ZERO;
 
   @Option(
       names = "--lane",
       paramLabel = "LANE",
-      description = "Delete only messages of this lane of the --tenant.")
+      description = "Delete only messages in this lane of --tenant.")
   private @Nullable String lane;
 
   @Mixin private Confirmation confirmation = new Confirmation();
@@ -58,7 +58,7 @@ final class QueuePurgeCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (lane != null && (lane.isEmpty() || tenant == null)) {
-      throw usageError("--lane: expected the name of a lane, together with --tenant");
+      throw usageError("--lane requires a lane name and --tenant");
     }
     confirmation.require(
         "Delete %s of queue \"%s\"%s%s?"

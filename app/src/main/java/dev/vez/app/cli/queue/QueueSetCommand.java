@@ -41,15 +41,15 @@ final class QueueSetCommand extends ValuesCommand {
   @Option(
       names = "--dry-run",
       description =
-          "Change nothing, and show the resulting settings. With --on-enqueue, show what the script"
-              + " would decide about the first messages of each tenant, up to 100 in all.")
+          "Show the resulting settings without applying them. With --on-enqueue, preview the"
+              + " script's output for the first messages of each tenant, up to 100 in total.")
   private boolean dryRun;
 
   @Option(
       names = "--rekey",
       description =
-          "Also apply the on_enqueue script to messages that are already in the queue. Continues in"
-              + " the broker even if this command is interrupted.")
+          "Also apply the on_enqueue script to messages that are already in the queue. The"
+              + " broker finishes the rekey even if this command is interrupted.")
   private boolean rekey;
 
   private String queue = "";
@@ -59,7 +59,7 @@ final class QueueSetCommand extends ValuesCommand {
     queue = target().getQueue();
     super.check();
     if (!hasValues() && (dryRun || !rekey)) {
-      throw usageError("Expected an option that says what to change");
+      throw usageError("Nothing to change; specify at least one setting");
     }
   }
 
@@ -135,7 +135,7 @@ final class QueueSetCommand extends ValuesCommand {
         throw failure;
       }
       throw new CommandFailure(
-          "queue \"%s\" is updated, but its messages are unchanged: %s"
+          "queue \"%s\" was updated, but its messages are unchanged: %s"
               .formatted(queue, failure.getMessage()),
           failure);
     }

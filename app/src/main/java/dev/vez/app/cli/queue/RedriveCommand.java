@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "redrive",
     description = {
       "Redrives dead letters: returns them to their original queues.",
-      "A redrive continues in the broker even if this command is interrupted."
+      "The broker finishes the redrive even if this command is interrupted."
     },
     footer = {"", "Example: vez redrive orders.dlq --tenant acme --dry-run"})
 public final class RedriveCommand extends BrokerCommand {
@@ -35,7 +35,7 @@ public final class RedriveCommand extends BrokerCommand {
   @Option(
       names = "--tenant",
       paramLabel = "TENANT",
-      description = "Move only messages of this tenant.")
+      description = "Move only this tenant's messages.")
   private @Nullable String tenant;
 
   @Option(
@@ -53,7 +53,7 @@ public final class RedriveCommand extends BrokerCommand {
   @Option(
       names = "--to",
       paramLabel = "QUEUE",
-      description = "Move the messages to this queue, wherever they came from.")
+      description = "Move the messages to this queue instead of their original queues.")
   private String destination = "";
 
   @Option(names = "--dry-run", description = "Only count the messages that would be moved.")
@@ -62,13 +62,13 @@ public final class RedriveCommand extends BrokerCommand {
   @Override
   protected void check() {
     if (count < 0) {
-      throw usageError("--count: expected 0 or more");
+      throw usageError("--count must not be negative");
     }
     if (rate < 0 || rate > RATE_MAX) {
-      throw usageError("--rate: expected 0 to " + RATE_MAX);
+      throw usageError("--rate must be between 0 and " + RATE_MAX);
     }
     if (error != null && dryRun) {
-      throw usageError("--error: not together with --dry-run");
+      throw usageError("--error cannot be combined with --dry-run");
     }
   }
 

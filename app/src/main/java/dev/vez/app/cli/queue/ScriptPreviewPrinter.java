@@ -9,7 +9,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints what a script would decide about messages, compared with what they have. */
+/** Prints a script's output for messages, next to their current values. */
 final class ScriptPreviewPrinter {
 
   private ScriptPreviewPrinter() {}
@@ -40,7 +40,7 @@ final class ScriptPreviewPrinter {
     }
     columns.print(out);
     out.println(
-        "Tried the script on %d of %d messages: %d would change, and it fails for %d"
+        "Tried the script on %d of %d messages: %d would change, %d failed"
             .formatted(response.getPreviewsCount(), response.getDepth(), changed, failed));
   }
 

@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "top",
     description = {
-      "Shows all queues, those with problems first. With a QUEUE, shows its rates, which tenants",
-      "wait longest, what for, and who uses the workers.",
+      "Shows all queues, listing problem queues first. With QUEUE, shows its rates, which tenants",
+      "have waited longest and why, and who is using the workers.",
       "Refreshes every second until Ctrl-C."
     },
     footer = {"", "Examples:", "  vez top", "  vez top orders --once"})
@@ -50,13 +50,13 @@ public final class TopCommand extends BrokerCommand {
 
   private static final String END_LINE = "\u001b[K\n";
 
-  /** Clears what is left of a longer picture, and lets lines wrap again. */
+  /** Clears what is left of a longer frame, and lets lines wrap again. */
   private static final String END_PICTURE = "\u001b[J\u001b[?7h";
 
   @Parameters(arity = "0..1", paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
 
-  @Option(names = "--once", description = "Print the present state, and exit.")
+  @Option(names = "--once", description = "Print the current state and exit.")
   private boolean once;
 
   @Override
@@ -180,7 +180,7 @@ public final class TopCommand extends BrokerCommand {
                 "PENDING",
                 "RUNNING",
                 "LONGEST WAIT",
-                "LAST START IN",
+                "TIME TO DRAIN",
                 "WAITING FOR"));
     List<TenantStatus> shown = state.getTenantsList().stream().limit(ROWS_MAX).toList();
     shown.forEach(tenant -> tenants.row(row(tenant)));

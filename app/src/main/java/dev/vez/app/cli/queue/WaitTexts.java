@@ -49,16 +49,16 @@ final class WaitTexts {
       case QUEUE_STATE_RUNNING_LIMIT ->
           "No deliveries: the limit on running jobs is reached (queue.max_in_flight).";
       case QUEUE_STATE_WORKERS_BUSY ->
-          "No deliveries: " + workers + ", but none accepts more messages.";
+          "No deliveries: " + workers + ", but none is accepting more messages.";
       case QUEUE_STATE_UNSPECIFIED, UNRECOGNIZED ->
-          "No deliveries, for a reason that only newer versions know.";
+          "No deliveries, for a reason that this CLI is too old to show.";
     };
   }
 
   /**
    * Describes what a tenant waits for.
    *
-   * @param limit the limit of the shared limit, if the tenant waits for one
+   * @param limit the shared limit that the tenant is waiting for, if any
    */
   static String of(WaitReason reason, String sharedLimit, LimitStatus limit) {
     String name = TerminalText.of(sharedLimit);
@@ -66,9 +66,9 @@ final class WaitTexts {
       case WAIT_REASON_NO_MESSAGES -> "-";
       case WAIT_REASON_SCHEDULED -> "its next scheduled message or retry";
       case WAIT_REASON_TURN -> "its turn";
-      case WAIT_REASON_WORKER_TIME -> "other tenants to use as much worker time";
+      case WAIT_REASON_WORKER_TIME -> "other tenants to catch up on worker time";
       case WAIT_REASON_TENANT_CONCURRENCY -> "its concurrency limit";
-      case WAIT_REASON_TENANT_PAUSED -> "the end of its pause";
+      case WAIT_REASON_TENANT_PAUSED -> "its pause to end";
       case WAIT_REASON_TENANT_RATE -> "its rate limit";
       case WAIT_REASON_SHARED_LIMIT_RATE ->
           "a token of "
@@ -77,12 +77,12 @@ final class WaitTexts {
       case WAIT_REASON_SHARED_LIMIT_CONCURRENCY ->
           "a slot of %s (%d of %d running)"
               .formatted(name, limit.getRunning(), limit.getConcurrencyLimit());
-      case WAIT_REASON_SHARED_LIMIT_PAUSED -> "the end of the pause of " + name;
-      case WAIT_REASON_LANES -> "the limits of its lanes";
-      case WAIT_REASON_LANE_CONCURRENCY -> "the concurrency limit of its lane";
-      case WAIT_REASON_LANE_RATE -> "the rate limit of its lane";
-      case WAIT_REASON_LANE_PAUSED -> "the end of the pause of its lane";
-      case WAIT_REASON_UNSPECIFIED, UNRECOGNIZED -> "a reason that only newer versions know";
+      case WAIT_REASON_SHARED_LIMIT_PAUSED -> "the end of the pause on " + name;
+      case WAIT_REASON_LANES -> "its lanes' limits";
+      case WAIT_REASON_LANE_CONCURRENCY -> "its lane's concurrency limit";
+      case WAIT_REASON_LANE_RATE -> "its lane's rate limit";
+      case WAIT_REASON_LANE_PAUSED -> "its lane's pause to end";
+      case WAIT_REASON_UNSPECIFIED, UNRECOGNIZED -> "a reason that this CLI is too old to show";
     };
   }
 
@@ -108,7 +108,7 @@ final class WaitTexts {
   }
 
   /**
-   * Returns a duration in the greatest unit of which it has two or more, rounded down, such as
+   * Returns a duration in the largest unit of which it has two or more, rounded down, such as
    * {@code 119m}.
    */
   static String duration(Duration duration) {
@@ -124,12 +124,12 @@ final class WaitTexts {
   }
 
   /**
-   * Describes what a group of tenants waits for. Those that wait because of limits of their own are
-   * not counted separately.
+   * Describes what a group of tenants waits for. Tenants blocked by their own limits are not
+   * counted separately.
    */
   static String of(WaitingTenants waiting) {
     return waiting.getReason() == WaitReason.WAIT_REASON_TENANT_CONCURRENCY
-        ? "its own limit, or the end of its pause"
+        ? "its own limit, or its pause to end"
         : of(waiting.getReason(), waiting.getSharedLimit(), waiting.getLimit());
   }
 }

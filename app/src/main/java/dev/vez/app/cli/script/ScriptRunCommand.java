@@ -86,7 +86,7 @@ final class ScriptRunCommand extends ScriptSubcommand {
   @Option(
       names = "--error",
       paramLabel = "TEXT",
-      description = "For on_failure: error text of the worker.")
+      description = "For on_failure: error reported by the worker.")
   private String error = "";
 
   @Option(
@@ -98,10 +98,10 @@ final class ScriptRunCommand extends ScriptSubcommand {
   @Override
   public Integer call() {
     if (payloadSize < 0) {
-      throw usageError("--payload-size: expected 0 or more bytes");
+      throw usageError("--payload-size must not be negative");
     }
     if (attempts < 1) {
-      throw usageError("--attempts: expected 1 or more");
+      throw usageError("--attempts must be at least 1");
     }
     ScriptTrial trial = trial(key -> Optional.ofNullable(config.get(key)));
     List<String> ofOtherHook =
@@ -136,15 +136,15 @@ final class ScriptRunCommand extends ScriptSubcommand {
                       tenant,
                       limits)),
               ScriptRunCommand::members);
-      default -> throw usageError("--hook: expected on_enqueue or on_failure");
+      default -> throw usageError("--hook must be on_enqueue or on_failure");
     };
   }
 
   private <V> int show(ScriptTrial.Report<V> report, Function<V, Map<String, Object>> members) {
     report.printed().forEach(line -> out().println("print: " + TerminalText.ofLine(line)));
     return switch (report.result()) {
-      case HookResult.Decided<V>(var verdict) -> {
-        members.apply(verdict).forEach(this::line);
+      case HookResult.Decided<V>(var output) -> {
+        members.apply(output).forEach(this::line);
         line("steps", report.steps() + " of " + report.stepsMax());
         line("memory", report.bytes() + " of " + report.bytesMax() + " bytes");
         yield report(report.warnings());

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code vez limit}: commands for shared limits. */
 @Command(
     name = "limit",
-    description = "Sets the rates and concurrency that tenants and queues share.",
+    description = "Manages the rate and concurrency limits that tenants and queues share.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LimitListCommand.class,

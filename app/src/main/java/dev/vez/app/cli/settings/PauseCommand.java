@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** {@code vez queue pause}, {@code vez tenant pause} and {@code vez limit pause}. */
 @Command(
     name = "pause",
-    description = "Stops the deliveries of a TARGET. Messages are still accepted.",
+    description = "Pauses deliveries for a TARGET. Messages are still accepted.",
     footer = {"", "Example:", "  EXAMPLE"})
 public final class PauseCommand extends TargetCommand {
 
@@ -38,7 +38,7 @@ public final class PauseCommand extends TargetCommand {
     Duration duration = duration();
     if (duration != null
         && (lane() == null || duration.isZero() || duration.compareTo(LANE_PAUSE_MAX) > 0)) {
-      throw usageError("--for: expected a duration from 1ms to 7d, together with --lane");
+      throw usageError("--for requires --lane, and must be between 1ms and 7d");
     }
   }
 

@@ -30,7 +30,7 @@ public final class ResetCommand extends TargetCommand {
   @Override
   protected void check() {
     if (all != selected().isEmpty()) {
-      throw usageError("Expected either options that name the settings to reset, or --all");
+      throw usageError("Specify either the settings to reset or --all");
     }
   }
 
@@ -48,7 +48,7 @@ public final class ResetCommand extends TargetCommand {
     List<Setting> reset =
         all ? SettingsCodec.settings(before.getOverridden()).present() : selected();
     if (reset.isEmpty()) {
-      print(before, "There are no overrides of " + targetText());
+      print(before, "Nothing to reset for " + targetText());
       return;
     }
     OverrideRequest.Builder request = OverrideRequest.newBuilder();

@@ -12,13 +12,13 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code vez queue resume}, {@code vez tenant resume} and {@code vez limit resume}. */
 @Command(
     name = "resume",
-    description = "Ends the pause of a TARGET, whoever has started it.",
+    description = "Resumes deliveries for a TARGET, no matter who paused it.",
     footer = {"", "Example:", "  EXAMPLE"})
 public final class ResumeCommand extends TargetCommand {
 
   @Override
   protected void addOptions(CommandSpec command) {
-    addLaneOption(command, "Resume this lane, and not the tenant.");
+    addLaneOption(command, "Resume only this lane of the tenant.");
   }
 
   @Override

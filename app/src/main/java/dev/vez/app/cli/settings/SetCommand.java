@@ -16,14 +16,14 @@ import picocli.CommandLine.Option;
     footer = {"", "Example:", "  EXAMPLE --concurrency 3 --rate 100/s"})
 final class SetCommand extends ValuesCommand {
 
-  @Option(names = "--dry-run", description = "Change nothing, and show the resulting settings.")
+  @Option(names = "--dry-run", description = "Show the resulting settings without applying them.")
   private boolean dryRun;
 
   @Override
   protected void check() {
     super.check();
     if (!hasValues()) {
-      throw usageError("Expected an option that says what to change");
+      throw usageError("Nothing to change; specify at least one setting");
     }
   }
 

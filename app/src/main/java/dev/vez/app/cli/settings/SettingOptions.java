@@ -114,7 +114,7 @@ final class SettingOptions {
       throw new TypeConversionException(problem.replaceFirst("^Expected", "expected"));
     }
     if (value == null || problem != null) {
-      throw new TypeConversionException("expected " + expected(setting) + ", but got " + text);
+      throw new TypeConversionException("must be " + expected(setting) + ", but is " + text);
     }
     return value;
   }
@@ -168,7 +168,8 @@ final class SettingOptions {
       throw new TypeConversionException("to read the script from the file, write @" + given);
     }
     if (FILE_NAME.matcher(given).matches()) {
-      throw new TypeConversionException("expected Lua source or @FILE; there is no file " + given);
+      throw new TypeConversionException(
+          "the script must be Lua source or @FILE; there is no file " + given);
     }
     return given;
   }

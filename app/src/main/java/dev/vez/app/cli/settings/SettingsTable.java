@@ -7,7 +7,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.protos.vez.v1.SettingsView;
 import java.util.List;
 
-/** Shows both layers of a target's settings, and their result. */
+/** Shows both layers of a target's settings, and the effective values. */
 public final class SettingsTable {
 
   private SettingsTable() {}

@@ -135,7 +135,7 @@ public abstract class TargetCommand extends BrokerCommand {
     };
   }
 
-  /** The target for people, such as {@code queue "reports"}. */
+  /** The target's display name, such as {@code queue "reports"}. */
   protected final String targetText() {
     return TerminalText.of(
         switch (kind) {
@@ -145,7 +145,7 @@ public abstract class TargetCommand extends BrokerCommand {
         });
   }
 
-  /** Tells the user if the target is paused only because its queue or its prefix is. */
+  /** Prints a note if the target inherits a pause from its queue or prefix. */
   final void noteInheritedPause(SettingsView view) {
     boolean isOwn =
         (view.getOverridden().hasPaused() ? view.getOverridden() : view.getDeclared()).getPaused();
@@ -154,7 +154,9 @@ public abstract class TargetCommand extends BrokerCommand {
           kind == Kind.TENANT
               ? "queue \"%s\"".formatted(parameter(0))
               : "prefix \"%s\"".formatted(parameter(0).replaceFirst("(?s):.*", ":*"));
-      note("Note: it gets no deliveries while the %s is paused".formatted(TerminalText.of(parent)));
+      note(
+          "Note: deliveries will not resume while the %s is paused"
+              .formatted(TerminalText.of(parent)));
     }
   }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code vez tenant}: commands for the tenants of a queue. */
 @Command(
     name = "tenant",
-    description = "Sets limits and weights of single tenants, and pauses them.",
+    description = "Sets limits and weights for individual tenants, and pauses or resumes them.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       TenantListCommand.class,

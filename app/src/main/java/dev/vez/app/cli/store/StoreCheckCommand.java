@@ -7,8 +7,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "check",
     description = {
-      "Reads the store of a stopped node, but not its Raft log, and reports damage. A node with a",
-      "damaged store does not start; in a cluster, it copies everything from the other nodes."
+      "Checks the store of a stopped node for damage; does not read the Raft log. A node"
+          + " with a damaged",
+      "store refuses to start; in a cluster, the node is rebuilt from its peers."
     },
     footer = {"", "Example: vez store check --data-dir data"})
 final class StoreCheckCommand extends StoreSubcommand {

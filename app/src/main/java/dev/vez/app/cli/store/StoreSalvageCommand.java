@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "salvage",
     description = {
-      "Copies everything that is readable in the store of a stopped node to the data folder of a new",
-      "standalone broker, and lists what is lost. Does not change the old store."
+      "Copies all readable data from the store of a stopped node to the data folder of a new",
+      "standalone broker, and lists what was lost. Does not modify the old store."
     },
     footer = {"", "Example: vez store salvage --data-dir data --to data.new"})
 final class StoreSalvageCommand extends StoreSubcommand {
@@ -24,14 +24,14 @@ final class StoreSalvageCommand extends StoreSubcommand {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "New data folder. Must not exist, or be empty.")
+      description = "New data folder. Must be empty or not exist yet.")
   private Path newFolder = Path.of("");
 
   @Option(
       names = "--cluster-is-lost",
       description =
-          "Salvage a node of a cluster, although it may lack accepted messages. Only for a cluster"
-              + " whose majority has lost its data.")
+          "Salvage a cluster node, even though it may be missing accepted messages. Use only"
+              + " if a majority of the nodes have lost their data.")
   private boolean isClusterLost;
 
   @Override
@@ -44,7 +44,7 @@ final class StoreSalvageCommand extends StoreSubcommand {
     if (stores.isOfCluster() && !isClusterLost) {
       throw new CommandFailure(
           """
-          the data folder belongs to a node of a cluster, and may lack accepted messages
+          the data folder belongs to a cluster node, and may be missing accepted messages
             * If a majority of the nodes still has its data, replace this node. Nothing is lost.
             * Otherwise, add --cluster-is-lost to make a standalone broker from this node's store.
           The steps are in docs/recovery.md.""");
@@ -68,7 +68,7 @@ final class StoreSalvageCommand extends StoreSubcommand {
           .printf(
               """
               %s complete up to %s.
-              Messages that were accepted later are missing. Messages that were acked later will be delivered again.
+              Messages accepted since then are missing. Messages acked since then will be delivered again.
               """,
               hasLosses.get() ? "Apart from these losses, it is" : "It is",
               contents.time().truncatedTo(ChronoUnit.MILLIS));

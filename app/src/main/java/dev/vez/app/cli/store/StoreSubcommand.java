@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
-/** Common part of the commands that read a data folder. */
+/** Base class of the commands that read a data folder. */
 abstract class StoreSubcommand extends BaseCommand {
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       defaultValue = "${env:VEZ_DATA_DIR:-data}",
-      description = "Data folder of the node (default: VEZ_DATA_DIR, or else data).")
+      description = "Data folder of the node (default: VEZ_DATA_DIR, otherwise data).")
   private Path dataFolder = Path.of("data");
 
   /** Runs a task on the stores of a node that is not running. */

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Base class of all commands: their output, and errors in the command line. */
+/** Base class of all commands. Provides output and usage errors. */
 public abstract class BaseCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;

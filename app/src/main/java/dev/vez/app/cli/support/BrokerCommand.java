@@ -70,7 +70,7 @@ public abstract class BrokerCommand extends BaseCommand {
       case Route.Scope.CONSUMED -> cells.consumed();
       case Route.Scope.CHOSEN ->
           throw new IllegalArgumentException(
-              "This command uses one cell. Add --cell with one of " + cells.names());
+              "This command runs in a single cell. Add --cell with one of " + cells.names());
     };
   }
 
@@ -148,7 +148,7 @@ public abstract class BrokerCommand extends BaseCommand {
     } catch (CommandFailure failure) {
       if (failure.getCause() instanceof VezException cause
           && cause.code() == VezException.Code.UNAUTHENTICATED) {
-        throw failure; // Its text already says where the API key comes from.
+        throw failure; // This error already says where the API key comes from.
       }
       throw new CommandFailure(failure.getMessage() + sources, failure);
     }
@@ -183,7 +183,7 @@ public abstract class BrokerCommand extends BaseCommand {
   }
 
   /**
-   * Prints a response as JSON, or for people.
+   * Prints a response as JSON, or in human-readable form.
    *
    * @param forPeople prints the response if the output format is not JSON
    */

@@ -41,7 +41,7 @@ public final class BrokerOptions {
   /** CA certificates from the environment. They imply TLS unless an address says otherwise. */
   private static final String DEFAULT_CA = "ca";
 
-  /** Variables that replace missing options. */
+  /** Environment variables that supply missing options. */
   private static final Map<String, String> VARIABLES =
       Map.of("VEZ_ADDR", ADDRESS, "VEZ_API_KEY", API_KEY, "VEZ_TLS_CA_CERT", DEFAULT_CA);
 
@@ -75,7 +75,7 @@ public final class BrokerOptions {
       order = LAST,
       paramLabel = "URL",
       description =
-          "Addresses of one or more nodes, separated by commas (default: "
+          "Comma-separated addresses of one or more nodes (default: "
               + DEFAULT_ADDRESS
               + ", or the variable VEZ_ADDR). For cells: 'a=URL;b=URL'.")
   void setAddresses(@Nullable String value) {
@@ -87,8 +87,8 @@ public final class BrokerOptions {
       order = LAST + 1,
       paramLabel = "NAME",
       description =
-          "Use the options of a context (default: the variable VEZ_CONTEXT, or the one chosen by"
-              + " vez context use).")
+          "Use the options of a context (default: VEZ_CONTEXT, or the context set with vez"
+              + " context use).")
   void setContext(@Nullable String value) {
     set(CONTEXT, value);
   }
@@ -115,8 +115,8 @@ public final class BrokerOptions {
       order = LAST + 4,
       paramLabel = "FILE",
       description =
-          "PEM file of trusted CA certificates (default: the variable VEZ_TLS_CA_CERT, or those of"
-              + " Java); implies --tls.")
+          "PEM file of trusted CA certificates (default: VEZ_TLS_CA_CERT, or Java's trust"
+              + " store); implies --tls.")
   void setCaCertificates(@Nullable String value) {
     set(CA, value);
   }
@@ -134,7 +134,7 @@ public final class BrokerOptions {
       names = "--tls-key",
       order = LAST + 6,
       paramLabel = "FILE",
-      description = "PEM file of the private key of --tls-cert, without a password.")
+      description = "PEM file with the unencrypted private key for --tls-cert.")
   void setKey(@Nullable String value) {
     set(KEY, value);
   }
@@ -144,8 +144,7 @@ public final class BrokerOptions {
       order = LAST + 7,
       paramLabel = "TOKEN",
       description =
-          "API key. Other users of this machine can see it: prefer the variable VEZ_API_KEY, or"
-              + " --api-key-file.")
+          "API key. Visible to other users of this machine; prefer VEZ_API_KEY or --api-key-file.")
   void setApiKey(@Nullable String value) {
     set(API_KEY, value);
   }
@@ -163,7 +162,7 @@ public final class BrokerOptions {
       names = "--cell",
       order = LAST + 9,
       paramLabel = "NAME",
-      description = "Use only this cell of the address, whatever the tenant.")
+      description = "Use only this cell of the address, regardless of the tenant.")
   void setCell(@Nullable String value) {
     cell = value == null ? cell : value;
   }
@@ -194,10 +193,11 @@ public final class BrokerOptions {
   public Map<String, String> toContext() {
     if (!given.containsKey(ADDRESS) || given.containsKey(API_KEY)) {
       throw new IllegalArgumentException(
-          "Expected --addr, and no --api-key: a context contains the --api-key-file instead");
+          "A context requires --addr and cannot store --api-key; use --api-key-file");
     }
     if (cell != null) {
-      throw new IllegalArgumentException("Expected no --cell: a context contains all cells");
+      throw new IllegalArgumentException(
+          "A context cannot store --cell, because it covers all cells");
     }
     cells().names().forEach(this::addresses);
     var _ = client();
@@ -228,7 +228,7 @@ public final class BrokerOptions {
     List<BrokerAddress> parsed = cells().nodes(name);
     if (parsed.stream().anyMatch(each -> ONLY_DIGITS.matcher(each.host()).matches())) {
       // A port without a host parses as a host name, but is certainly a mistake.
-      throw new IllegalArgumentException("Expected http://HOST:PORT, but got " + text);
+      throw new IllegalArgumentException("The address must be http://HOST:PORT, but is " + text);
     }
     return isEncrypted(options) ? parsed.stream().map(BrokerAddress::secured).toList() : parsed;
   }
@@ -256,8 +256,7 @@ public final class BrokerOptions {
       return options.getOrDefault(API_KEY, "");
     }
     if (options.containsKey(API_KEY)) {
-      throw new IllegalArgumentException(
-          "Expected --api-key or --api-key-file, but got both of them");
+      throw new IllegalArgumentException("--api-key cannot be combined with --api-key-file");
     }
     try {
       return Files.readString(file).strip();
@@ -290,7 +289,7 @@ public final class BrokerOptions {
    */
   String sources() {
     if (!context().isEmpty()) {
-      String origin = context().equals(environment.get("VEZ_CONTEXT")) ? " of VEZ_CONTEXT" : "";
+      String origin = context().equals(environment.get("VEZ_CONTEXT")) ? " from VEZ_CONTEXT" : "";
       return given.containsKey(CONTEXT)
           ? ""
           : " (using the context \"" + context() + "\"" + origin + ")";
@@ -325,8 +324,9 @@ public final class BrokerOptions {
   }
 
   /**
-   * Returns the options of a context, or those of the environment. Never a mixture, and never those
-   * of a context for another address: the API key of one broker must not be sent to another.
+   * Returns the options from either a context or the environment. The two are never mixed, and a
+   * context is never used with a different address: one broker's API key must not be sent to
+   * another.
    */
   private Map<String, String> defaults() {
     Map<String, String> variables = new HashMap<>();
@@ -348,7 +348,7 @@ public final class BrokerOptions {
   String context() {
     String context = given.get(CONTEXT);
     if (context != null && given.containsKey(ADDRESS)) {
-      throw new IllegalArgumentException("Expected --addr or --context, but got both of them");
+      throw new IllegalArgumentException("--addr cannot be combined with --context");
     }
     if (context != null) {
       return context;

@@ -127,7 +127,8 @@ public final class BrokerSession implements AutoCloseable {
       release = "an older version of Vez (release unknown) or another program";
     }
     throw new CommandFailure(
-        "incompatible versions: the broker at %s runs %s, but this command line is %s. Use the command line of the broker's version"
+        ("incompatible versions: the broker at %s runs %s, but this CLI is %s. Use a CLI of"
+                + " the same version as the broker")
             .formatted(place, TerminalText.of(release), ThisProgram.VERSION.describe()));
   }
 
@@ -138,12 +139,12 @@ public final class BrokerSession implements AutoCloseable {
             || cause.code() == VezException.Code.DEADLINE_EXCEEDED);
   }
 
-  /** Creates a producer that gives up soon, because a user waits. */
+  /** Creates a producer with a short timeout, because a user is waiting. */
   public Producer producer() {
     return client.producer(ProducerOptions.DEFAULT.withTimeout(SEND_TIMEOUT));
   }
 
-  /** The address of the broker, or the addresses of several nodes, for people. */
+  /** The address of the broker, or the addresses of several nodes, for display. */
   public String place() {
     return place;
   }
@@ -225,7 +226,7 @@ public final class BrokerSession implements AutoCloseable {
       case UNIMPLEMENTED ->
           "the broker at "
               + place
-              + " does not support this call; commands for clusters need cluster.enabled";
+              + " does not support this call; cluster commands require cluster.enabled";
       case UNAUTHENTICATED -> text.contains("API key") ? text + keyAdvice() : text;
       default -> text;
     };

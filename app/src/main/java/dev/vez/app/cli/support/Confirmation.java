@@ -13,14 +13,16 @@ import picocli.CommandLine.Spec;
 
 /**
  * The option {@code --yes} of all commands that delete messages or change many settings. Without
- * it, they ask the person at the terminal, and fail if there is none.
+ * the option, these commands prompt for confirmation, and fail if there is no terminal.
  */
 public final class Confirmation {
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  @Option(names = "--yes", description = "Do not ask. Required if there is no terminal.")
+  @Option(
+      names = "--yes",
+      description = "Skip the confirmation prompt. Required without a terminal.")
   private boolean yes;
 
   /**
@@ -33,7 +35,7 @@ public final class Confirmation {
     if (yes) {
       return;
     }
-    // Null if standard input or output is no terminal. NullAway does not know that.
+    // Null if standard input or output is not a terminal. NullAway does not know that.
     Console terminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).orElse(null);
     if (terminal != null) {
@@ -41,7 +43,7 @@ public final class Confirmation {
     } else {
       throw new ParameterException(
           Objects.requireNonNull(command).commandLine(),
-          question + " There is no terminal to ask on: add --yes");
+          question + " Cannot prompt without a terminal; add --yes");
     }
   }
 

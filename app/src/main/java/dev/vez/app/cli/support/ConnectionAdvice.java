@@ -27,14 +27,15 @@ final class ConnectionAdvice {
    */
   static String of(String place, Throwable failure) {
     Throwable reason = failure;
-    // The innermost cause is the most precise, but only one around it contains the other names.
+    // The innermost cause is the most precise, but only an outer cause lists the certificate's
+    // names.
     while (reason.getCause() != null && !String.valueOf(reason.getMessage()).contains(NAMES)) {
       reason = reason.getCause();
     }
     if (reason instanceof ConnectException) {
       return "no broker answers at "
           + place
-          + "; start one with \"vez server\", or name another with --addr";
+          + "; start one with \"vez server\", or specify its address with --addr";
     }
     return "cannot connect to the broker at " + place + ": " + explain(place, reason);
   }
@@ -44,20 +45,21 @@ final class ConnectionAdvice {
     return switch (reason) {
       case UnknownHostException _ -> "unknown host";
       case CertificateExpiredException _, CertificateNotYetValidException _ ->
-          "its certificate has expired, or the clock of this machine is wrong (" + text + ")";
+          "its certificate has expired, or this machine's clock is wrong (" + text + ")";
       case Throwable path when TrustManagers.isOtherAuthority(path) ->
-          "its certificate was signed by an unknown CA; name the CA with --tls-ca-cert";
+          "its certificate was signed by an unknown CA; specify the CA with --tls-ca-cert";
       case Throwable _ when text.contains(NAMES) ->
-          "its certificate is for other names; use one of them in --addr: "
+          "its certificate does not match the host name; use one of these names in --addr: "
               + text.substring(text.indexOf(NAMES));
       case Throwable _ when CERTIFICATE_ALERT.matcher(text).find() ->
-          "it requires a client certificate that its CA has signed; check --tls-cert and --tls-key ("
+          "the broker requires a client certificate signed by its CA; check --tls-cert and"
+              + " --tls-key ("
               + text
               + ")";
       case Throwable _ when text.startsWith("not an SSL/TLS record") ->
-          "it does not use TLS; check the port, and write http:// only if nobody else can read the"
-              + " connection";
-      default -> place.startsWith("https:") ? text : text + "; if it uses TLS, write https://";
+          "the broker does not use TLS; check the port, and use http:// only on a trusted network";
+      default ->
+          place.startsWith("https:") ? text : text + "; if the broker uses TLS, use https://";
     };
   }
 }

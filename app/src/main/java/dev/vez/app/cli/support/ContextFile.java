@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The contexts of a user: connection options of several brokers by name, in {@code
+ * A user's contexts: named sets of connection options, stored in {@code
  * ~/.config/vez/contexts.properties}. The file contains {@code NAME.OPTION=VALUE} for each option,
- * and {@code current=NAME}. It contains no API keys, only the names of files with them.
+ * and {@code current=NAME}. API keys are not stored, only the paths of key files.
  */
 public final class ContextFile {
 
@@ -78,7 +78,8 @@ public final class ContextFile {
   /** Adds a context, or replaces the one with this name. */
   public void add(String name, Map<String, String> options) {
     if (name.isEmpty() || name.contains(".")) {
-      throw new CommandFailure("expected a name without dots, but got \"" + name + "\"");
+      throw new CommandFailure(
+          "a context name must not be empty or contain dots, but is \"" + name + "\"");
     }
     entries.keySet().removeIf(key -> key.toString().startsWith(name + "."));
     options.forEach((option, value) -> entries.setProperty(name + "." + option, value));
@@ -94,7 +95,7 @@ public final class ContextFile {
     save();
   }
 
-  /** Removes a context. If commands use it by default, none is used afterwards. */
+  /** Removes a context. If it was the default, clears the default. */
   public void remove(String name) {
     get(name).keySet().forEach(option -> entries.remove(name + "." + option));
     entries.remove(CURRENT, name);

@@ -14,7 +14,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
-  /** Returns a duration as a user would enter them, in the greatest unit that divides it. */
+  /** Formats a duration as a user would enter it, in the largest unit that divides it. */
   public static String text(Duration duration) {
     if (duration.toMillisPart() != 0) {
       return duration.toMillis() + "ms";

@@ -29,7 +29,8 @@ public final class Json {
           .forEach(c -> json.append(JsonText.isDeceptive(c) ? "\\u%04x".formatted(c) : (char) c));
       return json.toString();
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("Expected a response without Any, but got " + response, e);
+      throw new IllegalArgumentException(
+          "Cannot print a response that contains Any: " + response, e);
     }
   }
 

@@ -2,7 +2,7 @@ package dev.vez.app.cli.support;
 
 /** Output format of results. */
 public enum OutputFormat {
-  /** Text for people. */
+  /** Human-readable text. */
   TABLE,
   /** JSON for programs, one value per line. */
   JSON

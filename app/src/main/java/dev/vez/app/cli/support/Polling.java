@@ -3,7 +3,7 @@ package dev.vez.app.cli.support;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Waits for changes that a broker does not report by itself. */
+/** Polls for changes that the broker does not push. */
 public final class Polling {
 
   private static final long INTERVAL_MILLIS = 500;

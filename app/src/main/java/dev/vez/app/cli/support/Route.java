@@ -9,11 +9,11 @@ public sealed interface Route {
   enum Scope implements Route {
     /** The command requires {@code --cell}. */
     CHOSEN,
-    /** It runs in each cell, also if it fails in some. */
+    /** The command runs in every cell, even if it fails in some. */
     ALL,
-    /** It runs in one cell after the other until it succeeds. */
+    /** The command tries each cell in turn until it succeeds. */
     FIRST_SUCCESS,
-    /** It runs once, with a session for each cell from which workers consume. */
+    /** The command runs once, with a session for each cell from which workers consume. */
     CONSUMED
   }
 
