@@ -11,7 +11,7 @@ groups:
           severity: critical
         annotations:
           summary: Vez on {{ $labels.instance }} is down
-          description: Prometheus gets no metrics from it. In a cluster, the other nodes serve its queues.
+          description: Prometheus cannot scrape this node. In a cluster, the other nodes serve its queues.
           runbook_url: docs/operations.md#vezdown
 
       - alert: VezNotServing
@@ -20,7 +20,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Vez on {{ $labels.instance }} accepts no calls
+          summary: Vez on {{ $labels.instance }} is not accepting calls
           description: The node has failed, or the cluster has no leader.
           runbook_url: docs/operations.md#veznotserving
 
@@ -31,7 +31,7 @@ groups:
           severity: critical
         annotations:
           summary: The cluster {{ $labels.job }} has no leader
-          description: The cluster neither accepts nor delivers messages.
+          description: The cluster cannot accept or deliver messages.
           runbook_url: docs/operations.md#veznoleader
 
       - alert: VezLeaderChanges
@@ -39,12 +39,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The cluster {{ $labels.job }} changes its leader too often
-          description: '{{ $value | printf "%.0f" }} leader changes within 15 minutes.'
+          summary: The cluster {{ $labels.job }} is changing leaders too often
+          description: '{{ $value | printf "%.0f" }} leader changes in the last 15 minutes.'
           runbook_url: docs/operations.md#vezleaderchanges
 
       - alert: VezReplicationLag
-        # Not a number of entries: Prometheus reads the nodes at different times.
+        # Not a number of entries: Prometheus scrapes the nodes at different times.
         # A node that copies a snapshot is catching up, unless the copy stalls or keeps starting over.
         expr: |-
           (vez_raft_applied_index
@@ -55,8 +55,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The replica on {{ $labels.instance }} lags behind
-          description: It misses log entries that are older than five minutes. The cluster may lose its majority if another node fails.
+          summary: The replica on {{ $labels.instance }} is lagging
+          description: The replica is missing log entries from more than five minutes ago. The cluster may lose its majority if another node fails.
           runbook_url: docs/operations.md#vezreplicationlag
 
       - alert: VezReplicasDiverged
@@ -66,7 +66,7 @@ groups:
           severity: critical
         annotations:
           summary: The replicas of the cluster {{ $labels.job }} have diverged
-          description: Nodes have different data at the same log index. A leader change can lose or repeat messages.
+          description: Nodes have different data at the same log index. A leader change can lose or duplicate messages.
           runbook_url: docs/operations.md#vezreplicasdiverged
 
       - alert: VezDiskFull
@@ -75,8 +75,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Vez on {{ $labels.instance }} rejects messages because its disk is full
-          description: '{{ $value | humanize1024 }}B are left, less than storage.disk_reserve_bytes.'
+          summary: Vez on {{ $labels.instance }} is rejecting messages because its disk is full
+          description: '{{ $value | humanize1024 }}B free, less than storage.disk_reserve_bytes.'
           runbook_url: docs/operations.md#vezdiskfull
 
       - alert: VezDiskFillsUp
@@ -91,7 +91,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of Vez on {{ $labels.instance }} will soon be full
-          description: Vez then rejects new messages.
+          description: Vez rejects new messages when its disk is full.
           runbook_url: docs/operations.md#vezdiskfillsup
 
       - alert: VezSlowCommits
@@ -101,8 +101,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Vez on {{ $labels.instance }} waits for slow disks
-          description: '1% of the commits take longer than {{ $value | humanizeDuration }}.'
+          summary: Commits on {{ $labels.instance }} are slow
+          description: 'The 99th percentile of commit latency is {{ $value | humanizeDuration }}.'
           runbook_url: docs/operations.md#vezslowcommits
 
       - alert: VezMemoryLow
@@ -112,8 +112,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Vez on {{ $labels.instance }} has little {{ $labels.area }} memory left
-          description: '{{ $value | humanizePercentage }} are in use. A full heap ends the process.'
+          summary: Vez on {{ $labels.instance }} is low on {{ $labels.area }} memory
+          description: '{{ $value | humanizePercentage }} in use. The process exits if the heap fills up.'
           runbook_url: docs/operations.md#vezmemorylow
 
       - alert: VezBackupOld
@@ -122,8 +122,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The latest backup of {{ $labels.job }} is old
-          description: It was created {{ $value | humanizeDuration }} ago.
+          summary: The latest backup of {{ $labels.job }} is stale
+          description: The backup was created {{ $value | humanizeDuration }} ago.
           runbook_url: docs/operations.md#vezbackupold
 
       - alert: VezCertificateExpires
@@ -132,7 +132,7 @@ groups:
           severity: warning
         annotations:
           summary: A TLS certificate of Vez on {{ $labels.instance }} expires soon or has expired
-          description: Time left for the certificate for {{ $labels.connections }} is {{ $value | humanizeDuration }}. If it is negative, new connections fail.
+          description: The certificate for {{ $labels.connections }} expires in {{ $value | humanizeDuration }} (negative if it has expired). After expiry, new connections fail.
           runbook_url: docs/operations.md#vezcertificateexpires
 
       - alert: VezQueueStuck
@@ -145,8 +145,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Queue {{ $labels.queue }} delivers nothing although it has workers
-          description: The oldest message has waited for {{ $value | humanizeDuration }}.
+          summary: Queue {{ $labels.queue }} has workers, but is not delivering messages
+          description: The oldest message has been waiting for {{ $value | humanizeDuration }}.
           runbook_url: docs/operations.md#vezqueuestuck
 
       - alert: VezQueueWithoutWorker
@@ -156,19 +156,19 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Messages wait in queue {{ $labels.queue }}, which has no worker
-          description: The oldest message has waited for {{ $value | humanizeDuration }}.
+          summary: Queue {{ $labels.queue }} has pending messages, but no workers
+          description: The oldest message has been waiting for {{ $value | humanizeDuration }}.
           runbook_url: docs/operations.md#vezqueuewithoutworker
 
       - alert: VezJobRunsLong
-        # Workers extend the lease of a hung handler for ever, unless the queue has a timeout_ms.
+        # Workers extend the lease of a hung handler forever, unless the queue has a timeout_ms.
         expr: vez_queue_oldest_running_age_seconds > 3600
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: A job of queue {{ $labels.queue }} has been running for more than an hour
-          description: It started {{ $value | humanizeDuration }} ago, and occupies a worker and a slot of its tenant.
+          description: The job started {{ $value | humanizeDuration }} ago, and is holding a worker and one of its tenant's slots.
           runbook_url: docs/operations.md#vezjobrunslong
 
       - alert: VezHighFailureRate
@@ -189,8 +189,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Most attempts in queue {{ $labels.queue }} fail
-          description: '{{ $value | printf "%.0f" }} attempts have failed within 30 minutes, and failures outnumber successes.'
+          summary: Most attempts in queue {{ $labels.queue }} are failing
+          description: '{{ $value | printf "%.0f" }} attempts failed in the last 30 minutes, and failures outnumber successes.'
           runbook_url: docs/operations.md#vezhighfailurerate
 
       - alert: VezDeadLetters
@@ -198,8 +198,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Dead letters wait in {{ $labels.queue }}
-          description: '{{ $value }} messages have failed too often.'
+          summary: Queue {{ $labels.queue }} contains dead letters
+          description: '{{ $value }} messages have been dead-lettered.'
           runbook_url: docs/operations.md#vezdeadletters
 
       - alert: VezScriptErrors
@@ -208,6 +208,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The {{ $labels.hook }} script of queue {{ $labels.queue }} fails
+          summary: The {{ $labels.hook }} script of queue {{ $labels.queue }} is failing
           description: If an on_enqueue script fails, the message is rejected.
           runbook_url: docs/operations.md#vezscripterrors
