@@ -184,7 +184,7 @@ class VezAdminTest {
             Failure.of(() -> client.declare(declare.build())))) {
       assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
       assertThat(failure.text())
-          .contains("does not know field 99 of vez.v1.", "upgrade the broker");
+          .contains("unknown field 99 in vez.v1.", "upgrade the broker");
     }
   }
 
@@ -194,6 +194,6 @@ class VezAdminTest {
         Failure.of(() -> client.createCheckpoint(CreateCheckpointRequest.getDefaultInstance()));
 
     assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-    assertThat(failure.text()).contains("the command line is older", "vez 1.0.0");
+    assertThat(failure.text()).contains("this CLI is older", "vez 1.0.0");
   }
 }

@@ -40,13 +40,13 @@ final class ForeignPageHandler extends Handler.Abstract {
     HttpURI uri = request.getHttpURI();
     String problem;
     if (!origin.endsWith("://" + uri.getAuthority())) {
-      problem = "web pages of other sites may not use this broker";
+      problem = "cross-origin requests are not allowed";
     } else if (!isKeyRequired.getAsBoolean()
         && !OWN_HOST.matcher(String.valueOf(uri.getHost())).matches()) {
       // Any site can give its own name the address of this machine (DNS rebinding).
       problem =
-          "this broker requires no API keys, so web pages can use it only with the host name"
-              + " localhost or an IP address";
+          "this broker does not require API keys, so browsers must address it as localhost "
+              + "or by IP address";
     } else {
       return false;
     }

@@ -56,7 +56,8 @@ final class MetricsHandler extends Handler.Abstract {
           response,
           callback,
           HttpStatus.UNAUTHORIZED_401,
-          "Expected the header Authorization: Bearer TOKEN, with the value of http.metrics_token");
+          "Send the header Authorization: Bearer TOKEN, where TOKEN is the value of "
+              + "http.metrics_token");
       return true;
     }
     if (token == null && mayBeRebound(request)) {

@@ -21,7 +21,7 @@ record Address(String host, int port) {
     Matcher matcher = TEXT.matcher(text);
     int port = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
     if (port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException("Expected host:port, but got '" + text + "'");
+      throw new IllegalArgumentException("Address must be host:port, but is '" + text + "'");
     }
     return new Address(matcher.group(1), port);
   }

@@ -78,7 +78,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
       } else if (!Files.exists(folder.resolve(META).resolve(META_FILE))
           && !Files.exists(folder.resolve(UNVOTED))) {
         throw new DamagedStoreException(
-            "The votes of this node in " + folder + " are missing: " + META_FILE);
+            "The Raft vote file in " + folder + " is missing: " + META_FILE);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

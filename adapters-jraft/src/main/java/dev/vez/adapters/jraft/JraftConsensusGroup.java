@@ -90,8 +90,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
   @Override
   public synchronized void start(long appliedIndex, ConsensusListener listener) {
     if (machine != null || stopping.get()) {
-      throw new IllegalStateException(
-          "Expected a group that was neither started nor stopped before");
+      throw new IllegalStateException("The group has already been started or stopped");
     }
     JraftStateMachine created =
         new JraftStateMachine(settings.nodeId(), appliedIndex, listener, schedule, new Host());
@@ -127,8 +126,7 @@ final class JraftConsensusGroup implements ConsensusGroup {
           new StoreException(
               "JRaft could not open the log of group "
                   + node.getGroupId()
-                  + "; the messages that it logged before name the cause. If the log is damaged, see"
-                  + " docs/recovery.md"));
+                  + "; see the preceding log messages for the cause. If the Raft log is damaged, see docs/recovery.md"));
     } catch (RuntimeException | Error e) {
       created.noteFailure(e);
     } finally {

@@ -71,10 +71,10 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
   @Override
   public ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers) {
     if (group < 0) {
-      throw new IllegalArgumentException("Expected a group of 0 or more, but got " + group);
+      throw new IllegalArgumentException("Group number must be at least 0, but is " + group);
     }
     if (!open.add(group)) {
-      throw new IllegalStateException("Expected group " + group + " to be open once");
+      throw new IllegalStateException("Group " + group + " is already open");
     }
     try {
       return member(group, logged, initialMembers);

@@ -49,38 +49,42 @@ public record JraftSettings(
   public JraftSettings {
     if (!CLUSTER_ID.matcher(clusterId).matches()) {
       throw new IllegalArgumentException(
-          "Expected a cluster id of a letter and up to 63 letters, digits, - and _, but got '"
+          "The cluster id must be a letter followed by up to 63 letters, digits, - and _, "
+              + "but is '"
               + clusterId
               + "'");
     }
     Members.checkNodeId(nodeId);
     if (Address.parse(address).isAny()) {
       throw new IllegalArgumentException(
-          "Expected an address that other nodes can reach, but got " + address);
+          "Other nodes cannot reach the wildcard address " + address);
     }
     if (electionTimeout.compareTo(ELECTION_TIMEOUT_MIN) < 0
         || electionTimeout.compareTo(ELECTION_TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "Expected an election timeout from 100 ms to 1 min, but got " + electionTimeout);
+          "The election timeout must be from 100 ms to 1 min, but is " + electionTimeout);
     }
     if (snapshotEntries < 1 || snapshotBytes < 1) {
       throw new IllegalArgumentException(
-          "Expected a snapshot after 1 or more entries or bytes, but got "
+          "The snapshot thresholds for entries and bytes must be at least 1, but are "
               + snapshotEntries
               + " and "
               + snapshotBytes);
     }
     if (entryBytesMax < 1 || entryBytesMax > ENTRY_BYTES_LIMIT) {
       throw new IllegalArgumentException(
-          "Expected 1 to " + ENTRY_BYTES_LIMIT + " bytes an entry, but got " + entryBytesMax);
+          "The maximum entry size must be 1 to "
+              + ENTRY_BYTES_LIMIT
+              + " bytes, but is "
+              + entryBytesMax);
     }
     if (!proposalTimeout.isPositive() || !changeTimeout.isPositive()) {
       throw new IllegalArgumentException(
-          "Expected timeouts above 0, but got "
+          "Timeouts must be positive, but are "
               + proposalTimeout
               + " for proposals and "
               + changeTimeout
-              + " for changes of members");
+              + " for membership changes");
     }
   }
 

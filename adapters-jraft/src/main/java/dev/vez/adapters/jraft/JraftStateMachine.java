@@ -148,7 +148,7 @@ final class JraftStateMachine extends StateMachineAdapter {
               + sent
               + ", which the store holds, but got entry "
               + index
-              + ": the store and the log are not of the same group");
+              + ": the store and the log belong to different groups");
     }
     if (entries.done() instanceof PendingProposal proposal) {
       proposal.committed(index, term);

@@ -259,7 +259,7 @@ final class MemberNode extends NodeImpl {
           .newResponse(
               InstallSnapshotResponse.getDefaultInstance(),
               RaftError.EBUSY,
-              "The previous download has not ended yet");
+              "The previous download is still in progress");
     }
     try {
       return super.handleInstallSnapshot(request, done);

@@ -22,7 +22,7 @@ final class Members {
   static void checkNodeId(long nodeId) {
     if (nodeId < 1 || nodeId > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
-          "Expected a node id from 1 to " + Integer.MAX_VALUE + ", but got " + nodeId);
+          "Node id must be from 1 to " + Integer.MAX_VALUE + ", but is " + nodeId);
     }
   }
 

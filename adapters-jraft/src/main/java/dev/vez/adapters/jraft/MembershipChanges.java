@@ -83,7 +83,10 @@ final class MembershipChanges {
     PeerId voter = Members.find(members.getPeers(), learner.nodeId());
     PeerId current = Members.find(members.getLearners(), learner.nodeId());
     if (voter != null || (current != null && !current.equals(peer))) {
-      return failed("Expected node " + learner.nodeId() + " to be removed first");
+      return failed(
+          "remove node "
+              + learner.nodeId()
+              + " first: it is already a member with another role or address");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);
@@ -101,7 +104,7 @@ final class MembershipChanges {
     PeerId learner = Members.find(members.getLearners(), voter.nodeId());
     if ((current != null && !current.equals(peer)) || (learner != null && !learner.equals(peer))) {
       return failed(
-          "Expected node " + voter.nodeId() + " to be removed first, as it has another address");
+          "remove node " + voter.nodeId() + " first: it is already a member with another address");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);

@@ -84,7 +84,7 @@ final class PeerRequests implements PeerService {
       case PingRequest ping -> run(node, pings, ping, HEARTBEATS);
       case Message other ->
           throw new IllegalArgumentException(
-              "Expected a request of Raft, but got " + other.getClass().getSimpleName());
+              "Not a Raft request: " + other.getClass().getSimpleName());
     };
   }
 
@@ -92,7 +92,7 @@ final class PeerRequests implements PeerService {
     PeerId named = new PeerId();
     if (!named.parse(sender) || named.getIdx() != node) {
       throw new IllegalArgumentException(
-          "Expected a request of node " + node + ", but its sender is " + sender);
+          "A request from node " + node + " claims to be from " + sender);
     }
   }
 
@@ -113,7 +113,7 @@ final class PeerRequests implements PeerService {
 
     @Override
     public Connection getConnection() {
-      throw new UnsupportedOperationException("Expected that JRaft needs no connection");
+      throw new UnsupportedOperationException("JRaft is not expected to use the connection");
     }
 
     @Override

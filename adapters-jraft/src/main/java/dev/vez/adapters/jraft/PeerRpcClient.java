@@ -64,7 +64,7 @@ final class PeerRpcClient implements RpcClient {
   }
 
   private PeerTransport peers() {
-    return Objects.requireNonNull(peers, "Expected that JRaft has started this client");
+    return Objects.requireNonNull(peers, "JRaft has not started this client");
   }
 
   @Override

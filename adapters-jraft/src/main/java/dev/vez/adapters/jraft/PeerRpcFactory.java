@@ -28,7 +28,8 @@ public final class PeerRpcFactory implements RaftRpcFactory {
 
   @Override
   public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-    throw new UnsupportedOperationException("Expected that PeerRequests serves all requests");
+    throw new UnsupportedOperationException(
+        "PeerRequests serves all requests; there is no JRaft server");
   }
 
   /**

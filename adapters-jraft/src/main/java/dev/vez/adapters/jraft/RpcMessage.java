@@ -62,7 +62,7 @@ final class RpcMessage {
         return type;
       }
     }
-    throw new IllegalArgumentException("Expected a message of Raft, but got " + message);
+    throw new IllegalArgumentException("Not a Raft message: " + message);
   }
 
   /**
@@ -73,7 +73,7 @@ final class RpcMessage {
   static Message decode(Bytes bytes) {
     int type = bytes.size() == 0 ? -1 : bytes.at(0);
     if (type < 0 || type >= TYPES.size()) {
-      throw new IllegalArgumentException("Expected a message of Raft, but got type " + type);
+      throw new IllegalArgumentException("Unknown Raft message type " + type);
     }
     try {
       return TYPES
@@ -81,7 +81,7 @@ final class RpcMessage {
           .getParserForType()
           .parseFrom(bytes.array(), bytes.offset() + 1, bytes.size() - 1);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("Expected a valid message of Raft", e);
+      throw new IllegalArgumentException("Malformed Raft message", e);
     }
   }
 

@@ -82,7 +82,8 @@ final class SnapshotDownload extends SnapshotCopier {
       setError(RaftError.EIO, "Could not store the leader's snapshot: %s", e);
     } catch (RuntimeException e) {
       setError(RaftError.ECANCELED, "%s", e);
-      LOG.warn("Copying the snapshot was interrupted; complete files are kept: {}", e.getMessage());
+      LOG.warn(
+          "Snapshot download was interrupted; keeping the completed files: {}", e.getMessage());
       cancelled.completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     } finally {
       if (reader == null) {
@@ -116,7 +117,7 @@ final class SnapshotDownload extends SnapshotCopier {
       return LocalSnapshotPbMeta.parseFrom(
           await(ask(JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE)));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the leader has sent an invalid list of files", e);
+      throw new IllegalStateException("the leader sent an invalid file list", e);
     }
   }
 
@@ -132,7 +133,11 @@ final class SnapshotDownload extends SnapshotCopier {
         ByteString part = await(parts.remove());
         if (part.size() != Math.min(SNAPSHOT_PART_BYTES, file.size() - offset)) {
           throw new IllegalStateException(
-              "the leader's file " + file.name() + " does not have " + file.size() + " bytes");
+              "the leader's file "
+                  + file.name()
+                  + " does not have the expected size of "
+                  + file.size()
+                  + " bytes");
         }
         part.writeTo(out);
         LockSupport.parkNanos(meter.received(part.size()));
@@ -178,7 +183,8 @@ final class SnapshotDownload extends SnapshotCopier {
   private ByteString await(CompletableFuture<PeerResponse> asked) {
     CompletableFuture.anyOf(cancelled, asked).join();
     if (cancelled.isDone()) {
-      throw new IllegalStateException("the leader has changed or started over, or this node stops");
+      throw new IllegalStateException(
+          "the leader has changed or restarted the transfer, or this node is stopping");
     }
     PeerResponse response = asked.join();
     Object answer =

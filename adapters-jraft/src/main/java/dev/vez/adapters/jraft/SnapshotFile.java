@@ -24,7 +24,7 @@ record SnapshotFile(String name, String id, long size) {
   SnapshotFile {
     Path path = Path.of(name);
     if (path.isAbsolute() || path.normalize().startsWith("..")) {
-      throw new IllegalArgumentException("Expected a file within the snapshot, but got " + name);
+      throw new IllegalArgumentException("File name is outside the snapshot: " + name);
     }
     id = UUID.fromString(id).toString();
   }

@@ -68,7 +68,7 @@ final class SnapshotFolder {
       int format = in.readInt();
       if (format != FORMAT) {
         throw new IOException(
-            "Expected the position of a snapshot in " + file + ", but got format " + format);
+            "The snapshot position in " + file + " has the unknown format " + format);
       }
       return new AppliedPosition(in.readLong(), in.readLong());
     }

@@ -39,7 +39,7 @@ final class Snapshots extends LocalSnapshotStorage {
     try {
       keepReceived(Set.of());
     } catch (IOException e) {
-      LOG.warn("Could not delete the files of an interrupted copy in {}", received, e);
+      LOG.warn("Could not delete the files of an interrupted snapshot download in {}", received, e);
     }
     return super.create();
   }

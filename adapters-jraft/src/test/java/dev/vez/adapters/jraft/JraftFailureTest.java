@@ -186,7 +186,7 @@ class JraftFailureTest {
   void shouldOpenAGroupOnce() {
     assertThatThrownBy(() -> groups.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1))))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("group 1");
+        .hasMessageContaining("Group 1 is already open");
   }
 
   @Test

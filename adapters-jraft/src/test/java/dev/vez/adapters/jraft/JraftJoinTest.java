@@ -190,7 +190,7 @@ class JraftJoinTest {
     assertThat(moved)
         .isInstanceOfSatisfying(
             ChangeResult.Failed.class,
-            failed -> assertThat(failed.why()).contains("removed first"));
+            failed -> assertThat(failed.why()).containsPattern("remove node \\d+ first"));
     assertThat(founder.view().members()).containsExactly(nodes.voter(1), nodes.voter(2));
   }
 

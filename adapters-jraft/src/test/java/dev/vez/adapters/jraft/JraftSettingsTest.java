@@ -28,7 +28,7 @@ class JraftSettingsTest {
   void shouldRefuseNodeIdsThatJraftCannotKeep(long nodeId) {
     assertThatThrownBy(() -> JraftSettings.of("c", nodeId, "host:1", FOLDER))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageEndingWith("but got " + nodeId);
+        .hasMessageEndingWith("but is " + nodeId);
   }
 
   @ParameterizedTest
@@ -57,11 +57,11 @@ class JraftSettingsTest {
     JraftSettings settings = JraftSettings.of("c", 1, "host:1", FOLDER);
 
     assertThatThrownBy(() -> settings.withEntryBytesMax(JraftSettings.ENTRY_BYTES_LIMIT + 1))
-        .hasMessageContaining("bytes an entry");
+        .hasMessageContaining("maximum entry size");
     assertThatThrownBy(() -> settings.withSnapshotAfter(0, 1)).hasMessageContaining("snapshot");
     assertThatThrownBy(() -> settings.withElectionTimeout(Duration.ofMillis(99)))
         .hasMessageContaining("election timeout");
     assertThatThrownBy(() -> settings.withTimeouts(Duration.ZERO, Duration.ofSeconds(1)))
-        .hasMessageContaining("timeouts above 0");
+        .hasMessageContaining("Timeouts must be positive");
   }
 }

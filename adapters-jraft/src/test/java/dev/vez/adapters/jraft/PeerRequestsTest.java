@@ -110,7 +110,7 @@ class PeerRequestsTest {
             .setPeerId(peer(1))
             .build();
 
-    assertThatThrownBy(() -> send(remove)).hasMessageContaining("Expected a message of Raft");
+    assertThatThrownBy(() -> send(remove)).hasMessageContaining("Not a Raft message");
 
     assertThat(group.view().members()).containsExactly(nodes.voter(1));
     group.stop("end of the test");
@@ -121,7 +121,7 @@ class PeerRequestsTest {
   void shouldRejectARequestInTheNameOfAnotherNode() {
     assertThatThrownBy(
             () -> groups.peerService().orElseThrow().asked(3, RpcMessage.encode(vote(2, 1, false))))
-        .hasMessageContaining("Expected a request of node 3");
+        .hasMessageContaining("A request from node 3 claims");
   }
 
   private ConsensusGroup start(List<GroupMember> members) {

@@ -166,7 +166,7 @@ public final class PeerRaftRpc implements RpcType {
         throws IOException {
       String address = addresses.get(header.getReplyId());
       if (address == null) {
-        throw new IOException("The address of the node is unknown");
+        throw new IOException("The node's address is unknown");
       }
       Lane lane = kind == Kind.ENTRIES || kind == Kind.SNAPSHOT ? Lane.ENTRIES : Lane.HEARTBEATS;
       long timeoutMillis = kind == Kind.SNAPSHOT ? snapshotTimeoutMillis : TIMEOUT_MILLIS;

@@ -134,14 +134,13 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
   private void check(long caller, RaftRpcRequestProto header, long term, long lastLogTerm) {
     if (!Members.peerId(caller).toByteString().equals(header.getRequestorId())) {
       throw new IllegalArgumentException(
-          "Expected a request of node "
+          "A request from node "
               + caller
-              + ", but its sender is "
+              + " claims to be from "
               + header.getRequestorId().toStringUtf8());
     }
     if (lastLogTerm > term || !TermCheck.isPlausible(term, currentTerm(header, term))) {
-      throw new IllegalArgumentException(
-          "Expected a term that an election can have reached, but got " + term);
+      throw new IllegalArgumentException("The request has the impossible term " + term);
     }
   }
 

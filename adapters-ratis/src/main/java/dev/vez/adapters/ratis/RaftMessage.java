@@ -68,7 +68,7 @@ final class RaftMessage {
   static Kind kind(Bytes message) {
     int number = message.size() == 0 ? -1 : message.at(0);
     if (number < 0 || number >= KINDS.size()) {
-      throw new IllegalArgumentException("Expected a message of Raft, but got kind " + number);
+      throw new IllegalArgumentException("Unknown Raft message kind " + number);
     }
     return KINDS.get(number);
   }
@@ -82,7 +82,7 @@ final class RaftMessage {
     try {
       return parser.parseFrom(message.array(), message.offset() + 1, message.size() - 1);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("Expected a valid message of Raft", e);
+      throw new IllegalArgumentException("Malformed Raft message", e);
     }
   }
 }

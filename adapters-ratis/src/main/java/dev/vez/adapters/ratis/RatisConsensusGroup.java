@@ -124,7 +124,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
   @Override
   public void start(long appliedIndex, ConsensusListener listener) {
     if (gate != null) {
-      throw new IllegalStateException("Expected the group to be started once");
+      throw new IllegalStateException("The group has already been started");
     }
     sent = new DeliveredIndex(appliedIndex);
     gate = new ListenerGate(listener, this::leads);
@@ -346,7 +346,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
     ListenerGate currentGate = gate;
     DeliveredIndex current = sent;
     if (currentGate == null || current == null) {
-      throw new IllegalStateException("Expected the group to be started");
+      throw new IllegalStateException("The group has not been started");
     }
     RatisStateMachine created =
         new RatisStateMachine(

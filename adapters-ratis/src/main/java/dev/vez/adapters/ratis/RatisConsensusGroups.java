@@ -120,7 +120,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
             meter,
             () -> open.remove(id));
     if (open.putIfAbsent(id, opened) != null) {
-      throw new IllegalStateException("Expected group " + group + " not to be open");
+      throw new IllegalStateException("Group " + group + " is already open");
     }
     return opened;
   }
@@ -129,7 +129,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
   public void close() {
     if (!open.isEmpty()) {
       throw new IllegalStateException(
-          "Expected every group to be stopped, but " + open.size() + " are open");
+          "All groups must be stopped first, but " + open.size() + " are open");
     }
     try {
       server.close();
@@ -176,7 +176,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
   private StateMachine newStateMachine(RaftGroupId id) {
     RatisConsensusGroup group = open.get(id);
     if (group == null) {
-      throw new IllegalStateException("Expected group " + id + " to be open");
+      throw new IllegalStateException("Group " + id + " is not open");
     }
     return group.newStateMachine();
   }

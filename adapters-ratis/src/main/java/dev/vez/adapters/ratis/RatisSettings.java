@@ -76,30 +76,30 @@ public record RatisSettings(
     public static final Limits DEFAULT = new Limits(5 << 20, 100_000, 256 << 20, 10_000, 8 << 20);
 
     public Limits {
-      require("bytes of the largest entry", entryBytesMax, 65_536, 65 << 20);
+      require("maximum entry size in bytes", entryBytesMax, 65_536, 65 << 20);
       require("snapshot threshold in entries", snapshotThreshold, 1, Integer.MAX_VALUE);
       if (snapshotBytes < 1) {
         throw new IllegalArgumentException(
-            "Expected a snapshot after 1 byte or more, but got " + snapshotBytes);
+            "The snapshot threshold must be at least 1 byte, but is " + snapshotBytes);
       }
-      require("entries kept", entriesKept, 0, Integer.MAX_VALUE);
-      require("bytes of a log segment", segmentBytesMax, 65_536, 1 << 30);
+      require("number of entries kept", entriesKept, 0, Integer.MAX_VALUE);
+      require("log segment size in bytes", segmentBytesMax, 65_536, 1 << 30);
     }
   }
 
   public RatisSettings {
     if (clusterId.isEmpty()) {
-      throw new IllegalArgumentException("Expected a cluster id");
+      throw new IllegalArgumentException("The cluster id is empty");
     }
     if (nodeId < 1) {
-      throw new IllegalArgumentException("Expected a node id of 1 or more, but got " + nodeId);
+      throw new IllegalArgumentException("Node id must be at least 1, but is " + nodeId);
     }
   }
 
   private static void require(String what, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "Expected " + what + " from " + min + " to " + max + ", but got " + value);
+          "The " + what + " must be from " + min + " to " + max + ", but is " + value);
     }
   }
 }

@@ -364,7 +364,7 @@ final class RatisStateMachine extends BaseStateMachine {
   private <T> T await(CompletableFuture<T> answer) {
     CompletableFuture.anyOf(answer, gate.closed()).join();
     if (!answer.isDone()) {
-      throw new IllegalStateException("The group was stopped before the listener answered");
+      throw new IllegalStateException("The group was stopped before the listener responded");
     }
     return answer.join();
   }

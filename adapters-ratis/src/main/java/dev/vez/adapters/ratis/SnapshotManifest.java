@@ -45,13 +45,13 @@ record SnapshotManifest(TreeMap<String, Long> sizes) {
   static SnapshotManifest read(Path folder) throws IOException {
     List<String> lines = Files.readAllLines(folder.resolve(NAME));
     if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
-      throw new IOException("Expected a snapshot's manifest in " + folder);
+      throw new IOException("Invalid snapshot manifest in " + folder);
     }
     TreeMap<String, Long> sizes = new TreeMap<>();
     for (String line : lines.subList(1, lines.size())) {
       int space = line.indexOf(' ');
       if (space < 0) {
-        throw new IOException("Expected a size and a name in the manifest in " + folder);
+        throw new IOException("Malformed line in the snapshot manifest in " + folder);
       }
       sizes.put(line.substring(space + 1), Long.parseLong(line.substring(0, space)));
     }
@@ -98,7 +98,7 @@ record SnapshotManifest(TreeMap<String, Long> sizes) {
       Files.deleteIfExists(folder.resolve(digest));
     }
     if (!ofFolder(folder).equals(this)) {
-      throw new IOException("Expected the files of the manifest in " + folder);
+      throw new IOException("The snapshot's files do not match the manifest in " + folder);
     }
   }
 }

@@ -199,7 +199,7 @@ class RatisFailureTest {
     Conditions.await(() -> listener.entries.equals(List.of("of 0")));
     Conditions.await(() -> other.entries.equals(List.of("of 1")));
     assertThatThrownBy(() -> groups.open(0, AppliedPosition.NONE, List.of()))
-        .hasMessageContaining("group 0");
+        .hasMessageContaining("Group 0 is already open");
   }
 
   @Test

@@ -295,7 +295,7 @@ final class JsonApiIT {
     try (VezServer server = start();
         ApiClient client = new ApiClient(server.httpPort())) {
       assertThat(client.post(PUBLISH, "{'messages': [{'payload': 'hello'}]}").body())
-          .contains("\"messages.payload: expected binary data in Base64");
+          .contains("\"messages.payload: binary data must be Base64-encoded");
       assertThat(client.post(PUBLISH, "{'messages': [{}, {'tenant': 'a', 'delayMs': -1}]}").body())
           .contains("\"messages.delay_ms: Out of range uint64");
       assertThat(client.post(PUBLISH, "{'messages': [{'limits': {'llm': 1.5}}]}").body())
@@ -339,11 +339,11 @@ final class JsonApiIT {
       HttpResponse<String> values =
           client.post(PUBLISH, "{'messages': [" + "{},".repeat(100_000) + "{}]}");
       assertThat(values.statusCode()).isEqualTo(400);
-      assertThat(values.body()).contains("expected at most 100000 names and values");
+      assertThat(values.body()).contains("more than 100000 names and values");
 
       HttpResponse<String> bytes = client.post(PUBLISH, " ".repeat(1 << 20));
       assertThat(bytes.statusCode()).isEqualTo(400);
-      assertThat(bytes.body()).contains("expected a request body of at most");
+      assertThat(bytes.body()).contains("the request body is larger than");
     }
   }
 

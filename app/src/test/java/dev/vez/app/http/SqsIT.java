@@ -752,7 +752,7 @@ final class SqsIT {
               .build();
 
       assertThat(http.send(request, BodyHandlers.ofString()).body())
-          .contains("\"Failed\":[{\"Id\":\"invalid\"", "Expected Base64");
+          .contains("\"Failed\":[{\"Id\":\"invalid\"", "Invalid Base64");
     }
     assertThat(receive(url, 20)).singleElement().matches(each -> each.body().equals("y"));
   }

@@ -87,7 +87,7 @@ class PrefetchFairnessIT extends SharedBroker {
         assertThat(second.poll(30, TimeUnit.SECONDS)).isNotNull();
 
         assertThatThrownBy(() -> client.nack("late", id, "late").toCompletableFuture().join())
-            .hasMessageContaining("under another lease");
+            .hasMessageContaining("under a new lease");
         other.ack("late", id).toCompletableFuture().join();
         assertThat(second).isEmpty();
       }

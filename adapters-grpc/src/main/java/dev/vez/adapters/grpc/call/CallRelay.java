@@ -40,7 +40,8 @@ public final class CallRelay {
       new CallRelay(
           CallRouter.STANDALONE,
           address -> {
-            throw new IllegalStateException("Expected no other node, but got " + address);
+            throw new IllegalStateException(
+                "This node does not relay calls, so it cannot connect to " + address);
           });
 
   private final CallRouter router;
@@ -130,7 +131,8 @@ public final class CallRelay {
     return switch (status.getCode()) {
       // The answers of the leader have a reason, so these come from the connection.
       case UNAVAILABLE, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, RESOURCE_EXHAUSTED ->
-          new Rejection.OutcomeUnknown("the leader did not answer this node: " + status.getCode());
+          new Rejection.OutcomeUnknown(
+              "the leader did not respond to this node: " + status.getCode());
       default -> null;
     };
   }

@@ -254,7 +254,8 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
         clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delivery.leaseMillis());
     if (!isEnding() && !waiting.offer(new Waiting(delivery, leaseEndNanos))) {
       endUnexpectedly(
-          new IllegalStateException("Expected no more deliveries than credit, but got one more"));
+          new IllegalStateException(
+              "The engine delivered more messages than the consumer has credit for"));
     }
   }
 

@@ -132,7 +132,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
 
   @Override
   public void abandon() {
-    endHere(new OutcomeUnknown("this node shut down before all batches were answered"));
+    endHere(new OutcomeUnknown("this node shut down before it responded to all publish requests"));
   }
 
   @Override

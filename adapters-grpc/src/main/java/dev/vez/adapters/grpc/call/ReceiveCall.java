@@ -68,9 +68,9 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
     noteClientTime(request.getClientTimeMs());
     int messages = Math.max(1, request.getMaxMessages());
     if (Integer.compareUnsigned(request.getMaxMessages(), MESSAGES_MAX) > 0) {
-      endHere(new InvalidArgument("max_messages", "expected at most " + MESSAGES_MAX));
+      endHere(new InvalidArgument("max_messages", "must be at most " + MESSAGES_MAX));
     } else if (Integer.compareUnsigned(request.getWaitMs(), WAIT_MILLIS_MAX) > 0) {
-      endHere(new InvalidArgument("wait_ms", "expected at most " + WAIT_MILLIS_MAX));
+      endHere(new InvalidArgument("wait_ms", "must be at most " + WAIT_MILLIS_MAX));
     } else {
       waitNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(WAIT_MILLIS_MIN, request.getWaitMs()));
       subscribe(

@@ -185,7 +185,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
         RejectionStatus.of(
             isAnswerMissing()
                 ? new Rejection.OutcomeUnknown(
-                    "this node shut down before all batches were answered")
+                    "this node shut down before it responded to all publish requests")
                 : new Rejection.Draining()));
   }
 

@@ -96,8 +96,8 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
           new InvalidArgument(
               "open",
               opened == null
-                  ? "expected the first request to open the subscription, but it does not"
-                  : "expected one request that opens the subscription, but got another"));
+                  ? "the first request must open the subscription"
+                  : "the subscription is already open"));
     } else if (opened == null) {
       open(request.getOpen(), arrived);
     } else {
@@ -127,7 +127,8 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     SubscribeRequest request = arrived.request();
     Subscription current = subscription();
     if (current == null) {
-      endUnexpectedly(new IllegalStateException("Expected no request before it is open"));
+      endUnexpectedly(
+          new IllegalStateException("Received a request while the subscription was opening"));
       return;
     }
     LeasedMessage started = LeaseToken.parse(request.getStarted());

@@ -108,7 +108,8 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
     }
     // The rejections differ: without a request, nothing can have been executed.
     endFrom(State.WAITING, CallFailure.requestTooLate(calls.timeoutMillis()));
-    endFrom(State.STARTED, new OutcomeUnknown("no answer within " + calls.timeoutMillis() + " ms"));
+    endFrom(
+        State.STARTED, new OutcomeUnknown("no response within " + calls.timeoutMillis() + " ms"));
   }
 
   @Override
@@ -123,7 +124,7 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
   @Override
   public void abandon() {
     drain();
-    endFrom(State.STARTED, new OutcomeUnknown("this node shut down before the call had completed"));
+    endFrom(State.STARTED, new OutcomeUnknown("this node shut down before the call completed"));
   }
 
   private void start(Understood<Q> arrived) {

@@ -26,7 +26,7 @@ public record CallFailure(Status status, Metadata trailers) {
   }
 
   public static CallFailure noRequest() {
-    return of(Status.INTERNAL, "expected a request, but the client sent none");
+    return of(Status.INTERNAL, "the client sent no request");
   }
 
   /** A request that the transport has rejected because of its size. */
@@ -36,7 +36,8 @@ public record CallFailure(Status status, Metadata trailers) {
 
   public static CallFailure requestTooLate(long timeoutMillis) {
     return of(
-        Status.DEADLINE_EXCEEDED, "expected a request within " + timeoutMillis + " milliseconds");
+        Status.DEADLINE_EXCEEDED,
+        "the client sent no request within " + timeoutMillis + " milliseconds");
   }
 
   /** Ends the call with this failure. */

@@ -57,7 +57,7 @@ public sealed interface ParsedRequest<Q> {
         return new Marshaller<>(
             type, (Parser<Q>) DiscardUnknownFieldsParser.wrap(type.getParserForType()));
       }
-      throw new IllegalArgumentException("Expected a method with generated message types");
+      throw new IllegalArgumentException("The method does not use generated message types");
     }
 
     @Override
@@ -95,7 +95,7 @@ public sealed interface ParsedRequest<Q> {
 
     private static CallFailure malformed() {
       return RejectionStatus.of(
-          new InvalidArgument("request", "cannot be parsed as a request of this method"));
+          new InvalidArgument("request", "cannot be parsed as this method's request type"));
     }
   }
 

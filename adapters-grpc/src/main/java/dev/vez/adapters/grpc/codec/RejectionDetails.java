@@ -71,7 +71,7 @@ record RejectionDetails(
           of(
               Code.NOT_FOUND,
               ErrorReason.MESSAGE_NOT_FOUND,
-              "message %s in queue \"%s\" has changed its state or no longer exists",
+              "message %s in queue \"%s\" has changed state or no longer exists",
               messageId,
               queue);
       case Rejection.LeaseNotFound(var queue, var messageId) ->
@@ -85,7 +85,7 @@ record RejectionDetails(
           of(
               Code.NOT_FOUND,
               ErrorReason.LEASE_LOST,
-              "message %s in queue \"%s\" has been delivered again under another lease",
+              "message %s in queue \"%s\" was redelivered under a new lease",
               messageId,
               queue);
       case Rejection.ResourceExhausted(var limit, var problem, var retryAfterMillis) ->
@@ -95,14 +95,14 @@ record RejectionDetails(
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TENANT_BACKLOG_FULL,
-                  "the tenant of this message already has %d pending messages (limit: the setting backlog, or per_tenant.backlog)",
+                  "this message's tenant already has %d pending messages (limit: the backlog or per_tenant.backlog setting)",
                   max)
               .retried(retryAfterMillis, "");
       case Rejection.BatchClosed() ->
           of(
               Code.FAILED_PRECONDITION,
               ErrorReason.BATCH_CLOSED,
-              "the batch is not open: it was closed, cancelled or replaced, it has timed out, or this tenant has no such batch");
+              "the batch is not open: it was closed, cancelled or replaced, has timed out, or does not exist for this tenant");
       case Rejection.NodeBehind(var nodeId, var entries) ->
           of(
               Code.FAILED_PRECONDITION,

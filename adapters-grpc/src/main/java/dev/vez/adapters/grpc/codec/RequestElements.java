@@ -71,13 +71,13 @@ final class RequestElements {
       if (field == null && STRICT_FILES.contains(type.getFile())) {
         throw Status.INVALID_ARGUMENT
             .withDescription(
-                "this broker does not know field %d of %s; use a client of the broker's version, or upgrade the broker"
+                "unknown field %d in %s; upgrade the broker, or use a client of the same version"
                     .formatted(WireFormat.getTagFieldNumber(tag), type.getFullName()))
             .asRuntimeException();
       }
       boolean isMessage = field != null && field.getJavaType() == JavaType.MESSAGE;
       if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
-        throw new InvalidProtocolBufferException("A group could contain any number of elements");
+        throw new InvalidProtocolBufferException("Protobuf groups are not supported");
       }
       // Packed numbers share a tag, and each may have a single byte.
       boolean isPacked =
@@ -90,7 +90,7 @@ final class RequestElements {
         total += Math.max(1, packedBytes);
         if (elements > PER_MESSAGE_MAX || total > totalMax) {
           throw Status.RESOURCE_EXHAUSTED
-              .withDescription("too many messages or headers in one request; send smaller batches")
+              .withDescription("too many messages or headers in one request; split the request")
               .asRuntimeException();
         }
       }

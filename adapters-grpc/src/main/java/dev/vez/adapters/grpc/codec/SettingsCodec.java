@@ -59,10 +59,10 @@ public final class SettingsCodec {
           case UNRECOGNIZED -> null;
         };
     if (mode == null) {
-      return invalid("mode", "Expected DECLARE_MODE_MERGE, or DECLARE_MODE_CREATE for a queue");
+      return invalid("mode", "Must be DECLARE_MODE_MERGE, or DECLARE_MODE_CREATE for a queue");
     }
     if (request.getClearCount() > 0 && mode != SettingsChange.Mode.MERGE) {
-      return invalid("clear", "Expected the mode DECLARE_MODE_MERGE with this field");
+      return invalid("clear", "Requires the mode DECLARE_MODE_MERGE");
     }
     return change(request.getTarget(), mode, request.getSettings(), request.getClearList());
   }
@@ -91,7 +91,7 @@ public final class SettingsCodec {
               .anyMatch(it -> it.isMap() && path.startsWith(it.path() + "."))) {
         entries.add(path);
       } else {
-        return invalid("clear", "Expected the name of a setting" + suggestion(path));
+        return invalid("clear", "Unknown setting" + suggestion(path));
       }
     }
     return target(target)
@@ -107,15 +107,15 @@ public final class SettingsCodec {
         path.length() > 64 ? Optional.empty() : Suggestions.nearest(path, paths);
     return nearest
         .map(meant -> "; did you mean \"" + meant + "\"?")
-        .orElse(", such as paused or per_tenant.concurrency");
+        .orElse("; use a name such as paused or per_tenant.concurrency");
   }
 
   public static Result<Target> target(dev.vez.protos.vez.v1.Target target) {
     if (target.getQueue().isEmpty() == target.getLimit().isEmpty()) {
-      return invalid("target", "Expected either a queue or a shared limit");
+      return invalid("target", "Specify either a queue or a shared limit");
     }
     if (target.hasTenant() && (target.getTenant().isEmpty() || target.getQueue().isEmpty())) {
-      return invalid("target.tenant", "Expected the name of a tenant, together with a queue");
+      return invalid("target.tenant", "Must not be empty, and requires a queue");
     }
     return Result.accepted(new Target(target.getQueue(), target.getTenant() + target.getLimit()));
   }

@@ -95,7 +95,7 @@ public final class SettleCodec {
           return Result.rejected(
               new InvalidArgument(
                   "done.publish.retry",
-                  "expected none, because an ack publishes its messages only once"));
+                  "must not be set, because an ack publishes its messages only once"));
         }
         for (NewMessage next : each.getMessagesList()) {
           publish.add(
@@ -167,7 +167,7 @@ public final class SettleCodec {
     return Result.rejected(
         new InvalidArgument(
             field,
-            "expected at most %d shared limits, with amounts from 0 to %d"
+            "must have at most %d shared limits, with amounts from 0 to %d"
                 .formatted(WorkReport.USED_MAX, LimitAmount.MAX)));
   }
 
@@ -219,6 +219,6 @@ public final class SettleCodec {
 
   private static Result<SettleInput> notALease(String field) {
     return Result.rejected(
-        new InvalidArgument(field, "expected the lease ID of a delivery, but got something else"));
+        new InvalidArgument(field, "is not a valid lease ID; use the ID from the delivery"));
   }
 }

@@ -29,7 +29,7 @@ public record CallOrigin(long connection, Caller caller, RelayedCaller identity)
   public static CallOrigin of(ServerCall<?, ?> call) {
     @Nullable CallOrigin origin = find(call);
     if (origin == null) {
-      throw new IllegalStateException("Expected an authenticated call, but it has no caller");
+      throw new IllegalStateException("The call was not authenticated");
     }
     return origin;
   }

@@ -48,7 +48,7 @@ public record ClientCertificates(X509ExtendedTrustManager trust) {
   private void check(@Nullable SSLSession session)
       throws CertificateException, SSLPeerUnverifiedException {
     if (session == null) {
-      throw new CertificateException("Expected a connection with TLS");
+      throw new CertificateException("The connection does not use TLS");
     }
     Certificate[] sent = session.getPeerCertificates();
     X509Certificate[] chain = Arrays.copyOf(sent, sent.length, X509Certificate[].class);

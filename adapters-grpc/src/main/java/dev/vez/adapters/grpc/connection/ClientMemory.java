@@ -46,7 +46,7 @@ public final class ClientMemory {
   public static ClientMemory of(ServerCall<?, ?> call) {
     @Nullable ClientMemory memory = call.getAttributes().get(KEY);
     if (memory == null) {
-      throw new IllegalStateException("Expected a call with limits, but it has none");
+      throw new IllegalStateException("The call has no memory limits attached");
     }
     return memory;
   }

@@ -82,7 +82,7 @@ public final class Connections extends ServerTransportFilter {
    * keeps the requests of each connection in order.
    */
   public static long numberOf(Attributes attributes) {
-    return Objects.requireNonNull(attributes.get(NUMBER), "Expected a connection of a client");
+    return Objects.requireNonNull(attributes.get(NUMBER), "Not a client connection");
   }
 
   /** Returns the attributes of a client's connection, with its number. */
@@ -176,7 +176,7 @@ public final class Connections extends ServerTransportFilter {
     logFull(
         replaced == null
             ? "rejected a new connection, because all others have open calls"
-            : "replaced a connection without calls of client " + replaced.client());
+            : "closed an idle connection of client " + replaced.client());
     if (replaced == null) {
       return false;
     }
@@ -199,7 +199,7 @@ public final class Connections extends ServerTransportFilter {
         clock.monotonicNanos(),
         leftOut ->
             LOG.warn(
-                "Connection limit of {} reached (limits.connections_max): {} ({} more times since"
+                "Connection limit of {} reached (limits.connections_max): {} ({} more since"
                     + " the last message)",
                 connectionsMax,
                 consequence,

@@ -8,7 +8,7 @@ public final class Expect {
   public static void inRange(String setting, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "Expected " + setting + " of " + min + " to " + max + ", but got " + value);
+          setting + " must be from " + min + " to " + max + ", but is " + value);
     }
   }
 }

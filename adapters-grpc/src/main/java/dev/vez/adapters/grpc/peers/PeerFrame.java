@@ -90,7 +90,7 @@ record PeerFrame(long number, Kind kind, Bytes content) {
 
     @Override
     public int read() {
-      throw new UnsupportedOperationException("Expected gRPC to drain this stream");
+      throw new UnsupportedOperationException("gRPC must drain this stream, not read it");
     }
 
     @Override

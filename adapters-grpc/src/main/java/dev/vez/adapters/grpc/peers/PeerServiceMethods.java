@@ -68,14 +68,14 @@ public final class PeerServiceMethods extends ServerCall.Listener<PeerFrame> {
     try {
       response = service.asked(caller, request.content());
     } catch (IllegalArgumentException invalid) {
-      LOG.debug("Rejected an invalid request of node {}", caller, invalid);
+      LOG.debug("Rejected an invalid request from node {}", caller, invalid);
       send(new PeerFrame(request.number(), PeerFrame.Kind.REJECTED, Bytes.EMPTY));
       return;
     }
     response.whenComplete(
         (content, failure) -> {
           if (content == null) {
-            LOG.warn("A request of node {} has failed", caller, failure);
+            LOG.warn("A request from node {} failed", caller, failure);
             send(new PeerFrame(request.number(), PeerFrame.Kind.FAILED, Bytes.EMPTY));
           } else {
             send(new PeerFrame(request.number(), PeerFrame.Kind.RESPONSE, content));

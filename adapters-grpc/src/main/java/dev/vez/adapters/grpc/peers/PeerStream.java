@@ -170,7 +170,7 @@ final class PeerStream {
                 switch (frame.kind()) {
                   case RESPONSE -> new PeerResponse.Answered(frame.content());
                   case REJECTED -> new PeerResponse.NotTaken("invalid request");
-                  case FAILED, REQUEST -> new PeerResponse.Unknown("the request has failed");
+                  case FAILED, REQUEST -> new PeerResponse.Unknown("the request failed");
                 });
       }
     }
@@ -206,8 +206,8 @@ final class PeerStream {
       synchronized (this) {
         outcome =
             isConnected
-                ? new PeerResponse.Unknown("no response in time")
-                : new PeerResponse.NotTaken("not connected in time");
+                ? new PeerResponse.Unknown("timed out waiting for a response")
+                : new PeerResponse.NotTaken("timed out connecting");
         Iterator<Map.Entry<Long, Pending>> each = pending.entrySet().iterator();
         while (each.hasNext()) {
           Map.Entry<Long, Pending> next = each.next();
@@ -225,7 +225,7 @@ final class PeerStream {
   private static String describe(Status status) {
     Throwable cause = status.getCause();
     if (cause instanceof NotSslRecordException || status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return "this is not the address of a node for other nodes (cluster.bind_addr)";
+      return "this address is not a node's cluster port (cluster.bind_addr)";
     }
     String text = status.getCode() + ": " + status.getDescription();
     return cause == null ? text : text + ": " + cause.getMessage();

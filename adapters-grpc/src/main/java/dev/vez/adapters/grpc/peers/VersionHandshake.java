@@ -80,7 +80,8 @@ public final class VersionHandshake implements ServerInterceptor {
                 version == null ? "an older version of Vez (release unknown)" : version.describe(),
                 self,
                 own.describe());
-    rejections.log(System.nanoTime(), _ -> LOG.error("Cannot work with a node; {}", error));
+    rejections.log(
+        System.nanoTime(), _ -> LOG.error("Cannot communicate with another node; {}", error));
     return error;
   }
 

@@ -87,7 +87,8 @@ final class Authenticator implements ServerInterceptor {
     RelayedCaller relayed = isForNodes ? RelayedCaller.find(headers) : null;
     long node = NodeConnections.nodeId(call.getAttributes());
     if (isForNodes && (relayed == null || node == 0)) {
-      wrongConnection = Status.UNAUTHENTICATED.withDescription("Expected a call of another node");
+      wrongConnection =
+          Status.UNAUTHENTICATED.withDescription("this port only accepts calls from other nodes");
     }
     if (wrongConnection != null) {
       call.close(wrongConnection, new Metadata());
@@ -164,8 +165,8 @@ final class Authenticator implements ServerInterceptor {
         isOpen || !caller.keyId().isEmpty() || origin.isRelayed() || isOnThisMachine(call)
             ? requirement.check(caller.permissions())
             : new Rejection.Unauthenticated(
-                "this broker accepts calls from other machines only with an API key: its operator"
-                    + " must set auth.bootstrap_apikey, or start it with --insecure");
+                "this broker requires an API key for calls from other machines: set "
+                    + "auth.bootstrap_apikey on the broker, or start it with --insecure");
     if (refusal == null) {
       return next.startCall(new IdentifiedCall<>(call, origin), headers);
     }

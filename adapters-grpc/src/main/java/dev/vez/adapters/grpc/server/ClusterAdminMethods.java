@@ -48,7 +48,7 @@ final class ClusterAdminMethods {
   private ClusterAdmin admin(CallOrigin origin) {
     return useCases
         .cluster(origin.caller())
-        .orElseThrow(() -> new IllegalStateException("Expected a node of a cluster"));
+        .orElseThrow(() -> new IllegalStateException("This node is not part of a cluster"));
   }
 
   private static GetStatusResponse status(ClusterStatus status) {

@@ -126,7 +126,7 @@ public final class FilaServiceMethods {
                     Result.rejected(
                         new Rejection.InvalidArgument(
                             "message_id",
-                            "expected a UUID of 36 characters, but "
-                                + (messageId.isEmpty() ? "it is empty" : "got something else")))));
+                            "must be a UUID of 36 characters, but "
+                                + (messageId.isEmpty() ? "is empty" : "is malformed")))));
   }
 }

@@ -117,7 +117,8 @@ final class InProcessServer implements AutoCloseable {
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
       Attributes numbered =
           connections.numbered(
-              Objects.requireNonNull(headers.get(CLIENT), "Expected the connection of a client"));
+              Objects.requireNonNull(
+                  headers.get(CLIENT), "The call does not identify a client connection"));
       Attributes client = certificates == null ? numbered : certificates.transportReady(numbered);
       ServerCall<Q, A> ofClient =
           new SimpleForwardingServerCall<>(call) {

@@ -294,7 +294,7 @@ final class VezAdminMethods {
           Result.rejected(
               new Rejection.InvalidArgument(
                   "only_limits",
-                  "Expected no queue with this option, because shared limits belong to none")));
+                  "Cannot be combined with queue, because shared limits do not belong to a queue")));
     }
     return settings(by)
         .list(
@@ -323,7 +323,7 @@ final class VezAdminMethods {
     return Result.rejected(
         new Rejection.InvalidArgument(
             "records_version",
-            "the command line is older than the broker, which runs %s, and would create a backup that cannot be restored; use the command line of the broker's version"
+            "this CLI is older than the broker (%s), and would create a backup that cannot be restored; use the CLI of the broker's version"
                 .formatted(version.getRelease())));
   }
 

@@ -142,8 +142,7 @@ final class VezServiceMethods {
                 CompletableFuture.completedFuture(
                     Result.rejected(
                         new Rejection.InvalidArgument(
-                            "message_id",
-                            "expected the ID of a message, which is a UUID with hyphens"))));
+                            "message_id", "must be a UUID with hyphens"))));
   }
 
   private Messaging messaging(ServerCall<?, ?> call) {

@@ -40,8 +40,8 @@ class RejectionStatusTest {
         Arguments.of(
             new TenantBacklogFull(500, 1_000),
             Status.Code.RESOURCE_EXHAUSTED,
-            "the tenant of this message already has 500 pending messages"
-                + " (limit: the setting backlog, or per_tenant.backlog)",
+            "this message's tenant already has 500 pending messages"
+                + " (limit: the backlog or per_tenant.backlog setting)",
             "TENANT_BACKLOG_FULL"),
         Arguments.of(
             new QueueNotFound("orders"),

@@ -111,9 +111,9 @@ class SettingsCodecTest {
   @Test
   void shouldRejectWhatItWouldOtherwiseIgnore() {
     OverrideRequest.Builder request = OverrideRequest.newBuilder();
-    assertThat(problemOf(request)).startsWith("target: Expected either");
+    assertThat(problemOf(request)).startsWith("target: Specify either");
     request.getTargetBuilder().setQueue("jobs").setLimit("llm");
-    assertThat(problemOf(request)).startsWith("target: Expected either");
+    assertThat(problemOf(request)).startsWith("target: Specify either");
     request.getTargetBuilder().clearLimit().setTenant("");
     assertThat(problemOf(request)).startsWith("target.tenant: ");
     request.getTargetBuilder().clearTenant();

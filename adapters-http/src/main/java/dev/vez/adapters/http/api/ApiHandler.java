@@ -90,15 +90,19 @@ public final class ApiHandler extends Handler.Abstract {
     try {
       @Nullable MethodDescriptor<Message, Message> method = METHODS.get(path);
       if (method == null) {
-        fail(HttpStatus.NOT_FOUND_404, Status.UNIMPLEMENTED, "there is no such method", response);
+        fail(HttpStatus.NOT_FOUND_404, Status.UNIMPLEMENTED, "unknown method", response);
       } else if (!HttpMethod.POST.is(request.getMethod())) {
         response.getHeaders().put(HttpHeader.ALLOW, HttpMethod.POST.asString());
-        fail(HttpStatus.METHOD_NOT_ALLOWED_405, Status.UNKNOWN, "expected POST", response);
+        fail(
+            HttpStatus.METHOD_NOT_ALLOWED_405,
+            Status.UNKNOWN,
+            "the HTTP method must be POST",
+            response);
       } else if (!isJson(request)) {
         fail(
             HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
             Status.UNKNOWN,
-            "expected the header Content-Type: " + JSON + ", and no Content-Encoding",
+            "Content-Type must be " + JSON + ", with no Content-Encoding",
             response);
       } else {
         call(method, request, response);
@@ -170,7 +174,7 @@ public final class ApiHandler extends Handler.Abstract {
       String field = InvalidField.in(json, message.getDefaultInstanceForType());
       throw invalid(
           (field.isEmpty() ? "" : field + ": ")
-              + (isBase64 ? "expected binary data in Base64: " : "")
+              + (isBase64 ? "binary data must be Base64-encoded: " : "")
               + e.getMessage());
     }
     return message.build();
@@ -182,7 +186,7 @@ public final class ApiHandler extends Handler.Abstract {
       return CallOptions.DEFAULT;
     }
     if (!millis.matches("[0-9]{1,10}")) {
-      throw invalid("expected a number with at most 10 digits in the header " + TIMEOUT);
+      throw invalid("a number of at most 10 digits is required in the header " + TIMEOUT);
     }
     return CallOptions.DEFAULT.withDeadlineAfter(Long.parseLong(millis), TimeUnit.MILLISECONDS);
   }

@@ -53,9 +53,9 @@ public final class Connections implements Connection.Listener {
           System.nanoTime(),
           suppressed ->
               LOG.warn(
-                  "Connection limit of {} reached on the HTTP port (limits.connections_max): closed"
-                      + " a connection of {} to accept a new one ({} more times since the last"
-                      + " message)",
+                  "Connection limit of {} reached on the HTTP port "
+                      + "(limits.connections_max): closed a connection from {} to accept a new "
+                      + "one ({} more since the last message)",
                   connectionsMax,
                   replaced.getRemoteSocketAddress(),
                   suppressed));

@@ -45,7 +45,7 @@ public record ConsoleSession(String cookie, String secret) {
           text.encodeToString(cipher(Cipher.ENCRYPT_MODE, secret).doFinal(content.array())),
           text.encodeToString(secret));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Expected AES-GCM in every Java runtime", e);
+      throw new IllegalStateException("This Java runtime does not support AES-GCM", e);
     }
   }
 

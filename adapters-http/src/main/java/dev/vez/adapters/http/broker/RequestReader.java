@@ -85,7 +85,7 @@ public final class RequestReader {
     byte[] part = new byte[PART_BYTES];
     for (int count = readPart(input, part); count >= 0; count = readPart(input, part)) {
       if (body.size() + count > bytesMax) {
-        throw invalid("expected a request body of at most " + bytesMax + " bytes");
+        throw invalid("the request body is larger than " + bytesMax + " bytes");
       }
       long bytes = (long) COPIES * count;
       take(client, bytes);
@@ -146,7 +146,7 @@ public final class RequestReader {
       if (e.getCause() instanceof TimeoutException) {
         // Jetty would answer 500, and log a stack trace.
         throw new HttpException.RuntimeException(
-            HttpStatus.REQUEST_TIMEOUT_408, "The rest of the request did not arrive in time", e);
+            HttpStatus.REQUEST_TIMEOUT_408, "Timed out waiting for the rest of the request", e);
       }
       throw e;
     }
@@ -175,7 +175,7 @@ public final class RequestReader {
       JsonToken next = reader.peek();
       for (int tokens = 0; next != JsonToken.END_DOCUMENT; tokens++) {
         if (tokens > TOKENS_MAX) {
-          throw invalid("expected at most " + TOKENS_MAX + " names and values in a request");
+          throw invalid("the request has more than " + TOKENS_MAX + " names and values");
         }
         switch (next) {
           case BEGIN_ARRAY -> reader.beginArray();
@@ -199,7 +199,7 @@ public final class RequestReader {
         next = reader.peek();
       }
     } catch (IOException malformed) {
-      throw invalid("expected JSON: " + malformed.getMessage());
+      throw invalid("invalid JSON: " + malformed.getMessage());
     }
   }
 

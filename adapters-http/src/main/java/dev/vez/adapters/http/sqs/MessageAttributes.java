@@ -62,11 +62,12 @@ final class MessageAttributes {
       String text = value.text(isBinary(type) ? "BinaryValue" : "StringValue");
       if (text.isEmpty() || !TYPE.matcher(type).matches()) {
         throw SqsError.invalid(
-            "Expected a value of the type String, Number or Binary in the message attribute "
+            "A non-empty String, Number or Binary value is required for the message attribute "
                 + name);
       }
       if (QueryProtocol.NOT_IN_XML.matcher(name + " " + type + " " + text).find()) {
-        throw SqsError.invalid("Expected only characters of XML 1.0 in MessageAttributes.");
+        throw SqsError.invalid(
+            "MessageAttributes contains characters that XML 1.0 does not allow.");
       }
       if (type.startsWith("Number") && !NUMBER.matcher(text).matches()) {
         throw SqsError.invalid("The value of the message attribute " + name + " is not a number.");
@@ -177,7 +178,7 @@ final class MessageAttributes {
       digest.update((byte) (isBinary(type) ? 2 : 1));
       byte[] value = value(attribute);
       if (value == null) {
-        throw SqsError.invalid("Expected Base64 as the value of the message attribute " + name);
+        throw SqsError.invalid("Invalid Base64 in the value of the message attribute " + name);
       }
       update(digest, value);
     }
@@ -193,7 +194,7 @@ final class MessageAttributes {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("Expected that every JDK has " + algorithm, impossible);
+      throw new IllegalStateException("This JDK does not support " + algorithm, impossible);
     }
   }
 }

@@ -60,7 +60,10 @@ final class MoveTasks {
       redrive.setDestination(existing(broker, request, DESTINATION, /* withCounts= */ false));
       description.addProperty(DESTINATION, SqsQueue.arn(redrive.getDestination()));
       if (SqsQueue.isFifo(source) != SqsQueue.isFifo(redrive.getDestination())) {
-        throw SqsError.invalid("Expected a queue of the source's type as " + DESTINATION + ".");
+        throw SqsError.invalid(
+            "The source queue's type (FIFO or standard) must match the type of "
+                + DESTINATION
+                + ".");
       }
     }
     if (redrive.getRatePerSecond() > 0) {

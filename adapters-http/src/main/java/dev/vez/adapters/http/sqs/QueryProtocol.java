@@ -57,7 +57,7 @@ record QueryProtocol(String operation) implements SqsProtocol {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException invalid) {
-      throw SqsError.of("MalformedQueryString", "Expected an encoded form.");
+      throw SqsError.of("MalformedQueryString", "The request is not a valid URL-encoded form.");
     }
   }
 
@@ -92,7 +92,7 @@ record QueryProtocol(String operation) implements SqsProtocol {
     try {
       return new SqsRequest(named(tree));
     } catch (IllegalStateException noObject) {
-      throw SqsError.of("MalformedQueryString", "Expected fields in the elements of each list.");
+      throw SqsError.of("MalformedQueryString", "A list element is missing its fields.");
     }
   }
 
@@ -176,7 +176,7 @@ record QueryProtocol(String operation) implements SqsProtocol {
       content.write(xml);
       xml.writeEndDocument();
     } catch (XMLStreamException impossible) {
-      throw new IllegalStateException("Expected to write XML into a text", impossible);
+      throw new IllegalStateException("Cannot write XML to a string", impossible);
     }
     return text.toString();
   }

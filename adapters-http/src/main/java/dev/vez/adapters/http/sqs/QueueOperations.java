@@ -112,8 +112,8 @@ final class QueueOperations {
             .orElseThrow(
                 () ->
                     SqsError.invalid(
-                        "Invalid RedrivePolicy: expected an existing queue of the same type (FIFO"
-                            + " or standard) as deadLetterTargetArn."));
+                        "Invalid RedrivePolicy: deadLetterTargetArn must be an existing "
+                            + "queue of the same type (FIFO or standard)."));
     SqsRequest allowed = SqsRequest.parse(target.get(QueueAttribute.REDRIVE_ALLOW_POLICY));
     String permission = allowed.text("redrivePermission");
     if (permission.equals("denyAll")

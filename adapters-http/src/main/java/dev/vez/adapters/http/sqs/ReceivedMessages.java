@@ -108,7 +108,7 @@ final class ReceivedMessages {
     String prefix = handlePrefix(queue);
     String lease = handle.startsWith(prefix) ? handle.substring(prefix.length()) : "";
     if (!LEASE.matcher(lease).matches()) {
-      throw SqsError.of("ReceiptHandleIsInvalid", "Expected a ReceiptHandle of this queue.");
+      throw SqsError.of("ReceiptHandleIsInvalid", "The ReceiptHandle is not valid for this queue.");
     }
     return ByteString.copyFrom(Base64.getDecoder().decode(lease));
   }

@@ -34,7 +34,7 @@ record SentMessage(NewMessage message, JsonObject digests) {
     String body = request.required("MessageBody");
     if (QueryProtocol.NOT_IN_XML.matcher(body).find()) {
       throw SqsError.of(
-          "InvalidMessageContents", "Expected only characters of XML 1.0 in MessageBody.");
+          "InvalidMessageContents", "MessageBody contains characters that XML 1.0 does not allow.");
     }
     long bytes = size(request);
     if (bytes > QueueAttribute.MESSAGE_BYTES_MIN) {
@@ -72,7 +72,7 @@ record SentMessage(NewMessage message, JsonObject digests) {
         message.setDelayMs(TimeUnit.SECONDS.toMillis(seconds));
       }
     } else {
-      throw SqsError.invalid("Expected a MessageDeduplicationId only for a FIFO queue.");
+      throw SqsError.invalid("MessageDeduplicationId is only valid for FIFO queues.");
     }
     JsonObject digests = new JsonObject();
     digests.addProperty("MD5OfMessageBody", MessageAttributes.md5(body));
@@ -90,7 +90,8 @@ record SentMessage(NewMessage message, JsonObject digests) {
   private static String contentBasedId(String body, SqsQueue queue) {
     if (!Boolean.parseBoolean(queue.get(QueueAttribute.CONTENT_BASED_DEDUPLICATION))) {
       throw SqsError.invalid(
-          "Expected a MessageDeduplicationId, or a queue with ContentBasedDeduplication.");
+          "MessageDeduplicationId is required unless the queue has "
+              + "ContentBasedDeduplication enabled.");
     }
     return MessageAttributes.sha256(body);
   }

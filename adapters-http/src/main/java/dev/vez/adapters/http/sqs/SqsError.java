@@ -87,7 +87,7 @@ final class SqsError extends RuntimeException {
               403,
               "InvalidClientTokenId",
               "InvalidClientTokenId",
-              "Expected a valid API key as the session token of the AWS credentials.");
+              "The session token of the AWS credentials must be a valid API key.");
       case PERMISSION_DENIED -> new SqsError(403, "AccessDenied", "AccessDenied", message);
       case RESOURCE_EXHAUSTED -> of("RequestThrottled", message);
       case UNAVAILABLE, CANCELLED, DEADLINE_EXCEEDED ->

@@ -52,7 +52,7 @@ record SqsQueue(QueueDescription description) {
   static String nameIn(String parameter, String arn) {
     String[] parts = arn.split(":", 6);
     if (parts.length < 6 || !parts[0].equals("arn") || parts[5].isEmpty()) {
-      throw SqsError.invalid("Expected the ARN of a queue as " + parameter + ".");
+      throw SqsError.invalid("Invalid queue ARN in " + parameter + ".");
     }
     return parts[5];
   }

@@ -80,7 +80,7 @@ record SqsRequest(JsonObject parameters) {
     }
     if (!isNumber(value, min, max)) {
       throw SqsError.invalid(
-          "Invalid %s: expected a whole number from %d to %d.".formatted(name, min, max));
+          "Invalid %s: must be a whole number from %d to %d.".formatted(name, min, max));
     }
     return Integer.parseInt(value);
   }
@@ -126,12 +126,12 @@ record SqsRequest(JsonObject parameters) {
     }
     if (entries.size() > 10) {
       throw SqsError.prefixed(
-          "TooManyEntriesInBatchRequest", "Maximum number of entries per request are 10.");
+          "TooManyEntriesInBatchRequest", "A batch request can contain at most 10 entries.");
     }
     if (!entries.stream().allMatch(each -> each.text("Id").matches("[\\w-]{1,80}"))) {
       throw SqsError.prefixed(
           "InvalidBatchEntryId",
-          "Expected 1 to 80 letters, digits, - and _ as the Id of an entry.");
+          "The Id of an entry must consist of 1 to 80 letters, digits, - and _.");
     }
     if (entries.stream().map(each -> each.text("Id")).distinct().count() < entries.size()) {
       throw SqsError.prefixed("BatchEntryIdsNotDistinct", "Two entries have the same Id.");
