@@ -317,7 +317,7 @@ class RelayTest {
 
   /** The client sends all of them again on the next stream, in order. */
   @Test
-  void shouldEndAStreamOfBatchesWhenTheLeaderChanges() throws Exception {
+  void shouldEndAPublishStreamWhenTheLeaderChanges() throws Exception {
     leader.messaging.onBatch =
         input -> {
           Objects.requireNonNull(input.stream()).breakOff();

@@ -78,7 +78,7 @@ class SubscribeTest {
   }
 
   @Test
-  void shouldDeliverInBatchesWithLeaseDeadlineAndAttempt() throws Exception {
+  void shouldDeliverSeveralMessagesPerResponseWithLeaseDeadlineAndAttempt() throws Exception {
     Subscriber subscriber = open().read(1);
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
     // Before its headers are sent, the stream may still look for deliveries and would find one or

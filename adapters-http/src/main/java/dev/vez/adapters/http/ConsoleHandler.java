@@ -43,7 +43,7 @@ final class ConsoleHandler extends Handler.Abstract {
   private final boolean hasActions;
 
   /**
-   * @param hasActions whether the console can change something
+   * @param hasActions whether the console can make changes
    */
   ConsoleHandler(Broker broker, boolean hasActions) {
     this.broker = broker;

@@ -13,13 +13,12 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects what web pages of other sites send through the browser of somebody who may use the
- * broker. Browsers name the site of a page in the header {@code Origin} of all requests that could
- * change something.
+ * Rejects cross-site requests (CSRF). Browsers name the page's site in the {@code Origin} header of
+ * every request that could change state.
  */
 final class ForeignPageHandler extends Handler.Abstract {
 
-  /** Host names that no other site can have. */
+  /** Host names that no other site can claim. */
   private static final Pattern OWN_HOST = Pattern.compile("(.+\\.)?localhost|[0-9.]+|\\[.*]");
 
   private final BooleanSupplier isKeyRequired;
@@ -43,7 +42,7 @@ final class ForeignPageHandler extends Handler.Abstract {
       problem = "cross-origin requests are not allowed";
     } else if (!isKeyRequired.getAsBoolean()
         && !OWN_HOST.matcher(String.valueOf(uri.getHost())).matches()) {
-      // Any site can give its own name the address of this machine (DNS rebinding).
+      // Any site can point its own name at this machine (DNS rebinding).
       problem =
           "this broker does not require API keys, so browsers must address it as localhost "
               + "or by IP address";

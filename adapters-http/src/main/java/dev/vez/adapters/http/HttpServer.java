@@ -42,17 +42,17 @@ public final class HttpServer implements AutoCloseable {
   /** For accepting connections and selecting those with input. */
   private static final int THREADS_MAX = 8;
 
-  /** Time without traffic after which a connection without a request is closed. */
+  /** Time without traffic after which an idle connection is closed. */
   private static final long IDLE_MILLIS_MAX = 60_000;
 
-  /** Accepting pauses while this many connections more than the limit are being set up. */
+  /** Accepting pauses while connections being set up exceed the limit by this many. */
   private static final int SET_UP_MAX = 32;
 
   /** Time for the last responses to reach slow clients. */
   private static final long FLUSH_MILLIS = 2_000;
 
-  /** Pages load nothing from other sites, and are not part of other pages. */
-  private static final String PAGES_MAY =
+  /** Content security policy: pages load nothing from other sites, and cannot be framed. */
+  private static final String PAGE_POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private final Server server;
@@ -104,7 +104,7 @@ public final class HttpServer implements AutoCloseable {
     configuration.setSendServerVersion(false);
     configuration.addCustomizer(
         (request, response) -> {
-          response.put("Content-Security-Policy", PAGES_MAY);
+          response.put("Content-Security-Policy", PAGE_POLICY);
           response.put("X-Content-Type-Options", "nosniff");
           response.put(HttpHeader.CACHE_CONTROL, "no-store");
           return request;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls for HTTPS; null for HTTP
  * @param hasClientCertificates whether clients of the broker need a certificate
  * @param metricsToken what {@code /metrics} requires in the header {@code Authorization: Bearer
- *     TOKEN}; empty if it is available to nobody, null if it is available to everybody
- * @param hasConsoleActions whether the web console can change something
+ *     TOKEN}; empty to deny all access, null to allow anyone
+ * @param hasConsoleActions whether the web console can make changes
  * @param connectionsMax maximum number of open connections, 1 or more
  * @param requestBytesMax maximum size of a request body, in bytes
  * @param memoryBytesMax memory for the requests of all clients together, in bytes

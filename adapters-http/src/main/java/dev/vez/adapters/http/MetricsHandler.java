@@ -36,7 +36,7 @@ final class MetricsHandler extends Handler.Abstract {
   private final RequestReader reader;
 
   /**
-   * @param token what callers must send; empty if nobody may call, null if everybody may
+   * @param token what callers must send; empty to deny all access, null to allow anyone
    * @param reader limits the memory for responses that are not read yet
    */
   MetricsHandler(PrometheusRegistry metrics, @Nullable String token, RequestReader reader) {
@@ -56,8 +56,7 @@ final class MetricsHandler extends Handler.Abstract {
           response,
           callback,
           HttpStatus.UNAUTHORIZED_401,
-          "Send the header Authorization: Bearer TOKEN, where TOKEN is the value of "
-              + "http.metrics_token");
+          "Send the header Authorization: Bearer TOKEN, with the value of http.metrics_token");
       return true;
     }
     if (token == null && mayBeRebound(request)) {
@@ -91,10 +90,10 @@ final class MetricsHandler extends Handler.Abstract {
   }
 
   /**
-   * Whether a request could come from a page of a site that has given its own name the address of
-   * this machine (DNS rebinding). The page's GET requests have no header {@code Origin}, and it can
-   * add the headers of Prometheus. But it cannot remove {@code Connection}, which browsers send and
-   * Prometheus does not. With TLS, the browser rejects the certificate.
+   * Whether a request could come from a site that has pointed its own name at this machine (DNS
+   * rebinding). The page's GET requests have no header {@code Origin}, and it can add the headers
+   * of Prometheus. But it cannot remove {@code Connection}, which browsers send and Prometheus does
+   * not. With TLS, the browser rejects the certificate.
    */
   private static boolean mayBeRebound(Request request) {
     HttpFields headers = request.getHeaders();

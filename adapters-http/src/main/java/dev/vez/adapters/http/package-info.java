@@ -1,5 +1,5 @@
 /**
- * The HTTP server. It answers each request with calls of the broker's gRPC services, so that
+ * The HTTP server. It answers each request by calling the broker's gRPC services, so that
  * authentication, limits, the audit log and the relay to the leader exist only once.
  */
 @NullMarked

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.function.Function;
 
 /**
- * Creates the Raft log of a group whose state exists already, for example that of a standalone
- * node. The log consists of a snapshot of this state, as after a regular snapshot.
+ * Creates the Raft log of a group from existing state, such as a standalone node's. The log
+ * consists of a snapshot of this state, as after a regular snapshot.
  */
 final class FirstSnapshot {
 

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of the group and JRaft's storages in it. These are JRaft's default storages,
- * extended to expose the current term and the latest snapshot.
+ * The group's directory and the JRaft storage in it. Uses JRaft's default storage classes, extended
+ * to expose the current term and the latest snapshot.
  */
 final class GroupStorage extends DefaultJRaftServiceFactory {
 
@@ -119,7 +119,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
     return current == null || current.getLastSnapshotIndex() == 0 ? null : current.open();
   }
 
-  /** Interrupts the copy of the leader's snapshot, if one is in progress. */
+  /** Interrupts the download of the leader's snapshot, if one is in progress. */
   void cancelDownload() {
     Snapshots current = snapshots;
     if (current != null) {
@@ -168,7 +168,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
     return created;
   }
 
-  /** The index up to which the log or the latest snapshot reaches. */
+  /** The last index covered by the log or the latest snapshot. */
   private long lastIndex() {
     LogStorage current = log;
     long last = current == null ? 0 : current.getLastLogIndex();
@@ -234,8 +234,8 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
     public boolean setTermAndVotedFor(long newTerm, PeerId peer) {
       MemberNode held = node;
       if (held != null && held.isHeldBack() && peer.equals(held.getServerId())) {
-        // A single voter elects itself whatever its priority is, and ignores whether it could store
-        // its vote. It must not lead, because new entries would hide that others are missing.
+        // A single voter elects itself regardless of its priority, and ignores whether it could
+        // store its vote. It must not lead, because new entries would hide that others are missing.
         throw new DamagedStoreException(
             "The end of the Raft log of group " + held.getGroupId() + " is missing");
       }

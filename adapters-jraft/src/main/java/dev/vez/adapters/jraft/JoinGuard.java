@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents a joining node from standing for election until it has caught up, and from voting for a
- * candidate that has not. JRaft would let it vote with an empty log. A log has caught up when it
- * has an entry of the leader's term, and all entries that were committed when this leader first
- * contacted the node. A marker file preserves this state across restarts. Thread-safe.
+ * candidate that has not caught up. JRaft would let it vote with an empty log. A log has caught up
+ * when it has an entry of the leader's term, and all entries that were committed when this leader
+ * first contacted the node. A marker file preserves this state across restarts. Thread-safe.
  *
  * <p>The node must not refuse all votes. The leader may make it a voter slightly earlier, and would
  * then need its vote to be elected again.
@@ -56,7 +56,7 @@ final class JoinGuard {
     }
   }
 
-  /** Waits although the node is not new. Not stored, because every start decides it again. */
+  /** Holds back a node that is not new. Not persisted, because each start decides this again. */
   void hold() {
     waiting = true;
   }
@@ -74,7 +74,7 @@ final class JoinGuard {
   /**
    * Notes a request of the current leader before this node answers it.
    *
-   * @return what a log must reach to have caught up
+   * @return the position at which a log has caught up
    */
   synchronized LogId noteLeader(AppendEntriesRequest request) {
     LogId known = target;

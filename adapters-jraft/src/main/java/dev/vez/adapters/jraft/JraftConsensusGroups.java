@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Opens the group of this node with SOFAJRaft. */
+/** Opens this node's group with SOFAJRaft. */
 public final class JraftConsensusGroups implements ConsensusGroupFactory {
 
   private final JraftSettings settings;
@@ -42,8 +42,8 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
   }
 
   /**
-   * Creates the log of a group whose state exists already, for example that of a standalone node.
-   * The log begins after the last entry of this state, and this node is the only member.
+   * Creates the log of a group from existing state, such as a standalone node's. The log begins
+   * after the last entry of this state, and this node is the only member.
    *
    * @param group number of the group; its folder must not exist
    * @param checkpoint copies the state to a folder that does not exist, and returns its position

@@ -20,7 +20,7 @@ record JraftGroupOptions(
   private static final int RPC_TIMEOUT_MS = 10_000;
   private static final int CONNECT_TIMEOUT_MS = 1000;
 
-  /** After this time, the leader interrupts the copy of a snapshot and lets it continue. */
+  /** After this time, the leader interrupts a snapshot transfer and then resumes it. */
   private static final int SNAPSHOT_TIMEOUT_MS = 3_600_000;
 
   /** Maximum size of the entries that a replica has received and not applied. */

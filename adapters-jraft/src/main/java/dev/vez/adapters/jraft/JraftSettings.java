@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * The JRaft settings of a node.
+ * A node's JRaft settings.
  *
  * @param clusterId distinguishes clusters: a letter, then up to 63 letters, digits, {@code -} and
  *     {@code _}. Requests from other clusters are rejected
@@ -49,8 +49,7 @@ public record JraftSettings(
   public JraftSettings {
     if (!CLUSTER_ID.matcher(clusterId).matches()) {
       throw new IllegalArgumentException(
-          "The cluster id must be a letter followed by up to 63 letters, digits, - and _, "
-              + "but is '"
+          "The cluster id must be a letter and up to 63 letters, digits, - and _, but is '"
               + clusterId
               + "'");
     }
@@ -73,10 +72,7 @@ public record JraftSettings(
     }
     if (entryBytesMax < 1 || entryBytesMax > ENTRY_BYTES_LIMIT) {
       throw new IllegalArgumentException(
-          "The maximum entry size must be 1 to "
-              + ENTRY_BYTES_LIMIT
-              + " bytes, but is "
-              + entryBytesMax);
+          "The maximum entry size must be 1 to " + ENTRY_BYTES_LIMIT + ", but is " + entryBytesMax);
     }
     if (!proposalTimeout.isPositive() || !changeTimeout.isPositive()) {
       throw new IllegalArgumentException(
@@ -103,7 +99,7 @@ public record JraftSettings(
         Duration.ofMinutes(10));
   }
 
-  /** Returns a copy with another election timeout. */
+  /** Returns a copy with a different election timeout. */
   public JraftSettings withElectionTimeout(Duration timeout) {
     return new JraftSettings(
         clusterId,
@@ -118,7 +114,7 @@ public record JraftSettings(
         changeTimeout);
   }
 
-  /** Returns a copy with other snapshot intervals. */
+  /** Returns a copy with different snapshot intervals. */
   public JraftSettings withSnapshotAfter(long entries, long bytes) {
     return new JraftSettings(
         clusterId,
@@ -133,7 +129,7 @@ public record JraftSettings(
         changeTimeout);
   }
 
-  /** Returns a copy with another maximum entry size. */
+  /** Returns a copy with a different maximum entry size. */
   public JraftSettings withEntryBytesMax(int bytes) {
     return new JraftSettings(
         clusterId,
@@ -148,7 +144,7 @@ public record JraftSettings(
         changeTimeout);
   }
 
-  /** Returns a copy with other timeouts. */
+  /** Returns a copy with different timeouts. */
   public JraftSettings withTimeouts(Duration proposal, Duration change) {
     return new JraftSettings(
         clusterId,

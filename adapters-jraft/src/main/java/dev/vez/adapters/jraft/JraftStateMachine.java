@@ -257,8 +257,8 @@ final class JraftStateMachine extends StateMachineAdapter {
         install(reader, position);
       }
       if (host.isOpen()) {
-        // JRaft closes only the reader that it uses at its start. It never deletes the snapshots of
-        // the others.
+        // JRaft closes only the reader that it opens at startup, and never deletes other readers'
+        // snapshots.
         reader.close();
       }
       return true;

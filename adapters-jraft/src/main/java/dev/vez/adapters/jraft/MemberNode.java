@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's JRaft node. It takes part in elections only as far as its {@link JoinGuard} allows, and
- * rejects requests with a term that no election can have reached.
+ * A group's JRaft node. Its {@link JoinGuard} decides when it can vote or stand for election. It
+ * rejects requests with an impossibly high term.
  */
 final class MemberNode extends NodeImpl {
 
@@ -66,7 +66,7 @@ final class MemberNode extends NodeImpl {
   private final AtomicBoolean isDownloading = new AtomicBoolean();
   private final LogThrottle throttle = new LogThrottle();
 
-  /** What a candidate must have while this node is held back; 0 if the guard decides. */
+  /** The index that a candidate must have while this node is held back; 0 if the guard decides. */
   private volatile long requiredIndex;
 
   private volatile boolean wasLearner;
@@ -91,8 +91,8 @@ final class MemberNode extends NodeImpl {
   }
 
   /**
-   * Called by JRaft's start if the log ends before an entry that this node has applied. Until the
-   * node has caught up, it does not stand for election, and votes only for nodes that have the
+   * Called during JRaft's startup if the log ends before an entry that this node has applied. Until
+   * the node has caught up, it does not stand for election, and votes only for nodes that have the
    * entry.
    */
   void holdBack(long appliedIndex) {
@@ -246,7 +246,7 @@ final class MemberNode extends NodeImpl {
   }
 
   /**
-   * Lets JRaft see only one request at a time. The leader repeats its request after a timeout or a
+   * Passes only one request at a time to JRaft. The leader retries its request after a timeout or a
    * broken connection. If that happened during a download, JRaft would never finish the download,
    * nor start another one.
    */

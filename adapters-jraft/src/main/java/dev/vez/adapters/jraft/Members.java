@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the members of the port and JRaft's peers. JRaft identifies a peer by its
+ * Converts between the consensus port's members and JRaft's peers. JRaft identifies a peer by its
  * address and an index. The index holds the node ID, so that each configuration in the log contains
  * the node IDs, and a node that comes back with an empty disk and a new ID is a different member.
  */

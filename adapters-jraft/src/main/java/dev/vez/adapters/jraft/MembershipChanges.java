@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Membership changes of a group, one at a time, on the leader's JRaft node. */
+/** Runs a group's membership changes on the leader's JRaft node, one at a time. */
 final class MembershipChanges {
 
   /** How many entries a new voter may lag behind the leader while new entries keep arriving. */
@@ -83,10 +83,7 @@ final class MembershipChanges {
     PeerId voter = Members.find(members.getPeers(), learner.nodeId());
     PeerId current = Members.find(members.getLearners(), learner.nodeId());
     if (voter != null || (current != null && !current.equals(peer))) {
-      return failed(
-          "remove node "
-              + learner.nodeId()
-              + " first: it is already a member with another role or address");
+      return failed("remove node " + learner.nodeId() + " first: it has another role or address");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);
@@ -103,8 +100,7 @@ final class MembershipChanges {
     PeerId current = Members.find(members.getPeers(), voter.nodeId());
     PeerId learner = Members.find(members.getLearners(), voter.nodeId());
     if ((current != null && !current.equals(peer)) || (learner != null && !learner.equals(peer))) {
-      return failed(
-          "remove node " + voter.nodeId() + " first: it is already a member with another address");
+      return failed("remove node " + voter.nodeId() + " first: it has another address");
     }
     if (current != null) {
       return CompletableFuture.completedFuture(DONE);

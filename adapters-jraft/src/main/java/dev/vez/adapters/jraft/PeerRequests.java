@@ -27,8 +27,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes requests of other nodes to JRaft's processors. Rejects requests that do not come from the
- * node that they name as their sender. Otherwise any node could vote for another one.
+ * Passes requests from other nodes to JRaft's processors. Rejects requests with a forged sender,
+ * which would let one node vote on behalf of another.
  */
 final class PeerRequests implements PeerService {
 
@@ -103,7 +103,7 @@ final class PeerRequests implements PeerService {
     return answer;
   }
 
-  /** Takes the response to one request. */
+  /** Receives the response to one request. */
   private record Context(long node, CompletableFuture<Bytes> answer) implements RpcContext {
 
     @Override

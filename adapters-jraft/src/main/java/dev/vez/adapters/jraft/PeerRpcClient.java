@@ -43,7 +43,7 @@ final class PeerRpcClient implements RpcClient {
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Brings the transport to this class, which JRaft creates. */
+  /** Passes the transport to this class, which JRaft instantiates. */
   static final class Options extends NodeOptions {
 
     private final PeerTransport peers;

@@ -28,14 +28,13 @@ public final class PeerRpcFactory implements RaftRpcFactory {
 
   @Override
   public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-    throw new UnsupportedOperationException(
-        "PeerRequests serves all requests; there is no JRaft server");
+    throw new UnsupportedOperationException("Unused: PeerRequests serves all requests");
   }
 
   /**
-   * Disables the order of responses to requests with entries, which only JRaft's own transport
-   * needs. JRaft loses that order when a follower that falls behind rejects entries, and then does
-   * not respond until the requests time out.
+   * Disables response ordering for append requests, which only JRaft's own transport needs. JRaft
+   * loses that order when a follower that falls behind rejects entries, and then does not respond
+   * until the requests time out.
    */
   @Override
   public boolean isReplicatorPipelineEnabled() {

@@ -22,8 +22,8 @@ import java.util.List;
 
 /**
  * Encodes the requests and responses of Raft: one byte for the type, followed by the protobuf
- * message. JRaft's administrative requests are missing, because anyone who can send them could
- * change the members.
+ * message. JRaft's administrative requests are left out, because they would let any sender change
+ * the membership.
  */
 final class RpcMessage {
 

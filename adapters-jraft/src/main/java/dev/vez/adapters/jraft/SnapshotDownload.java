@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to copy the leader's snapshot. JRaft's own copier waits for each part before it asks
- * for the next, reports no progress, and deletes everything after an interruption.
+ * One attempt to download the leader's snapshot. JRaft's own copier waits for each chunk before it
+ * asks for the next, reports no progress, and deletes everything after an interruption.
  *
  * <p>A file is stored under its {@linkplain SnapshotFile#id ID} once it is complete and synced, and
  * the next attempt skips it. The files become a snapshot only when all have arrived.
@@ -82,8 +82,7 @@ final class SnapshotDownload extends SnapshotCopier {
       setError(RaftError.EIO, "Could not store the leader's snapshot: %s", e);
     } catch (RuntimeException e) {
       setError(RaftError.ECANCELED, "%s", e);
-      LOG.warn(
-          "Snapshot download was interrupted; keeping the completed files: {}", e.getMessage());
+      LOG.warn("Snapshot download interrupted; keeping completed files: {}", e.getMessage());
       cancelled.completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     } finally {
       if (reader == null) {
@@ -133,11 +132,7 @@ final class SnapshotDownload extends SnapshotCopier {
         ByteString part = await(parts.remove());
         if (part.size() != Math.min(SNAPSHOT_PART_BYTES, file.size() - offset)) {
           throw new IllegalStateException(
-              "the leader's file "
-                  + file.name()
-                  + " does not have the expected size of "
-                  + file.size()
-                  + " bytes");
+              "the leader's file " + file.name() + " does not have " + file.size() + " bytes");
         }
         part.writeTo(out);
         LockSupport.parkNanos(meter.received(part.size()));
@@ -184,7 +179,7 @@ final class SnapshotDownload extends SnapshotCopier {
     CompletableFuture.anyOf(cancelled, asked).join();
     if (cancelled.isDone()) {
       throw new IllegalStateException(
-          "the leader has changed or restarted the transfer, or this node is stopping");
+          "the leader changed or started over, or this node is stopping");
     }
     PeerResponse response = asked.join();
     Object answer =

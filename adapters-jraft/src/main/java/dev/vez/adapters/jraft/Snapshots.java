@@ -33,7 +33,7 @@ final class Snapshots extends LocalSnapshotStorage {
     this.meter = meter;
   }
 
-  /** Begins a snapshot of this node. It has caught up, so it will not continue a download. */
+  /** Begins a local snapshot. This node has caught up, so it will not resume a download. */
   @Override
   public @Nullable SnapshotWriter create() {
     try {
@@ -51,7 +51,7 @@ final class Snapshots extends LocalSnapshotStorage {
     return started;
   }
 
-  /** Interrupts the download that is in progress, if there is one. */
+  /** Interrupts the download in progress, if any. */
   void cancelDownload() {
     SnapshotDownload current = download;
     if (current != null) {
@@ -59,7 +59,7 @@ final class Snapshots extends LocalSnapshotStorage {
     }
   }
 
-  /** Deletes the received files except for those with the given IDs, and returns their folder. */
+  /** Deletes all received files except the given IDs, and returns their directory. */
   Path keepReceived(Set<String> ids) throws IOException {
     Files.createDirectories(received);
     try (Stream<Path> files = Files.list(received)) {

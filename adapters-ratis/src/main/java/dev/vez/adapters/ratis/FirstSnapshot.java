@@ -11,9 +11,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Creates the Raft log of a group whose state exists already, for example that of a standalone
- * node. The log consists of a snapshot of this state and the files in which Ratis keeps the term
- * and the members.
+ * Creates the Raft log of a group from existing state, such as a standalone node's. The log
+ * consists of a snapshot of this state and the files in which Ratis keeps the term and the members.
  */
 final class FirstSnapshot {
 

@@ -86,8 +86,8 @@ final class JoinGuard {
   }
 
   /**
-   * Only a running replica is restrained. Before that it does not stand for election by itself, and
-   * a leader may soon ask it to take over.
+   * Only a running replica is held back. Until then it does not stand for election by itself, and a
+   * leader may soon ask it to take over.
    */
   private static boolean wouldLeadAlone(RaftServer.Division member) {
     RaftPeerId self = member.getId();

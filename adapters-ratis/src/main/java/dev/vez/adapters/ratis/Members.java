@@ -14,8 +14,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the members of the port and the peers of Ratis, which calls a learner a
- * listener.
+ * Converts between the consensus port's members and Ratis peers. Ratis calls a learner a listener.
  */
 final class Members {
 

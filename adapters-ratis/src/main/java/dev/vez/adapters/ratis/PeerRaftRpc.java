@@ -36,8 +36,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /**
- * Lets Ratis send its requests by the transport that connects the nodes anyway. {@link
- * PeerRequests} answers them. Ratis creates this class by its name.
+ * Lets Ratis send its requests over Vez's existing peer transport. {@link PeerRequests} answers
+ * them. Ratis instantiates this class by name.
  */
 public final class PeerRaftRpc implements RpcType {
 
@@ -45,7 +45,7 @@ public final class PeerRaftRpc implements RpcType {
   private static final String SNAPSHOT_TIMEOUT = "dev.vez.snapshot-timeout";
   private static final long TIMEOUT_MILLIS = 3_000;
 
-  /** Pause after a part of a snapshot could not be sent. Ratis would repeat it at once. */
+  /** Pause after a snapshot chunk could not be sent. Ratis would retry immediately. */
   private static final long SNAPSHOT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Called by Ratis through reflection. */
@@ -94,7 +94,7 @@ public final class PeerRaftRpc implements RpcType {
     private final PeerTransport peers;
     private final long snapshotTimeoutMillis;
 
-    /** By the ID of the node. */
+    /** Keyed by node ID. */
     private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
 
     private Requests(PeerTransport peers, long snapshotTimeoutMillis) {
@@ -205,7 +205,7 @@ public final class PeerRaftRpc implements RpcType {
       return InetSocketAddress.createUnresolved("this-node", 0);
     }
 
-    /** The transport connects again by itself. */
+    /** The transport reconnects by itself. */
     @Override
     public void handleException(RaftPeerId node, Exception failure, boolean reconnect) {}
 

@@ -27,10 +27,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Passes requests of other nodes to Ratis. Rejects requests that do not come from the node that
- * they name as their sender, because any node could vote for another one. Also rejects terms that
- * no election can have reached, and snapshots for a replica that is still starting: {@link
- * SnapshotReadiness} explains why.
+ * Passes requests from other nodes to Ratis. Rejects requests with a forged sender, which would let
+ * one node vote on behalf of another. Also rejects impossibly high terms, and snapshots for a
+ * replica that is still starting: {@link SnapshotReadiness} explains why.
  */
 record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerService {
 
@@ -144,7 +143,7 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
     }
   }
 
-  /** Looks up the term of the group only if the one in the request is unusually high. */
+  /** Looks up the group's term only if the request's term is unusually high. */
   private long currentTerm(RaftRpcRequestProto header, long term) {
     if (TermCheck.isPlausible(term, 0)) {
       return 0;

@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 /** Requests and responses between the nodes: one byte for the kind, and the protobuf message. */
 final class RaftMessage {
 
-  /** What a message is. */
+  /** The message type. */
   enum Kind {
     VOTE,
     ENTRIES,

@@ -527,8 +527,8 @@ final class RatisConsensusGroup implements ConsensusGroup {
   }
 
   /**
-   * Returns the division even if opening it has not been reported as complete. Ratis may call the
-   * state machine earlier than that, and a new leader must not be mistaken for a deposed one.
+   * Returns the division even before Ratis reports it as open. Ratis may call the state machine
+   * earlier than that, and a new leader must not be mistaken for a deposed one.
    */
   private RaftServer.@Nullable Division divisionThatSpeaks() {
     try {
@@ -577,7 +577,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
       if (current == null || current.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
         return true; // Ratis rejects requests for snapshots until a new member has caught up.
       }
-      // A follower that lacks no more entries than fit into a request has usually been sent them.
+      // A follower that is at most one request behind has usually been sent those entries.
       int lag = Math.max(limits.entriesKept(), RatisProperties.ENTRIES_PER_REQUEST);
       return Followers.need(current, snapshotIndex - lag);
     }

@@ -27,7 +27,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 
-/** Opens the group of this node as a division of a Ratis server. */
+/** Opens this node's group as a division of a Ratis server. */
 public final class RatisConsensusGroups implements ConsensusGroupFactory {
 
   static {
@@ -77,8 +77,8 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
   }
 
   /**
-   * Creates the log of a group whose state exists already, for example that of a standalone node.
-   * The log begins after the last entry of this state, and this node is the only member.
+   * Creates the log of a group from existing state, such as a standalone node's. The log begins
+   * after the last entry of this state, and this node is the only member.
    *
    * @param group number of the group; its folder must not exist
    * @param address address of this node for other nodes

@@ -22,7 +22,7 @@ final class RatisProperties {
   /** Upper bound for the metadata that Ratis adds to an entry in its log. */
   private static final int ENTRY_OVERHEAD_BYTES = 64 * 1024;
 
-  /** Pause of a leader after it could not reach a follower. */
+  /** How long a leader waits after failing to reach a follower. */
   private static final int RETRY_MILLIS = 100;
 
   private static final int PENDING_BYTES_MIN = 16 << 20;
@@ -62,7 +62,7 @@ final class RatisProperties {
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
     RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, min);
-    // A long JVM pause may cost the leadership, but must not shut down the server.
+    // A long JVM pause may cost the node its leadership, but must not shut down the server.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
     // A new member may miss the first snapshot because it is still starting.
     RaftServerConfigKeys.setStagingTimeout(

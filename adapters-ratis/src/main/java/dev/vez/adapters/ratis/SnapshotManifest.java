@@ -20,7 +20,7 @@ record SnapshotManifest(TreeMap<String, Long> sizes) {
   /** File name of the manifest. */
   static final String NAME = "manifest";
 
-  /** Stands for the size of a directory. */
+  /** Placeholder size for a directory. */
   static final long FOLDER = -1;
 
   private static final String HEADER = "vez snapshot 1";

@@ -26,22 +26,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays the calls of clients to the leader of the cluster: the same method with the same bytes.
- * The leader treats them like calls of its own clients. A relayed call is executed there or
- * rejected, and never relayed again.
+ * Relays client calls to the cluster's leader: the same method with the same bytes. The leader
+ * treats them like calls from its own clients. It executes or rejects a relayed call, and never
+ * relays it again.
  *
- * <p>A unary call is sent to the next leader if the first one has certainly not executed it. A
- * stream belongs to one leader, and ends with it.
+ * <p>A unary call is resent to the next leader if the first leader definitely did not execute it. A
+ * stream is bound to one leader, and ends when that leader does.
  */
 public final class CallRelay {
 
-  /** The relay of a standalone node, and for calls that every node executes itself. */
+  /** No-op relay, for a standalone node and for calls that every node executes locally. */
   public static final CallRelay NONE =
       new CallRelay(
           CallRouter.STANDALONE,
           address -> {
-            throw new IllegalStateException(
-                "This node does not relay calls, so it cannot connect to " + address);
+            throw new IllegalStateException("Relaying is off; cannot reach " + address);
           });
 
   private final CallRouter router;
@@ -110,9 +109,8 @@ public final class CallRelay {
   }
 
   /**
-   * Returns why a call failed if that is because of the node that was called, or the connection to
-   * it: NotLeader if certainly nothing was executed, otherwise OutcomeUnknown. Null if the failure
-   * is the answer of the leader.
+   * Maps a node or connection failure to a rejection: NotLeader if the call definitely did not
+   * execute, otherwise OutcomeUnknown. Returns null if the leader itself returned the error.
    */
   static @Nullable Rejection rejection(Status status, Metadata trailers, RequestSentTracer sent) {
     String reason = RejectionStatus.reasonOf(trailers);
@@ -120,7 +118,7 @@ public final class CallRelay {
         !sent.hasLeft()
             || reason.equals(ErrorReason.NOT_LEADER.name())
             || reason.equals(ErrorReason.DRAINING.name())
-            // The leader does not accept the certificate of this node.
+            // The leader does not accept this node's certificate.
             || (reason.isEmpty() && status.getCode() == Status.Code.UNAUTHENTICATED);
     if (isNotExecuted) {
       return Rejection.NotLeader.of(RejectionStatus.leaderOf(trailers));
@@ -129,10 +127,9 @@ public final class CallRelay {
       return null;
     }
     return switch (status.getCode()) {
-      // The answers of the leader have a reason, so these come from the connection.
+      // The leader's errors always have a reason, so these are connection errors.
       case UNAVAILABLE, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, RESOURCE_EXHAUSTED ->
-          new Rejection.OutcomeUnknown(
-              "the leader did not respond to this node: " + status.getCode());
+          new Rejection.OutcomeUnknown("no response from the leader: " + status.getCode());
       default -> null;
     };
   }

@@ -18,8 +18,8 @@ import io.grpc.ServerCall;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * One consume stream. The window is the credit of the consumer, which is renewed as messages are
- * sent. So it limits the number of messages that wait for the transport.
+ * A consume stream. The window is the consumer's credit and is replenished as messages are sent, so
+ * it bounds the number of messages buffered for the transport.
  */
 public final class ConsumeStream extends DeliveryStream<ConsumeRequest, ConsumeResponse> {
 
@@ -69,7 +69,7 @@ public final class ConsumeStream extends DeliveryStream<ConsumeRequest, ConsumeR
     }
   }
 
-  /** The only request is answered with deliveries. */
+  /** The stream's single request is answered with deliveries. */
   @Override
   boolean isAnswered() {
     return true;

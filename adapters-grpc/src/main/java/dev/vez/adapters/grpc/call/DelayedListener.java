@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listener of a call that starts later. Keeps the events that arrive before, in order. These are
- * few, because the transport delivers no request before the call has started.
+ * Listener for a call whose start is deferred. Buffers earlier events in order. There are only a
+ * few, because the transport delivers no request before the call starts.
  */
 public final class DelayedListener<Q> extends ServerCall.Listener<Q> {
 
@@ -43,13 +43,13 @@ public final class DelayedListener<Q> extends ServerCall.Listener<Q> {
       return;
     }
     ServerCall.Listener<Q> listener = call.get();
-    // Not while holding this object, because the listener may wait for other threads.
+    // Outside the lock, because the listener may wait for other threads.
     for (var events = takeEarly(listener); !events.isEmpty(); events = takeEarly(listener)) {
       events.forEach(event -> event.accept(listener));
     }
   }
 
-  /** Returns the events to pass next. If there are none, the listener receives all later ones. */
+  /** Returns the buffered events. Once none are left, events go directly to the listener. */
   private synchronized List<Consumer<ServerCall.Listener<Q>>> takeEarly(
       ServerCall.Listener<Q> listener) {
     if (early.isEmpty()) {

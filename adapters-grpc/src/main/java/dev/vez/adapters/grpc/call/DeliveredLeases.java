@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Records under which lease each connection was last delivered a message. Clients of {@code
- * fila.v1} do not know leases. With this record, the broker can tell a nack by the current consumer
- * from one that comes too late.
+ * Records the lease under which each message was last delivered to each connection. {@code fila.v1}
+ * clients do not see leases, so the broker needs this to distinguish the current consumer's nack
+ * from a late one.
  *
- * <p>Only the latest deliveries are kept. A nack of an earlier one is treated as if the connection
- * had never got the message. Thread-safe.
+ * <p>Only recent deliveries are kept. A nack for an older delivery is treated as if the connection
+ * had never received the message. Thread-safe.
  */
 public final class DeliveredLeases {
 

@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements DeliverySink {
 
-  /** Memory for deliveries that wait for the transport. More stay on disk. */
+  /** Memory for deliveries buffered for the transport. Further messages stay on disk. */
   private static final int WAITING_BYTES_MAX = 256 << 10;
 
   /**
-   * A consumer that reads always gets messages of this size, even if others of the same client do
-   * not read.
+   * An active consumer always gets messages up to this size, even if its client's other consumers
+   * stall.
    */
   private static final int SMALL_BYTES = 4 << 10;
 
@@ -187,8 +187,8 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
 
   /**
    * Removes the next delivery that waits for the transport. Returns null if there is none, or if it
-   * is larger than {@code bytesMax}. Drops deliveries whose leases have expired, because other
-   * consumers may have their messages.
+   * is larger than {@code bytesMax}. Drops deliveries whose leases have expired, because the
+   * messages may have been redelivered.
    */
   final @Nullable Waiting nextDelivery(Subscription current, int bytesMax, long nowNanos) {
     while (true) {
@@ -219,7 +219,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
         Math.clamp(Integer.toUnsignedLong(worker.getConcurrency()), 0, Integer.MAX_VALUE));
   }
 
-  /** Returns how the worker has described itself. */
+  /** Returns the worker's self-description. */
   WorkerInfo worker() {
     return WorkerInfo.getDefaultInstance();
   }
@@ -253,9 +253,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
     long leaseEndNanos =
         clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delivery.leaseMillis());
     if (!isEnding() && !waiting.offer(new Waiting(delivery, leaseEndNanos))) {
-      endUnexpectedly(
-          new IllegalStateException(
-              "The engine delivered more messages than the consumer has credit for"));
+      endUnexpectedly(new IllegalStateException("Deliveries exceeded the consumer's credit"));
     }
   }
 
@@ -295,7 +293,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
 
   // Called in run()
 
-  /** The headers tell clients that they are attached. Some clients wait for them. */
+  /** The headers signal that the consumer is attached. Some clients wait for them. */
   @Override
   final boolean isOpened() {
     return subscription != null;

@@ -22,8 +22,8 @@ import java.util.function.Function;
  * generated base class.
  *
  * <p>Calls are handled below the generated stubs, for two reasons. A stream must send its headers
- * when it is attached, not with its first message. And a call may end by its deadline, by a drain
- * or by its answer, whichever comes first.
+ * when it is attached, not with its first message. And a call ends on its deadline, a drain or its
+ * response, whichever comes first.
  */
 public final class MethodBindings {
 

@@ -1,12 +1,12 @@
 package dev.vez.adapters.grpc.call;
 
 /**
- * A call of a client that has not ended. {@link OpenCallRegistry} calls these methods on its own
- * threads, concurrently with the transport and the engine.
+ * An open client call. {@link OpenCallRegistry} calls these methods on its own threads,
+ * concurrently with the transport and the engine.
  */
 public interface OpenCall {
 
-  /** Ends the call if it has taken too long. Streams may take as long as they want. */
+  /** Ends the call if it has timed out. Streams never time out. */
   default void endIfOverdue(long nowNanos) {}
 
   /**
@@ -15,11 +15,11 @@ public interface OpenCall {
   void drain();
 
   /**
-   * Called when the permissions of callers have changed, or were confirmed. Ends the call if its
-   * caller may not continue. A unary call continues, because it was permitted when it started.
+   * Called when callers' permissions have changed or been confirmed. Ends the call if its caller is
+   * no longer authorized. A unary call continues, because it was authorized when it started.
    */
   default void callerChanged() {}
 
-  /** Called when the server stops. Ends the call in any case. */
+  /** Called when the server stops. Ends the call unconditionally. */
   void abandon();
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
  * All open client calls. Ends calls that exceed their deadline, and ends or completes all calls
  * when the server drains.
  *
- * <p>A periodic check looks at the deadlines of all calls together. With a hundred thousand calls
- * per second, a timer for each would cost more than the calls themselves, and nearly all timers
- * would be cancelled right away.
+ * <p>A periodic check scans all deadlines at once. With a hundred thousand calls per second, a
+ * timer for each would cost more than the calls themselves, and nearly all timers would be
+ * cancelled right away.
  */
 public final class OpenCallRegistry {
 
@@ -43,8 +43,8 @@ public final class OpenCallRegistry {
   }
 
   /**
-   * Returns how often this process did not run for a second or longer, because it or its machine
-   * was stopped. What has arrived meanwhile is late.
+   * Returns how many times this process or its machine was suspended for a second or longer. Data
+   * that arrived during a pause is stale.
    */
   public int pauses() {
     return clock.monotonicNanos() - sweptNanos > PAUSE_NANOS ? pauses + 1 : pauses;

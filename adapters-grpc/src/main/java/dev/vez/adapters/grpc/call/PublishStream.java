@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One stream of published batches. Passes each batch to the engine as it arrives, and answers the
- * batches in the same order.
+ * A publish stream. Passes each request to the engine as it arrives, and responds in the same
+ * order.
  *
- * <p>Once the end is decided, the engine gets no further batches. So if the stream ends because the
- * server drains, every batch that was executed has been answered.
+ * <p>Once the stream starts to end, the engine gets no further requests. So if the stream ends
+ * because the server drains, every executed request has been answered.
  */
 public final class PublishStream extends StreamCall<PublishRequest, PublishResponse> {
 
@@ -38,9 +38,9 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   private final int maxPublishBytes;
   private final long origin;
   private final PublishSequence stream = new PublishSequence();
-  private final UnansweredRequests<PublishedMessage> batches = new UnansweredRequests<>(this);
+  private final UnansweredRequests<PublishedMessage> requests = new UnansweredRequests<>(this);
 
-  /** Whether the next batch can be read as soon as the client reads its answers. */
+  /** Whether to read the next request as soon as the client reads its responses. */
   private final AtomicBoolean isReadDue = new AtomicBoolean();
 
   /**
@@ -71,15 +71,15 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
   }
 
   private void take(Understood<PublishRequest> arrived) {
-    UnansweredRequests.Request<PublishedMessage> batch;
+    UnansweredRequests.Request<PublishedMessage> unanswered;
     synchronized (this) {
       if (isEnding()) {
         return;
       }
-      batch = batches.add(arrived.request().getSequence(), arrived);
+      unanswered = requests.add(arrived.request().getSequence(), arrived);
     }
-    batches.execute(
-        batch,
+    requests.execute(
+        unanswered,
         () ->
             messaging
                 .publish(PublishCodec.input(arrived, origin, stream))
@@ -98,7 +98,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
     }
   }
 
-  /** Without a leader, the client has to open another stream, which leads to the next one. */
+  /** Without a leader, the client must open a new stream, which reaches the next leader. */
   private Result<List<Result<PublishedMessage>>> endIfBroken(
       Result<List<Result<PublishedMessage>>> result) {
     if (stream.isBroken()) {
@@ -112,15 +112,15 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
     return result;
   }
 
-  /** The stream ends once all accepted batches are answered. */
+  /** The stream ends once all accepted requests are answered. */
   @Override
   public void drain() {
     end(new Ending.Finished(RejectionStatus.of(new Draining())));
   }
 
   /**
-   * The stream ends like in {@link #drain}, without accepting further batches. Otherwise, the
-   * client would not know which batches were executed.
+   * Ends the stream as {@link #drain} does, without accepting further requests. Otherwise, the
+   * client would not know which requests were executed.
    */
   @Override
   public void callerChanged() {
@@ -140,7 +140,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
     return true;
   }
 
-  /** Sent before any batch is read, so that producers know the limit. */
+  /** Sent before any request is read, so that producers know the limit. */
   @Override
   Metadata headers() {
     Metadata headers = new Metadata();
@@ -153,7 +153,7 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
     boolean isMore = true;
     while (isMore && call.isReady()) {
       isMore =
-          batches.answerNext(
+          requests.answerNext(
               (sequence, result) -> call.sendMessage(PublishCodec.response(sequence, result)));
     }
     readIfReady();
@@ -161,11 +161,11 @@ public final class PublishStream extends StreamCall<PublishRequest, PublishRespo
 
   @Override
   boolean isAnswered() {
-    return batches.isEmpty();
+    return requests.isEmpty();
   }
 
   @Override
   void onClosed(Ending why) {
-    batches.close();
+    requests.close();
   }
 }

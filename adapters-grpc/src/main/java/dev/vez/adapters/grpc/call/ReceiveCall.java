@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A unary call that waits for messages (long polling): a subscription that ends with its first
- * response. The client keeps the leases of the messages in it. All other messages return to the
+ * response. The client keeps the leases of the returned messages. All other messages return to the
  * queue.
  */
 public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveResponse> {
@@ -28,8 +28,8 @@ public final class ReceiveCall extends DeliveryStream<ReceiveRequest, ReceiveRes
   private static final int WAIT_MILLIS_MAX = 20_000;
 
   /**
-   * A busy engine cannot tell at once that there is no message. After this time, messages that were
-   * pending have arrived here: their leases are in the log and on the disk.
+   * A busy engine cannot report an empty queue immediately. This is long enough for pending
+   * messages to arrive here, with their leases written to the log and to disk.
    */
   private static final int WAIT_MILLIS_MIN = 250;
 

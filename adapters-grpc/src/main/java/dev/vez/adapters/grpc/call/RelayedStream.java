@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A stream that this node relays to the leader. It reads from one side only while the other one
- * accepts data, so this node holds one request and one response at most.
+ * A stream that this node relays to the leader. It reads from one side only while the other side is
+ * writable, so this node buffers at most one request and one response.
  *
  * <p>The transport calls it on one thread for the client, and on another one for the leader.
  *
@@ -50,7 +50,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
   /** Requests of a producer that the leader has not answered. */
   private final AtomicInteger unanswered = new AtomicInteger();
 
-  /** Whether the leader gets no more requests. Guarded by this object, as sending to the leader. */
+  /** Whether the leader's stream is half-closed. This object guards it, and sends to the leader. */
   private boolean isHalfClosed;
 
   private volatile boolean isDraining;
@@ -72,7 +72,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
     this.isPublishing = WireBudgets.isPublishing(client.getMethodDescriptor());
   }
 
-  /** Opens the stream at the leader. Must be called once, first of all. */
+  /** Opens the stream at the leader. Must be called once, before any other method. */
   void start(Metadata headers, CallRouter router, Leader node) {
     atEnd = router.whenReplaced(node, () -> cancel("another node has become the leader"));
     leader.start(new FromLeader(), headers);
@@ -95,7 +95,7 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
         }
         unsentBytes.addAndGet(encoded.size());
         synchronized (this) {
-          // Otherwise, the client sends again what it gets no answer to.
+          // Otherwise, the client resends its unanswered requests.
           if (!isHalfClosed) {
             unanswered.incrementAndGet();
             leader.sendMessage(encoded);
@@ -160,11 +160,11 @@ final class RelayedStream<Q> extends ServerCall.Listener<ParsedRequest<Q>> imple
 
   // Called by the server
 
-  /** The leader ends the stream if its caller may not continue. */
+  /** The leader ends the stream if the caller is no longer authorized. */
   @Override
   public void callerChanged() {}
 
-  /** A producer first gets the answers to everything that it has sent. */
+  /** A producer first gets the responses to all requests that it has sent. */
   @Override
   public void drain() {
     if (!isPublishing) {

@@ -9,9 +9,9 @@ import dev.vez.adapters.grpc.codec.CallFailure;
  */
 sealed interface Reply<A> {
 
-  /** With a response. */
+  /** The call succeeded. */
   record Response<A>(A response) implements Reply<A> {}
 
-  /** With an error of the leader, which has executed or rejected the call. */
+  /** The leader executed or rejected the call, and returned an error. */
   record Failure<A>(CallFailure failure) implements Reply<A> {}
 }

@@ -7,9 +7,9 @@ import io.grpc.ServerServiceDefinition;
 import java.io.InputStream;
 
 /**
- * Protects a service of the gRPC library that anyone may call without an API key, such as the
- * health service. A request that is malformed or larger than any valid one is read as an empty
- * request: if parsing failed, the library would log an exception for each.
+ * Protects a built-in gRPC service that needs no API key, such as the health service. A malformed
+ * or oversized request is read as an empty one, because gRPC would log an exception for every parse
+ * failure.
  */
 public final class SmallRequests {
 

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A streaming call.
  *
- * <p>Several threads call it: the transport with requests and when it is ready, the engine with
- * results and deliveries, and the server when it drains. Each of them only records its event and
+ * <p>Events come from several threads: requests and readiness from the transport, results and
+ * deliveries from the engine, and drains from the server. Each thread only records its event and
  * calls {@link #run}. The first caller processes all recorded events, and the others return at
  * once. So only one thread at a time sends, and no thread blocks.
  *
@@ -28,10 +28,10 @@ abstract class StreamCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> im
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamCall.class);
 
-  /** Why the stream ends. The first reason is kept, but the others replace {@link Finished}. */
+  /** Why the stream ends. The first reason wins, unless it is {@link Finished}. */
   sealed interface Ending {
 
-    /** No request follows. The stream ends with this status once all requests are answered. */
+    /** No more requests. The stream ends with this status once all requests are answered. */
     record Finished(CallFailure status) implements Ending {}
 
     /** The client has disconnected. */
@@ -49,7 +49,7 @@ abstract class StreamCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> im
   final Caller caller;
   private final AtomicInteger signals = new AtomicInteger();
 
-  /** Set while holding this object's lock, so that a subclass can accept no request afterwards. */
+  /** Set while holding this object's lock, so that subclasses accept no later request. */
   private volatile @Nullable Ending ending;
 
   /** Whether the client has ended the stream itself, before it disconnected. */
@@ -65,7 +65,7 @@ abstract class StreamCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> im
     this.caller = CallOrigin.of(call).caller();
   }
 
-  /** Reads the next request, when the engine has the previous one. */
+  /** Reads the next request. Called once the engine has accepted the previous one. */
   void readNext() {
     call.request(1);
   }
@@ -84,10 +84,10 @@ abstract class StreamCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> im
   /** Whether all requests are answered. */
   abstract boolean isAnswered();
 
-  /** Called when the call is closed, and possibly again. By one thread at a time. */
+  /** Called when the call is closed, possibly more than once, but by one thread at a time. */
   void onClosed(Ending why) {}
 
-  /** Returns why the caller may not continue, null if it may. */
+  /** Returns why the caller is no longer authorized, or null if it still is. */
   @Nullable Rejection refusal() {
     return caller.refusal();
   }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscribeStream extends DeliveryStream<SubscribeRequest, SubscribeResponse> {
 
-  /** Maximum size of the deliveries in a response, unless it contains nothing but one delivery. */
+  /** Maximum size of the deliveries in a response, unless there is only one. */
   private static final int RESPONSE_BYTES_MAX = 64 << 10;
 
   /** Maximum number of deliveries in a response. */
@@ -127,8 +127,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
     SubscribeRequest request = arrived.request();
     Subscription current = subscription();
     if (current == null) {
-      endUnexpectedly(
-          new IllegalStateException("Received a request while the subscription was opening"));
+      endUnexpectedly(new IllegalStateException("The subscription is not open yet"));
       return;
     }
     LeasedMessage started = LeaseToken.parse(request.getStarted());
@@ -136,8 +135,8 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
       current.started(started.lease());
     }
     settleIfAsked(current, opened, arrived);
-    // Only now, because credit wakes the group's thread at once. One log entry can then settle
-    // messages and lease the next ones.
+    // Grant credit last, because it wakes the group's thread immediately. One log entry can then
+    // settle messages and lease the next ones.
     if (request.getCredit() != 0) {
       current.grant(WireTypes.count(request.getCredit()));
     }

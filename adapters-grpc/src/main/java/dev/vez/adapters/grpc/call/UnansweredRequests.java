@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a stream whose answers have not been sent. They are answered in order. The client
- * is charged for a request until then. The stream reads one request at a time, and only after the
- * engine has the previous one. So it stops reading if the client's requests need too much memory.
+ * A stream's requests whose responses have not been sent yet. Responses go out in order, and the
+ * client is charged for each request until then. The stream reads one request at a time, after the
+ * engine has accepted the previous one, so it stops reading when the client runs out of memory.
  *
  * @param <R> result of each message in a request
  */
@@ -112,8 +112,8 @@ final class UnansweredRequests<R> {
   }
 
   /**
-   * Forgets all requests that the engine does not have, because the stream has ended. Called again
-   * when the engine has answered one.
+   * Drops the requests that have not reached the engine, because the stream has ended. Called again
+   * whenever the engine answers a request.
    */
   void close() {
     memory.leave();

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One unary call. The transport brings the request, the engine the result, and the server checks
- * deadlines and drains, each on a thread of its own. But a {@link ServerCall} is not thread-safe.
- * So only the thread that changes the state to {@code ENDED} sends the answer.
+ * A unary call. The transport delivers the request, the engine delivers the result, and the server
+ * checks deadlines and drains, each on its own thread. A {@link ServerCall} is not thread-safe, so
+ * only the thread that changes the state to {@code ENDED} sends the response.
  */
 final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implements OpenCall {
 
@@ -108,8 +108,7 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
     }
     // The rejections differ: without a request, nothing can have been executed.
     endFrom(State.WAITING, CallFailure.requestTooLate(calls.timeoutMillis()));
-    endFrom(
-        State.STARTED, new OutcomeUnknown("no response within " + calls.timeoutMillis() + " ms"));
+    endFrom(State.STARTED, new OutcomeUnknown("timed out after " + calls.timeoutMillis() + " ms"));
   }
 
   @Override
@@ -143,7 +142,7 @@ final class UnaryCall<Q, A> extends ServerCall.Listener<ParsedRequest<Q>> implem
     }
     result.whenComplete(
         (value, failure) -> {
-          // Also if the client has cancelled the call.
+          // Even if the client has cancelled the call.
           memory.release(size);
           finish(value, failure);
         });

@@ -5,7 +5,7 @@ import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.Delivery;
 
-/** Converts batches of jobs between protobuf and the types of the API port. */
+/** Converts job batches between protobuf and the API port's types. */
 public final class BatchTypes {
   private BatchTypes() {}
 

@@ -36,8 +36,7 @@ public record CallFailure(Status status, Metadata trailers) {
 
   public static CallFailure requestTooLate(long timeoutMillis) {
     return of(
-        Status.DEADLINE_EXCEEDED,
-        "the client sent no request within " + timeoutMillis + " milliseconds");
+        Status.DEADLINE_EXCEEDED, "no request received within " + timeoutMillis + " milliseconds");
   }
 
   /** Ends the call with this failure. */

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages that are relayed as they are, without parsing them. */
+/** Messages that are relayed verbatim, without parsing. */
 public final class Encoded {
 
   /** Passes on encoded messages. */

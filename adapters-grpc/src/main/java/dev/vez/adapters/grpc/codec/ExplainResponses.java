@@ -15,7 +15,7 @@ import dev.vez.protos.vez.v1.WaitReason;
 import dev.vez.protos.vez.v1.WaitingTenants;
 import java.util.List;
 
-/** Converts the reasons for which messages wait. */
+/** Converts the explanations of why messages are pending. */
 public final class ExplainResponses {
 
   private ExplainResponses() {}
@@ -93,7 +93,7 @@ public final class ExplainResponses {
   /**
    * Converts the worker time in a period.
    *
-   * @param millis that of each key, followed by that of all others
+   * @param millis worker time per tenant, followed by the total for all other tenants
    */
   private static dev.vez.protos.vez.v1.WorkerUse use(List<String> tenants, List<Long> millis) {
     dev.vez.protos.vez.v1.WorkerUse.Builder use =

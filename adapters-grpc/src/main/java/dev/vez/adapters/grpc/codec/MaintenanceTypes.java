@@ -165,17 +165,17 @@ public final class MaintenanceTypes {
       dev.vez.protos.vez.v1.ScriptPreview.Builder encoded =
           dev.vez.protos.vez.v1.ScriptPreview.newBuilder()
               .setMessageId(preview.message().toString())
-              .setPresent(keys(preview.present()))
+              .setPresent(scheduling(preview.present()))
               .setError(StatusText.of(preview.error()));
       if (preview.next() != null) {
-        encoded.setNext(keys(preview.next()));
+        encoded.setNext(scheduling(preview.next()));
       }
       response.addPreviews(encoded);
     }
     return response.build();
   }
 
-  private static Scheduling keys(EnqueueHookOutput output) {
+  private static Scheduling scheduling(EnqueueHookOutput output) {
     return Scheduling.newBuilder()
         .setTenant(output.tenant())
         .setWeight(output.weight())

@@ -16,8 +16,8 @@ import java.io.InputStream;
 
 /**
  * A request, or the reason why it could not be parsed. If parsing failed in the transport, the
- * client would get UNKNOWN and the server would log an exception each time, so that any client
- * could fill the log.
+ * client would get UNKNOWN and the server would log an exception each time, so any client could
+ * flood the log.
  *
  * @param <Q> type of the request
  */

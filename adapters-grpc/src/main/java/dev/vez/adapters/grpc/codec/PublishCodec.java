@@ -26,7 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts batches of messages between protobuf and the types of the API port. */
+/** Converts publish requests and responses between protobuf and the API port's types. */
 public final class PublishCodec {
 
   private PublishCodec() {}
@@ -35,7 +35,7 @@ public final class PublishCodec {
    * Converts a request.
    *
    * @param origin number of the connection
-   * @param stream the stream over which the request has come, null for a unary call
+   * @param stream the stream that carried the request, null for a unary call
    */
   public static PublishInput input(
       Understood<PublishRequest> arrived, long origin, @Nullable PublishSequence stream) {

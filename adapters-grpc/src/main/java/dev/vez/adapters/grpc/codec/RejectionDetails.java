@@ -6,16 +6,16 @@ import io.grpc.Status.Code;
 import java.util.Arrays;
 
 /**
- * The code, text and reason with which a client sees a rejection. The same values end a call or
- * answer one item of a batch.
+ * A rejection as the client sees it: code, text and reason. Used both for a failed call and for one
+ * failed item of a request.
  *
  * <p>Clients retry if the rejection has a retry time or a leader address. So only requests that
- * were certainly not executed have these, and OUTCOME_UNKNOWN has neither.
+ * definitely did not execute have these, and OUTCOME_UNKNOWN has neither.
  *
  * @param code gRPC status code
- * @param reason reason for programs
- * @param text message for people
- * @param retryAfterMillis after how many milliseconds to retry; 0 for no advice
+ * @param reason machine-readable reason
+ * @param text human-readable message
+ * @param retryAfterMillis after how many milliseconds to retry; 0 if unspecified
  * @param leaderAddress address for the retry as {@code host:port}; empty if not known
  */
 record RejectionDetails(

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who makes a call, as another node learns it if the call is relayed. The header is only valid on
- * the port for nodes.
+ * The caller's identity, as passed to another node with a relayed call. The header is only valid on
+ * the cluster port.
  *
  * @param connection number of the client's connection to the node that it has called
  * @param credential identifies the caller; contains no slash
- * @param address network address of the client, for people; contains no slash
+ * @param address network address of the client, for display; contains no slash
  * @param software the header {@code user-agent} of the client
  */
 public record RelayedCaller(long connection, String credential, String address, String software) {

@@ -22,12 +22,12 @@ import java.util.Set;
 final class RequestElements {
 
   /**
-   * Maximum number of elements in one message. More than any request may have, so that a request
-   * that is slightly too large gets the more specific error.
+   * Maximum number of elements in one message. Higher than any valid request needs, so that a
+   * request that is slightly too large gets the more specific error.
    */
   private static final int PER_MESSAGE_MAX = 16_384;
 
-  /** A request may have as many elements as this, and one more for each 8 bytes. */
+  /** Base number of elements allowed in a request, plus one per 8 bytes. */
   private static final int TOTAL_MIN = 16_384;
 
   private static final int BYTES_PER_ELEMENT = 8;

@@ -124,7 +124,7 @@ public final class SettingsCodec {
     return Result.rejected(new InvalidArgument(field, problem));
   }
 
-  /** Returns the values that are set. Values that are out of range remain so. */
+  /** Returns the values that are set. Out-of-range values stay out of range. */
   public static Settings settings(dev.vez.protos.vez.v1.Settings message) {
     Settings settings = Settings.NONE;
     for (Setting setting : Setting.all()) {
@@ -154,7 +154,7 @@ public final class SettingsCodec {
     };
   }
 
-  /** Converts a decimal. What is neither 0 nor at least one millionth, such as NaN, gives -1. */
+  /** Converts a decimal. Returns -1 unless it is 0 or at least one millionth, so also for NaN. */
   public static long micros(double number) {
     return number == 0 || number >= 1 / MICROS ? Math.round(number * MICROS) : -1;
   }
@@ -190,7 +190,7 @@ public final class SettingsCodec {
     return message.build();
   }
 
-  /** Returns the field of a setting, after the field of the message that contains it, if any. */
+  /** Returns a setting's field, preceded by the field of its enclosing message, if any. */
   static List<FieldDescriptor> fieldsOf(Setting setting) {
     Descriptor all = dev.vez.protos.vez.v1.Settings.getDescriptor();
     String[] names = setting.path().split("\\.", 2);

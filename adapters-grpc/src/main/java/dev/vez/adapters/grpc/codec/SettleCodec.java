@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts batches of settlements between protobuf and the types of the API port. */
+/** Converts settle requests and responses between protobuf and the API port's types. */
 public final class SettleCodec {
 
   private SettleCodec() {}
@@ -38,7 +38,7 @@ public final class SettleCodec {
    * Converts a request, or returns why it is invalid.
    *
    * @param encoded the received bytes; on a stream, the enclosing {@code SubscribeRequest}
-   * @param isFromStream whether it has come over a stream
+   * @param isFromStream whether the request arrived on a stream
    */
   public static Result<SettleInput> input(
       String queue, SettleRequest request, Bytes encoded, boolean isFromStream) {

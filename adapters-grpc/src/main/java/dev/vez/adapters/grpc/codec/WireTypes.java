@@ -76,7 +76,7 @@ public final class WireTypes {
         .build();
   }
 
-  /** Returns a message with what its producer has sent. Shares the bytes of the payload. */
+  /** Returns a message with the fields that its producer sent. Does not copy the payload. */
   static Message.Builder message(MessageContent content) {
     return merge(Message.newBuilder(), content);
   }
@@ -139,13 +139,13 @@ public final class WireTypes {
               .setCurrentDeficit(tenant.deficit())
               .setWeight(tenant.weight()));
     }
-    for (SharedLimitStats throttle : stats.sharedLimits()) {
+    for (SharedLimitStats limit : stats.sharedLimits()) {
       answer.addPerThrottleStats(
           PerThrottleKeyStats.newBuilder()
-              .setKey(throttle.sharedLimit())
-              .setTokens(throttle.tokensMicros() / MICROS)
-              .setRatePerSecond(throttle.rateMicros() / MICROS)
-              .setBurst(throttle.burstMicros() / MICROS));
+              .setKey(limit.sharedLimit())
+              .setTokens(limit.tokensMicros() / MICROS)
+              .setRatePerSecond(limit.rateMicros() / MICROS)
+              .setBurst(limit.burstMicros() / MICROS));
     }
     return answer.build();
   }

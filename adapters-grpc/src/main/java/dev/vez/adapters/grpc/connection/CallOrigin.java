@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param connection number of the client's connection, 1 or greater, unique in the cluster
  * @param caller who makes the call
- * @param identity tells another node who makes the call, if this node relays it
+ * @param identity identifies the caller to another node, if this node relays the call
  */
 public record CallOrigin(long connection, Caller caller, RelayedCaller identity) {
 
-  /** Other nodes have numbers that differ by this, which they add to those of their connections. */
+  /** Per-node offset for connection IDs. */
   private static final long CONNECTIONS_PER_NODE = 1L << 32;
 
   private static final Attributes.Key<CallOrigin> ORIGIN =
@@ -49,7 +49,7 @@ public record CallOrigin(long connection, Caller caller, RelayedCaller identity)
     return connection >= CONNECTIONS_PER_NODE;
   }
 
-  /** Who shares limits with this call: an API key, or the connection of a call without one. */
+  /** The client whose quotas this call uses: its API key or, without one, its connection. */
   public String client() {
     return caller.clientId().isEmpty() ? "connection " + connection : caller.clientId();
   }

@@ -9,8 +9,8 @@ import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the client of a call may use of this node's memory. When it is used up, unary calls are
- * rejected, and streams wait.
+ * The quota of this node's memory for a call's client. When the quota is exhausted, unary calls are
+ * rejected and streams pause.
  */
 public final class ClientMemory {
 
@@ -28,7 +28,7 @@ public final class ClientMemory {
 
   /**
    * @param requests memory for requests until they are answered
-   * @param transport memory for what the transport has not received or sent completely
+   * @param transport memory for partly received requests and unsent responses
    */
   ClientMemory(
       WireBudgets budgets, String client, FairQuota<String> requests, FairQuota<String> transport) {
@@ -54,7 +54,7 @@ public final class ClientMemory {
   /**
    * Returns the rejection for a client that has used up its share of the transport's memory.
    *
-   * @param isCertain whether certainly nothing was executed, or a retry does no harm
+   * @param isCertain whether the call definitely did not execute, or is safe to retry
    */
   public Rejection transportExceeded(boolean isCertain) {
     ResourceExhausted reason = budgets.exceeded(transport);
@@ -68,14 +68,14 @@ public final class ClientMemory {
     return requests.take(client, bytes);
   }
 
-  /** Returns what a request was charged. Must be called when the engine has answered it. */
+  /** Releases a request's charge. Must be called when the engine has answered it. */
   public void release(long bytes) {
     requests.release(client, bytes);
   }
 
   /**
    * Charges the client for a request of a stream and starts it, as soon as there is room. The
-   * stream must not have another request that waits.
+   * stream must not have another request waiting.
    *
    * @return false if the client has too many waiting requests, so that this one must be rejected
    */
@@ -108,9 +108,9 @@ public final class ClientMemory {
   }
 
   /**
-   * Whether the client has not exceeded its share of what waits to be sent.
+   * Whether the client's unsent data is within its quota.
    *
-   * @param resume called once if it has, as soon as it has not any more; must be short
+   * @param resume if not, called once when there is room again; must return quickly
    */
   public boolean hasRoom(Runnable resume) {
     if (transport.hasRoom(client, 0)) {
@@ -126,17 +126,17 @@ public final class ClientMemory {
   }
 
   /**
-   * Charges the client for something that waits until the transport can send it. Returns false if
-   * the share is used up.
+   * Charges the client for data buffered for the transport. Returns false if the quota is
+   * exhausted.
    */
   public boolean takeUnsent(long bytes) {
     return transport.take(client, bytes);
   }
 
   /**
-   * Changes what the client is charged for what waits to be sent, even if its share is used up.
+   * Adjusts the client's charge for unsent data, even if its quota is exhausted.
    *
-   * @param moreBytes negative if less waits
+   * @param moreBytes negative to reduce the charge
    */
   public void changeUnsent(long moreBytes) {
     if (moreBytes > 0) {

@@ -16,7 +16,7 @@ final class Connection {
   private volatile String client;
   private volatile boolean isTrusted;
 
-  /** Rejects the call that has started last. Only used by the connection's thread. */
+  /** Rejects the most recent call. Only used by the connection's thread. */
   private @Nullable Runnable rejection;
 
   // Guarded by this object.
@@ -56,14 +56,14 @@ final class Connection {
     return address;
   }
 
-  /** Returns who is charged for what arrives over the connection. */
+  /** Returns the client that is charged for this connection's inbound data. */
   String client() {
     return client;
   }
 
   /**
-   * Whether the connection has had a call that not everybody may make. Until then, it may be a
-   * stranger's.
+   * Whether the connection has made a call that requires authorization. Until then, it is
+   * untrusted.
    */
   boolean isTrusted() {
     return isTrusted;
@@ -92,7 +92,7 @@ final class Connection {
 
   /**
    * Sets how to reject a call that is starting, if its requests need too much memory. Has no effect
-   * on another thread than that of the connection.
+   * outside the connection's thread.
    */
   void onTooMuch(Runnable rejectCall) {
     if (channel.eventLoop().inEventLoop()) {
@@ -100,7 +100,7 @@ final class Connection {
     }
   }
 
-  /** Returns how to reject the call that has started since this method was called last. */
+  /** Returns the rejection handler of the call started since the last invocation. */
   @Nullable Runnable takeRejection() {
     Runnable last = rejection;
     rejection = null;

@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
 /**
  * All connections of the client port, from the moment they are accepted.
  *
- * <p>If the limit is reached, a new connection replaces the one that has been without calls for
- * longest. A client that still needs it reconnects with its next call. So neither forgotten
- * connections nor deliberately opened ones can block other clients. {@link WireBudgets} ensures
- * that no client has calls on all connections.
+ * <p>If the limit is reached, a new connection replaces the longest-idle one. A client that still
+ * needs it reconnects with its next call. So neither forgotten connections nor deliberately opened
+ * ones can block other clients. {@link WireBudgets} ensures that no client has calls on all
+ * connections.
  */
 public final class Connections extends ServerTransportFilter {
 
@@ -56,7 +56,7 @@ public final class Connections extends ServerTransportFilter {
 
   private final Map<SocketAddress, Connection> accepted = new ConcurrentHashMap<>();
 
-  /** Connections without calls, longest first. Guarded by itself. */
+  /** Idle connections, longest idle first. Guarded by itself. */
   private final SequencedSet<Connection> idle = new LinkedHashSet<>();
 
   private final Map<EventExecutor, TurnQueue> turns = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ public final class Connections extends ServerTransportFilter {
     this.clock = clock;
   }
 
-  /** Returns the client's connection with these attributes. Null if it is closed, or a node's. */
+  /** Returns the client's connection with these attributes. Null if closed or from a node. */
   static @Nullable Connection find(Attributes attributes) {
     return attributes.get(CONNECTION);
   }
@@ -151,8 +151,8 @@ public final class Connections extends ServerTransportFilter {
   }
 
   /**
-   * Returns where a connection comes from, without the port. With public IPv6 addresses, that is
-   * the network, because a single host can use any of its addresses.
+   * Returns a connection's remote address, without the port. For public IPv6 addresses, that is the
+   * network, because a single host can use any of its addresses.
    */
   public static String origin(SocketAddress client) {
     if (!(client instanceof InetSocketAddress internet)) {

@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.connection;
 
-/** Validates settings. Error texts name the setting, the allowed range and the actual value. */
+/** Validates settings. Error messages name the setting, the allowed range and the actual value. */
 public final class Expect {
 
   private Expect() {}

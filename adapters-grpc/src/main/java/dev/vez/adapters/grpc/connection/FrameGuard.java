@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Charges a client for requests that have not arrived completely, or are not read because a stream
- * is paused. If its share is used up, the call ends. Also limits what gRPC and Netty do not:
+ * is paused. If the client's quota is exhausted, the call ends. Also limits what gRPC and Netty do
+ * not:
  *
  * <ul>
- *   <li>long names of methods or formats. gRPC repeats unknown ones in its answer, six times as
+ *   <li>long method or encoding names. gRPC echoes unknown names in its response, six times as
  *       long, although HPACK lets a client send the same name again with one byte;
  *   <li>the table that compresses response headers. Clients could request 4 GiB for it.
  * </ul>
@@ -32,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameGuard extends Http2FrameListenerDecorator {
 
-  /** The size of a compression table unless an HTTP/2 client asks for another one. */
+  /** Size of the compression table, unless an HTTP/2 client requests a different size. */
   private static final long HEADER_TABLE_BYTES_MAX = 4_096;
 
   /** Heap for the objects that describe a part of a request. */
   private static final int PART_BYTES = 160;
 
-  /** Maximum length of the headers that gRPC repeats. The longest valid one has 57 characters. */
+  /** Maximum length of the headers that gRPC echoes. The longest valid one has 57 characters. */
   static final int REPEATED_HEADER_MAX = 256;
 
   private static final AsciiString COMPRESSION = AsciiString.cached("grpc-encoding");

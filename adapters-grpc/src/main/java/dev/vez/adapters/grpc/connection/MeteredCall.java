@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a client for the responses of one of its calls until the client has received them. If its
- * share is used up, a unary response is replaced by an error, and a stream pauses until there is
- * memory again.
+ * Charges a client for a call's responses until it has received them. If the client's quota is
+ * exhausted, a unary response is replaced by an error, and a stream pauses until memory is
+ * available.
  *
- * <p>{@link FrameGuard} charges for the requests, and ends the call if they exceed the share.
+ * <p>{@link FrameGuard} charges for the requests, and ends the call if they exceed the quota.
  */
 final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -31,8 +31,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   /**
    * Reserved for the response of a list method before the service is called, because the response
-   * needs heap on this node and, in a cluster, memory of the leader too. No list response is
-   * larger.
+   * needs heap on this node and, in a cluster, on the leader too. No list response is larger.
    */
   private static final int LIST_BYTES_MAX = 3 << 20;
 
@@ -90,7 +89,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       if (!isUnary()) {
         memory.changeUnsent(size);
       } else if (!memory.takeUnsent(size)) {
-        // The client can safely repeat a call that only reads.
+        // The client can safely retry a read-only call.
         reject(getMethodDescriptor().isSafe());
         return;
       }
@@ -139,7 +138,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     if (WireBudgets.isConsuming(getMethodDescriptor())) {
       return true; // Only deliveries for which there is room get this far.
     }
-    // The services of gRPC itself do not expect calls from other threads.
+    // gRPC's built-in services do not expect calls from other threads.
     if (String.valueOf(getMethodDescriptor().getServiceName()).startsWith("grpc.")
         || memory.hasRoom(resume)) {
       return true;
@@ -157,7 +156,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
   }
 
-  /** Ends the call because its requests exceed the share of the client. */
+  /** Ends the call because its requests exceed the client's quota. */
   void rejectRequest() {
     reject(/* isCertain= */ !hasRequest);
   }
@@ -166,7 +165,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
    * Ends the call because the client's share is used up. The service is notified as if the client
    * had cancelled it.
    *
-   * @param isCertain whether certainly nothing was executed, or a retry does no harm
+   * @param isCertain whether the call definitely did not execute, or is safe to retry
    */
   private void reject(boolean isCertain) {
     isRejected = true;

@@ -18,10 +18,10 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of the port for other nodes. Until the TLS handshake is complete, a connection
- * may be a stranger's. At the limit, a new one replaces the oldest of these. So strangers cannot
- * use up the files that this process may open, and at most a few handshakes delay the heartbeats of
- * nodes.
+ * The connections on the cluster port. A connection is untrusted until its TLS handshake completes.
+ * At the limit, a new connection replaces the oldest untrusted one. So unauthenticated peers cannot
+ * exhaust this process's file descriptors, and only a few handshakes at a time can delay
+ * heartbeats.
  */
 public final class NodeConnections extends ServerTransportFilter {
 

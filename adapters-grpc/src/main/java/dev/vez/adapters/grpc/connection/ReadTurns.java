@@ -28,11 +28,11 @@ final class ReadTurns extends ChannelDuplexHandler {
   /** Time for the last data of a client that disconnects, such as acks. */
   static final long LAST_TURN_NANOS = 10 * TURN_NANOS;
 
-  /** Data that is processed before the time is checked: up to 400 frames. */
+  /** Bytes to process between clock checks: up to 400 frames. */
   static final int PIECE_BYTES = 4 << 10;
 
   /**
-   * Maximum size of unsent answers, until nothing more is read from a client. Requests and
+   * Reading from a client pauses once its unsent responses exceed this size. Requests and
    * deliveries are limited by flow control and need less.
    */
   static final int UNSENT_BYTES_MAX = 1 << 20;
@@ -147,14 +147,14 @@ final class ReadTurns extends ChannelDuplexHandler {
   /** The connections of a network thread that wait until it has time for them. */
   static final class TurnQueue {
 
-    /** Time for received data until the thread sends answers and reads from other connections. */
+    /** Time slice for received data, before the thread sends responses and reads again. */
     static final long PASS_NANOS = 4 * TURN_NANOS;
 
     private final EventExecutor thread;
     private final Clock clock;
     private final Deque<Runnable> clients = new ArrayDeque<>();
 
-    /** Connections without an accepted call, so that thousands of strangers delay no client. */
+    /** Connections without an accepted call, kept apart so that they cannot delay real clients. */
     private final Deque<Runnable> strangers = new ArrayDeque<>();
 
     private boolean isScheduled;
@@ -183,8 +183,8 @@ final class ReadTurns extends ChannelDuplexHandler {
     /**
      * Adds a turn.
      *
-     * @param isFirst whether the connection has just received data. Among strangers, it then comes
-     *     first: a client that connects has little to send before its first call.
+     * @param isFirst whether the connection has just received data. It then goes ahead of other
+     *     untrusted connections: a new client has little to send before its first call.
      */
     void add(boolean isTrusted, boolean isFirst, Runnable turn) {
       if (isTrusted) {

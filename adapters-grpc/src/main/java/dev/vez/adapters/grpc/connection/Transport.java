@@ -15,8 +15,8 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Netty's threads and channels, selected as gRPC would do. The server has its own, because gRPC
- * only then allows a handler for new connections.
+ * Netty's threads and channels, selected the way gRPC selects them. The server creates its own,
+ * because gRPC does not otherwise allow a handler for new connections.
  */
 public final class Transport implements AutoCloseable {
 

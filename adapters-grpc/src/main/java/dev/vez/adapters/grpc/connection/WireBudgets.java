@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the limits that all clients share to every call of every service. Calls that other nodes
- * relay count for the clients that have made them.
+ * Applies the node-wide limits to every call of every service. Relayed calls count against the
+ * original client.
  */
 public final class WireBudgets implements ServerInterceptor {
 
@@ -30,7 +30,7 @@ public final class WireBudgets implements ServerInterceptor {
   /** Open calls per connection on average. */
   private static final int CALLS_PER_CONNECTION = 4;
 
-  /** Strangers may use this fraction of the transport's memory in addition. */
+  /** Untrusted connections get this fraction of the transport's memory, on top of the limit. */
   private static final int STRANGERS_PARTS = 8;
 
   /** Approximate memory for an open health check. */
@@ -53,12 +53,12 @@ public final class WireBudgets implements ServerInterceptor {
   private final FairQuota<String> transport;
   private final FairQuota<String> publishing;
 
-  /** Settlements have a limit of their own, so that they never wait for messages. */
+  /** Settlements have their own quota, so that they never wait behind publishes. */
   private final FairQuota<String> settling;
 
   /**
-   * For health checks, which need no API key, and for all that arrives before the first accepted
-   * call of a connection.
+   * For health checks, which need no API key, and for data that arrives before a connection's first
+   * accepted call.
    */
   private final FairQuota<String> strangers;
 
@@ -100,7 +100,7 @@ public final class WireBudgets implements ServerInterceptor {
     return connections;
   }
 
-  /** Returns what limits the requests that arrive over a connection. */
+  /** Returns the quota for the requests on a connection. */
   FairQuota<String> memoryFor(Connection connection) {
     return connection.isTrusted() ? transport : strangers;
   }
@@ -196,7 +196,7 @@ public final class WireBudgets implements ServerInterceptor {
     return CONSUMING.contains(method.getFullMethodName());
   }
 
-  /** Whether clients publish messages with a method. */
+  /** Whether a method publishes messages. */
   public static boolean isPublishing(MethodDescriptor<?, ?> method) {
     return PUBLISHING.contains(method.getFullMethodName());
   }

@@ -1,10 +1,10 @@
 package dev.vez.adapters.grpc.connection;
 
 /**
- * Limits for the resources that all clients of a node use together.
+ * Limits for the resources shared by all clients of a node.
  *
- * @param connectionsMax maximum number of open connections, 2 to 1,000,000; for a further one, the
- *     server closes a connection without calls
+ * @param connectionsMax maximum number of open connections, 2 to 1,000,000; at the limit, the
+ *     server closes an idle connection
  * @param transportBytesMax memory for incomplete requests and unsent responses, 1 MiB to 1 TiB
  * @param requestBytesMax memory for requests that the engine has not answered, 1 MiB to 64 GiB
  * @param streamWindowBytes HTTP/2 flow-control window: how many bytes a client may send on a stream

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends requests to other nodes over gRPC, and connects to them. Neither this class nor gRPC
+ * Connects to other nodes and sends requests to them over gRPC. Neither this class nor gRPC
  * retries. If a request fails before its stream has reached the other node, it was certainly not
  * executed.
  */
 public final class GrpcPeerTransport implements PeerTransport {
 
-  /** More than the largest log entry and all that a consensus library adds to it. */
+  /** Larger than the largest log entry plus the consensus library's overhead. */
   public static final int MESSAGE_BYTES_MAX = 80 << 20;
 
   /**

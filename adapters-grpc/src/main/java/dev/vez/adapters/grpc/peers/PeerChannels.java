@@ -25,27 +25,27 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The connections to one other node. */
 final class PeerChannels {
 
-  /** Clients of a node that is cut off wait this long before they try another one. */
+  /** Clients of a partitioned node wait this long before they try another node. */
   private static final long PING_SECONDS = 10;
 
   private static final long PING_TIMEOUT_SECONDS = 5;
 
   /**
-   * Minimum time between two forced connection attempts. They replace gRPC's growing delays, so
-   * that a restarted node is reached soon.
+   * Minimum time between two forced connection attempts. They replace gRPC's exponential backoff,
+   * so that a restarted node is reached soon.
    */
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** What the leader may send on the stream of a client that does not read. */
+  /** Flow-control window of a relayed stream: what the leader can send while the client stalls. */
   private static final int CLIENT_WINDOW_BYTES = 64 << 10;
 
   /**
-   * What another node may send before this one has read it. Nodes read at once, so this only limits
-   * how fast a snapshot arrives: one window in each round-trip time.
+   * Flow-control window between nodes. Nodes read at once, so this only limits how fast a snapshot
+   * arrives: one window in each round-trip time.
    */
   private static final int NODE_WINDOW_BYTES = 4 << 20;
 
-  /** The certificates of nodes contain no addresses. */
+  /** Node certificates contain no addresses. */
   private static final String AUTHORITY = "node.vez";
 
   private final String address;
@@ -82,7 +82,7 @@ final class PeerChannels {
     return Objects.requireNonNull(streams.get(lane));
   }
 
-  /** Returns the connection for calls of clients, so that these do not delay requests. */
+  /** Returns the separate connection for relayed calls, which must not delay peer requests. */
   Channel forClients() {
     return ofClients.ready();
   }
@@ -107,7 +107,7 @@ final class PeerChannels {
     ofClients.channel.shutdownNow();
   }
 
-  /** A gRPC channel that connects again without long delays. */
+  /** A gRPC channel that reconnects without a long backoff. */
   private final class Connection {
 
     private final ManagedChannel channel;
@@ -151,7 +151,7 @@ final class PeerChannels {
 
   /**
    * Creates calls outside the gRPC context of the client's call that causes them. Otherwise, gRPC
-   * would cancel them together with it, although others may wait for the same answer.
+   * would cancel them together with that call, although others may wait for the same answer.
    */
   private record OwnContext() implements ClientInterceptor {
 

@@ -16,11 +16,11 @@ import java.util.List;
  * A request between nodes, or the response to one. On the wire: the number in 8 bytes, the kind in
  * one, and the content.
  *
- * @param number unique among the requests of a stream; a response has that of its request
+ * @param number unique among the requests of a stream; a response carries its request's number
  */
 record PeerFrame(long number, Kind kind, Bytes content) {
 
-  /** What a frame says. */
+  /** The frame type. */
   enum Kind {
     REQUEST,
     RESPONSE,

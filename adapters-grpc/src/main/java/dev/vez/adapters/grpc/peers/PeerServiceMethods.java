@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the requests of other nodes to the engine and to the consensus library. */
+/** Passes the requests from other nodes to the engine and to the consensus library. */
 public final class PeerServiceMethods extends ServerCall.Listener<PeerFrame> {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerServiceMethods.class);
@@ -35,8 +35,8 @@ public final class PeerServiceMethods extends ServerCall.Listener<PeerFrame> {
   /**
    * Binds the services of a node.
    *
-   * @param services returns what answers the requests of a lane
-   * @param handshake tells callers the version of this node
+   * @param services returns the handler for a lane's requests
+   * @param handshake sends this node's version to callers
    */
   public static ServerServiceDefinition bind(
       Function<Lane, PeerService> services, VersionHandshake handshake) {

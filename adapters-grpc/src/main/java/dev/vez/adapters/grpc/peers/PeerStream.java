@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of one lane to another node on one gRPC stream, so that they arrive in order.
- * The stream opens with the first request, and with the next one after it has ended. Thread-safe.
+ * The stream is opened on demand, and reopened after it ends. Thread-safe.
  */
 final class PeerStream {
 
-  /** A request without a response so far. */
+  /** A request awaiting its response. */
   private record Pending(CompletableFuture<PeerResponse> response, long deadlineNanos) {}
 
   private final Supplier<Channel> connection;
@@ -78,7 +78,7 @@ final class PeerStream {
     }
   }
 
-  /** Gives up requests that have waited for too long. Must be called periodically. */
+  /** Fails requests that have timed out. Must be called periodically. */
   void checkDeadlines() {
     Exchange open;
     synchronized (this) {
@@ -112,7 +112,7 @@ final class PeerStream {
 
     private long lastNumber;
 
-    /** What becomes of all requests once the stream has ended; null before. */
+    /** The outcome of all requests once the stream has ended; null until then. */
     private @Nullable PeerResponse end;
 
     void start() {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Keeps nodes of incompatible versions apart. Every call between nodes names the caller's version
  * in its headers, and the called node rejects it unless the versions are compatible. The called
  * node answers a {@link PeerStream} with its own version, and the caller sends nothing until it has
- * checked that. So the check also works if only one of the two nodes knows it. Thread-safe.
+ * checked that. So the check also works if only one of the two nodes implements it. Thread-safe.
  */
 public final class VersionHandshake implements ServerInterceptor {
 
@@ -80,15 +80,14 @@ public final class VersionHandshake implements ServerInterceptor {
                 version == null ? "an older version of Vez (release unknown)" : version.describe(),
                 self,
                 own.describe());
-    rejections.log(
-        System.nanoTime(), _ -> LOG.error("Cannot communicate with another node; {}", error));
+    rejections.log(System.nanoTime(), _ -> LOG.error("Cannot talk to a node; {}", error));
     return error;
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    // Older nodes log this text themselves, so it must be right from both sides.
+    // Older nodes log this text themselves, so it must be correct from either side.
     String error =
         check(headers, "node " + NodeConnections.nodeId(call.getAttributes()), "the node it calls");
     if (error == null) {

@@ -1,6 +1,6 @@
 /**
- * Communication between the nodes of a cluster, over gRPC. Each node has a port for the others,
- * which serves their requests and the calls that they relay.
+ * Communication between the nodes of a cluster, over gRPC. Each node's cluster port serves peer
+ * requests and relayed client calls.
  */
 @NullMarked
 package dev.vez.adapters.grpc.peers;

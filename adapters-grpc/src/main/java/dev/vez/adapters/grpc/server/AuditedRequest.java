@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the audit log says about a request.
+ * The audit log's description of a request.
  *
- * @param target what the request concerns: its first field, such as the name of a queue
+ * @param target the request's first field, such as the name of a queue
  * @param detail its other fields, without secrets and scripts
  */
 record AuditedRequest(String target, List<String> detail) {
@@ -98,7 +98,7 @@ record AuditedRequest(String target, List<String> detail) {
         : bytes.length + " bytes, SHA-256 " + HexFormat.of().formatHex(Sha256.of(bytes));
   }
 
-  /** Adds what only the response tells: the ID of a new API key. */
+  /** Adds what is only known from the response: the ID of a new API key. */
   AuditedRequest with(Object response) {
     return switch (response) {
       case CreateApiKeyResponse created -> withDetail("key ID: " + created.getKeyId());

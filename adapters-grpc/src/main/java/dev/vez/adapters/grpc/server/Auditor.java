@@ -34,13 +34,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records administrative calls in the audit log. Of the calls that certainly changed nothing, only
- * the first one of each caller, method and result has an entry, once a minute. Otherwise a client
- * could fill the disk.
+ * Records administrative calls in the audit log. Calls that definitely changed nothing are recorded
+ * at most once a minute per caller, method and result, so that a client cannot fill the disk.
  */
 final class Auditor implements ServerInterceptor {
 
-  /** Calls of which only the first one has an entry. */
+  /** A group of similar calls, of which only the first is recorded. */
   private record Kind(String keyId, @Nullable Object host, String method, Status.Code code) {}
 
   /** Calls that end with these codes certainly changed nothing. */
@@ -57,7 +56,7 @@ final class Auditor implements ServerInterceptor {
 
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Maximum number of kinds with an entry in a minute. */
+  /** Maximum number of kinds recorded per minute. */
   private static final int KINDS_MAX = 1_000;
 
   private final AuditLog log;
@@ -69,7 +68,7 @@ final class Auditor implements ServerInterceptor {
   private long periodStartNanos;
 
   /**
-   * @param config tells the values of settings before a call changes them
+   * @param config supplies each setting's value before a call changes it
    */
   Auditor(AuditLog log, Function<Caller, ConfigAdmin> config, Clock clock) {
     this.log = log;
@@ -146,7 +145,7 @@ final class Auditor implements ServerInterceptor {
    */
   private record SettingChange(String key, CompletionStage<Result<String>> before, String value) {
 
-    /** Values of the broker's own settings. Others are for scripts, and may be secret. */
+    /** Values of the broker's own settings. Other values are for scripts, and may be secret. */
     private static final Pattern OF_BROKER = Pattern.compile("[0-9., ]+|true|false|messages|time");
 
     /** Returns the key, the old value if it is known by now, and the new value. */

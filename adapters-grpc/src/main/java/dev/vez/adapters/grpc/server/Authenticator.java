@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates every call before its request is read, and rejects callers without permission. A
- * call that needs an answer of the cluster waits without blocking a thread.
+ * call that needs a response from the cluster waits without blocking a thread.
  */
 final class Authenticator implements ServerInterceptor {
 
@@ -41,7 +41,7 @@ final class Authenticator implements ServerInterceptor {
   private static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** What gRPC-Web and the HTTP server send instead, because gRPC sets the other header itself. */
+  /** Sent by gRPC-Web and the HTTP server, because gRPC sets {@code user-agent} itself. */
   private static final Metadata.Key<String> WEB_USER_AGENT =
       Metadata.Key.of("x-user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -56,7 +56,7 @@ final class Authenticator implements ServerInterceptor {
 
   /**
    * @param isOpen whether callers on other machines may use the broker without an API key
-   * @param isForNodes whether other nodes relay the calls, and say who has made them
+   * @param isForNodes whether the calls are relayed by other nodes, which identify the caller
    */
   Authenticator(
       Authentication authentication,
@@ -87,8 +87,7 @@ final class Authenticator implements ServerInterceptor {
     RelayedCaller relayed = isForNodes ? RelayedCaller.find(headers) : null;
     long node = NodeConnections.nodeId(call.getAttributes());
     if (isForNodes && (relayed == null || node == 0)) {
-      wrongConnection =
-          Status.UNAUTHENTICATED.withDescription("this port only accepts calls from other nodes");
+      wrongConnection = Status.UNAUTHENTICATED.withDescription("only nodes can call this port");
     }
     if (wrongConnection != null) {
       call.close(wrongConnection, new Metadata());

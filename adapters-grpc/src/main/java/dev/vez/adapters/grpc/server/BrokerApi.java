@@ -9,9 +9,9 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the server offers.
+ * The broker functions that the server exposes.
  *
- * @param authentication finds out who makes a call
+ * @param authentication identifies the caller
  * @param useCases what callers can do
  * @param relay lets the leader of a cluster execute the calls
  * @param isOpen whether callers on other machines may use the broker without an API key

@@ -18,8 +18,8 @@ public record CallLimits(int maxMessageBytes, int maxCallsPerConnection, long ti
   public static final CallLimits DEFAULT = new CallLimits(4 * 1024 * 1024, 1_024, 30_000);
 
   /**
-   * Space for what a delivery adds to a message: ID, keys and times. With the engine's default
-   * limits (17 keys of 1 KiB) it is about 18 KiB.
+   * Space for what a delivery adds to a message: ID, tenant, shared limits and timestamps. With the
+   * engine's default limits (17 names of 1 KiB) it is about 18 KiB.
    */
   private static final int DELIVERY_ROOM_BYTES = 32 * 1024;
 
@@ -30,9 +30,9 @@ public record CallLimits(int maxMessageBytes, int maxCallsPerConnection, long ti
   }
 
   /**
-   * Maximum size of a message that may be enqueued, for a {@code maxMessageBytes}. It is lower by
-   * what a delivery adds. Clients have a size limit for messages too, by default the same one. A
-   * message over that limit could never be received and would be delivered again and again.
+   * Maximum size of a published message: {@code maxMessageBytes} minus the delivery overhead.
+   * Clients limit the message size too, by default to the same value. A larger message could never
+   * be received, and would be redelivered forever.
    */
   public static int maxPublishBytes(int maxMessageBytes) {
     return maxMessageBytes - DELIVERY_ROOM_BYTES;

@@ -29,7 +29,7 @@ final class ClusterAdminMethods {
 
   ServerServiceDefinition bind(CallRelay relay, OpenCallRegistry calls) {
     return new MethodBindings(new ClusterAdminGrpc.ClusterAdminImplBase() {}, relay, calls)
-        // Also if there is no leader.
+        // Works without a leader, too.
         .unaryHere(
             ClusterAdminGrpc.getGetStatusMethod(),
             (_, by) -> admin(by).status(),

@@ -69,8 +69,8 @@ public final class GrpcServer implements AutoCloseable {
 
   /**
    * Maximum number of calls that a client may cancel, or make the server cancel, within {@link
-   * #RESETS_SECONDS}. They cost the client nothing and the server much (CVE-2023-44487, "Rapid
-   * Reset"; CVE-2025-8671, "MadeYouReset").
+   * #RESETS_SECONDS}. Resets are free for the client but expensive for the server (CVE-2023-44487,
+   * "Rapid Reset"; CVE-2025-8671, "MadeYouReset").
    */
   private static final int RESETS_MAX = 10_000;
 
@@ -99,8 +99,7 @@ public final class GrpcServer implements AutoCloseable {
   private final List<ServerServiceDefinition> relayed = new ArrayList<>();
 
   /**
-   * For calls of other nodes, outermost first. The audit log of the node that the client has called
-   * contains them already.
+   * Interceptors for relayed calls, outermost first. The relaying node has already audited them.
    */
   private final List<ServerInterceptor> ofNodes;
 
@@ -173,9 +172,9 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Creates the port for other nodes, which also serves the calls that they relay.
+   * Creates the cluster port's server, which also serves relayed calls.
    *
-   * @param services returns what answers the requests of a lane
+   * @param services returns the handler for a lane's requests
    */
   public NodeServer forNodes(
       InetSocketAddress address, NodeTls tls, Function<Lane, PeerService> services) {

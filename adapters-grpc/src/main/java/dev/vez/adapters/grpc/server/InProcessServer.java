@@ -31,9 +31,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the calls of another server in this process, such as the HTTP server, for its clients.
- * That server names the connection of each client. So authentication, limits and the audit log
- * treat the calls like those of other clients.
+ * Serves calls that another server in this process, such as the HTTP server, makes on behalf of its
+ * clients. That server identifies each client's connection, so authentication, limits and the audit
+ * log treat these calls like any others.
  */
 final class InProcessServer implements AutoCloseable {
 
@@ -109,7 +109,7 @@ final class InProcessServer implements AutoCloseable {
     server.shutdownNow();
   }
 
-  /** Replaces the attributes of this server's connection by those of the client's. */
+  /** Replaces the in-process connection's attributes with the client connection's. */
   private final class Client implements ServerInterceptor {
 
     @Override
@@ -117,8 +117,7 @@ final class InProcessServer implements AutoCloseable {
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
       Attributes numbered =
           connections.numbered(
-              Objects.requireNonNull(
-                  headers.get(CLIENT), "The call does not identify a client connection"));
+              Objects.requireNonNull(headers.get(CLIENT), "The client connection is missing"));
       Attributes client = certificates == null ? numbered : certificates.transportReady(numbered);
       ServerCall<Q, A> ofClient =
           new SimpleForwardingServerCall<>(call) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MethodPermissions {
 
-  /** What a caller needs. */
+  /** The permission that a caller needs. */
   enum Requirement {
     /** Nothing. Health probes send no API key. */
     NOTHING(null),
@@ -38,7 +38,7 @@ final class MethodPermissions {
       this.role = role;
     }
 
-    /** Whether such methods administrate the broker, and belong into the audit log. */
+    /** Whether these methods are administrative, and therefore audited. */
     boolean isAdministrative() {
       return role != null;
     }

@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The port for the other nodes of a cluster: for their requests, and for the calls of clients that
- * they relay. Only callers with the certificate of a node can connect, and only with a compatible
- * version. The port has threads of its own, so that clients cannot delay heartbeats.
+ * The cluster port, for peer requests and relayed client calls. Only callers with a node
+ * certificate and a compatible version can connect. The port has its own threads, so that clients
+ * cannot delay heartbeats.
  */
 public final class NodeServer implements AutoCloseable {
 

@@ -40,7 +40,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The methods of {@code vez.v1.VezService}: producing and consuming in batches, and cancelling. */
+/** The methods of {@code vez.v1.VezService}: publishing, consuming and cancelling. */
 final class VezServiceMethods {
 
   private final UseCases useCases;
@@ -151,7 +151,7 @@ final class VezServiceMethods {
 
   private CompletionStage<Result<PublishResponse>> publishMessages(
       Understood<PublishRequest> arrived, CallOrigin origin) {
-    long sequence = arrived.request().getSequence(); // So that the request is not kept.
+    long sequence = arrived.request().getSequence(); // Avoids retaining the request.
     return useCases
         .messaging(origin.caller())
         .publish(PublishCodec.input(arrived, origin.connection(), /* stream= */ null))

@@ -25,7 +25,7 @@ class ParsedRequestTest {
       ParsedRequest.Marshaller.of(VezServiceGrpc.getPublishMethod());
 
   @Test
-  void shouldParseTheLargestBatchWithManyHeaders() {
+  void shouldParseTheLargestRequestWithManyHeaders() {
     NewMessage.Builder message = NewMessage.newBuilder().setPayload(ByteString.copyFromUtf8("m"));
     for (int i = 0; i < 20; i++) {
       message.putHeaders("h" + i, "v");

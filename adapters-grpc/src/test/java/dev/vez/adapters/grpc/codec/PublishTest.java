@@ -92,7 +92,7 @@ class PublishTest {
   }
 
   @Test
-  void shouldHandOnTheKeyByWhichARepeatIsKnown() throws Exception {
+  void shouldPassOnTheDeduplicationKey() throws Exception {
     PublishRequest request =
         PublishRequest.newBuilder()
             .setQueue("orders")
@@ -147,7 +147,7 @@ class PublishTest {
   }
 
   @Test
-  void shouldSayOfABatchWhyItWasNotAcceptedAndGoOn() throws Exception {
+  void shouldReportARejectedRequestAndContinue() throws Exception {
     server.messaging.onBatch =
         input ->
             input.queue().equals("mine")
@@ -292,13 +292,13 @@ class PublishTest {
 
   /** Otherwise, the client would send them again, and they would be enqueued twice. */
   @Test
-  void shouldAnswerBatchesInProgressIfTheNodeLosesTheLeader() throws Exception {
+  void shouldAnswerRequestsInProgressIfTheNodeLosesTheLeader() throws Exception {
     assertThat(endAfterBatchesInProgress(new Rejection.LeaderUnknown()).getCode())
         .isEqualTo(Status.Code.UNAVAILABLE);
   }
 
   @Test
-  void shouldAnswerBatchesInProgressIfTheApiKeyIsRevoked() throws Exception {
+  void shouldAnswerRequestsInProgressIfTheApiKeyIsRevoked() throws Exception {
     assertThat(endAfterBatchesInProgress(new Rejection.Unauthenticated("revoked")).getCode())
         .isEqualTo(Status.Code.UNAUTHENTICATED);
   }

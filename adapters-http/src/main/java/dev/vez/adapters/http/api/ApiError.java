@@ -64,7 +64,7 @@ record ApiError(int httpStatus, String json) {
       readable.remove("@type");
       json.add("debug", readable);
     } catch (InvalidProtocolBufferException unknown) {
-      // People have the message of the error.
+      // Human readers already have the error message.
     }
     return json;
   }

@@ -41,8 +41,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls each unary method of {@code fila.v1} and {@code vez.v1} by {@code POST
- * /api/SERVICE/METHOD}, with request and response as in protobuf's JSON mapping.
+ * Exposes each unary method of {@code fila.v1} and {@code vez.v1} as {@code POST
+ * /api/SERVICE/METHOD}, using protobuf's JSON mapping.
  *
  * <p>These are the unary calls of the <a href="https://connectrpc.com/docs/protocol">Connect
  * protocol</a>, so its client libraries work too.
@@ -93,11 +93,7 @@ public final class ApiHandler extends Handler.Abstract {
         fail(HttpStatus.NOT_FOUND_404, Status.UNIMPLEMENTED, "unknown method", response);
       } else if (!HttpMethod.POST.is(request.getMethod())) {
         response.getHeaders().put(HttpHeader.ALLOW, HttpMethod.POST.asString());
-        fail(
-            HttpStatus.METHOD_NOT_ALLOWED_405,
-            Status.UNKNOWN,
-            "the HTTP method must be POST",
-            response);
+        fail(HttpStatus.METHOD_NOT_ALLOWED_405, Status.UNKNOWN, "POST required", response);
       } else if (!isJson(request)) {
         fail(
             HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
@@ -168,7 +164,7 @@ public final class ApiHandler extends Handler.Abstract {
     try {
       JsonFormat.parser().merge(json.isBlank() ? "{}" : json, message);
     } catch (InvalidProtocolBufferException e) {
-      // From the decoder of Base64, whose messages do not say what was expected.
+      // From the Base64 decoder, whose messages do not say what was expected.
       boolean isBase64 =
           e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
       String field = InvalidField.in(json, message.getDefaultInstanceForType());

@@ -11,7 +11,7 @@ import com.google.protobuf.util.JsonFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the field whose value protobuf's JSON parser has rejected; its errors name none. */
+/** Finds the field that protobuf's JSON parser rejected, since its errors omit the name. */
 final class InvalidField {
 
   private InvalidField() {}

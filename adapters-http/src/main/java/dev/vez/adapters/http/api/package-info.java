@@ -1,4 +1,4 @@
-/** The JSON API: each unary method of {@code fila.v1} and {@code vez.v1} by a POST request. */
+/** The JSON API: a POST endpoint per unary method of {@code fila.v1} and {@code vez.v1}. */
 @NullMarked
 package dev.vez.adapters.http.api;
 

@@ -17,14 +17,14 @@ public final class ApiKey {
 
   private ApiKey() {}
 
-  /** Returns the API key, or an empty text if the request has none. */
+  /** Returns the API key, or an empty string if the request has none. */
   public static String of(Request request) {
     return request.getHeaders().contains(HttpHeader.AUTHORIZATION)
         ? inHeader(request)
         : inSession(request);
   }
 
-  /** Returns the API key in the header {@code Authorization}, or an empty text. */
+  /** Returns the API key in the header {@code Authorization}, or an empty string. */
   public static String inHeader(Request request) {
     @Nullable String value = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())

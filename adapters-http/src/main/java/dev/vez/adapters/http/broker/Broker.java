@@ -18,7 +18,7 @@ import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/** The broker's gRPC services, for the clients of HTTP requests. */
+/** The broker's gRPC services, called on behalf of HTTP clients. */
 public final class Broker {
 
   private static final Metadata.Key<String> AUTHORIZATION =
@@ -43,8 +43,8 @@ public final class Broker {
   }
 
   /**
-   * Authenticates the client of a request. Call this before the body is read, so that strangers use
-   * no memory.
+   * Authenticates the client of a request. Call this before the body is read, so that
+   * unauthenticated clients use no memory.
    *
    * @param apiKey the client's API key; empty if it has none
    * @param event how the audit log names the request if the key is invalid

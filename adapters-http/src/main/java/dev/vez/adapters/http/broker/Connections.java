@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * request, or until a response is read. Traffic does not count, so a client cannot keep a
  * connection by sending or reading slowly.
  *
- * <p>A connection whose request the broker is working on, such as a long poll, is replaced only if
- * there is no other. Thread-safe.
+ * <p>A connection whose request the broker is working on, such as a long poll, is replaced only as
+ * a last resort. Thread-safe.
  */
 public final class Connections implements Connection.Listener {
 

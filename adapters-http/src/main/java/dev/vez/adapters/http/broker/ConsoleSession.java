@@ -12,13 +12,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A login to the web console. The browser keeps its two parts in different places, and neither is
- * of use without the other. The broker keeps nothing, so every node accepts a session.
+ * A web console session. The browser stores its two parts separately, and each is useless without
+ * the other. The broker stores nothing, so every node accepts a session.
  *
- * @param cookie the API key and the end of the session, encrypted. Scripts cannot read the cookie,
- *     but browsers send it to every port of the host
- * @param secret the random key of this encryption. It is in the browser's local storage, which only
- *     pages with the console's scheme, host and port can read
+ * @param cookie the API key and the session's expiry time, encrypted. Scripts cannot read the
+ *     cookie, but browsers send it to every port of the host
+ * @param secret the random encryption key. It is in the browser's local storage, which only pages
+ *     with the console's scheme, host and port can read
  */
 public record ConsoleSession(String cookie, String secret) {
 
@@ -27,7 +27,7 @@ public record ConsoleSession(String cookie, String secret) {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** A secret encrypts only one text, so the nonce can be constant. */
+  /** A secret encrypts only one plaintext, so the nonce can be constant. */
   private static final GCMParameterSpec PARAMETERS = new GCMParameterSpec(128, new byte[12]);
 
   /** Starts a session. */
@@ -49,7 +49,7 @@ public record ConsoleSession(String cookie, String secret) {
     }
   }
 
-  /** Returns the API key; empty if the session has ended, or its parts do not belong together. */
+  /** Returns the API key; empty if the session has expired, or its parts do not match. */
   String apiKey(Instant now) {
     Base64.Decoder bytes = Base64.getUrlDecoder();
     try {

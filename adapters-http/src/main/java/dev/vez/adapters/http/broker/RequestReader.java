@@ -25,8 +25,8 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Reads the bodies of requests, up to a maximum size. All clients share the memory for them and for
- * large answers, until the requests are answered. So a slow client only uses up its own share.
+ * Reads request bodies, up to a maximum size. Bodies and large responses are charged to a memory
+ * quota until the response is sent, so a slow client only exhausts its own share.
  */
 public final class RequestReader {
 
@@ -36,7 +36,7 @@ public final class RequestReader {
   private static final int COPIES = 4;
 
   /**
-   * Maximum number of names, values and ends of values in a JSON text. Each may need a hundred
+   * Maximum number of names, values and ends of values in a JSON document. Each may need a hundred
    * times as much memory as its two characters.
    */
   private static final int TOKENS_MAX = 100_000;
@@ -47,7 +47,7 @@ public final class RequestReader {
   /**
    * @param bytesMax maximum size of a body
    * @param memoryBytesMax memory for all requests
-   * @param clientsMax each client can use this part of the memory in any case
+   * @param clientsMax each client is guaranteed 1/clientsMax of the memory
    */
   public RequestReader(int bytesMax, long memoryBytesMax, int clientsMax) {
     this.bytesMax = bytesMax;
@@ -153,7 +153,7 @@ public final class RequestReader {
   }
 
   /**
-   * Reads a body with a JSON text.
+   * Reads a JSON body.
    *
    * @throws io.grpc.StatusRuntimeException as above, also with INVALID_ARGUMENT if it is malformed
    */
@@ -165,10 +165,10 @@ public final class RequestReader {
     return json;
   }
 
-  /** Checks the syntax and size of a JSON text. Parsers would ignore a repeated name. */
+  /** Checks the syntax and size of a JSON document. Parsers would ignore a duplicate name. */
   private static void checkValues(String json) {
     JsonReader reader = new JsonReader(new StringReader(json));
-    // Other parsers are lenient, and could see other values in an invalid text.
+    // Other parsers are lenient, and could read different values from invalid JSON.
     reader.setStrictness(Strictness.STRICT);
     try {
       Deque<Set<String>> names = new ArrayDeque<>();

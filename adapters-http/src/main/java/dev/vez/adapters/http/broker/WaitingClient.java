@@ -15,11 +15,10 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * A client that waits for messages (long polling). If it disconnects meanwhile, it takes none with
- * it.
+ * A long-polling client. If it disconnects while waiting, no messages stay leased to it.
  *
- * <p>Jetty reads from a connection only between requests, so it would not notice that. A client has
- * nothing to send until it gets its response. So as soon as there is input, the client has
+ * <p>Jetty reads from a connection only between requests, so it would not notice the disconnect. A
+ * client has nothing to send until it gets its response, so any input means that it has
  * disconnected.
  */
 public final class WaitingClient {
@@ -55,7 +54,7 @@ public final class WaitingClient {
   }
 
   /**
-   * Waits for messages and sends them. Those that cannot be sent return to the queue, and the
+   * Waits for messages and sends them. Messages that cannot be sent return to the queue, and the
    * attempt does not count.
    *
    * @throws io.grpc.StatusRuntimeException if the call fails; with CANCELLED if the client has
@@ -86,7 +85,7 @@ public final class WaitingClient {
     }
   }
 
-  /** Jetty also calls this when there is no input, for example late for that of the request. */
+  /** Jetty also calls this without input, for example late for the request's own data. */
   private synchronized void checkInput() {
     if (!isWaiting) {
       return;

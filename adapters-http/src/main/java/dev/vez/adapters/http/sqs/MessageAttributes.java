@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Message attributes of SQS. Each is a header of the message with the same name, so that scripts
- * and other consumers can read it. Another header contains the types of those that are not plain
- * texts. SDKs check the digests of attributes and bodies.
+ * SQS message attributes. Each is stored as a header of the same name, so that scripts and other
+ * consumers can read it. Another header lists the types of all attributes that are not plain
+ * strings. SDKs check the digests of attributes and bodies.
  */
 final class MessageAttributes {
 
@@ -66,8 +66,7 @@ final class MessageAttributes {
                 + name);
       }
       if (QueryProtocol.NOT_IN_XML.matcher(name + " " + type + " " + text).find()) {
-        throw SqsError.invalid(
-            "MessageAttributes contains characters that XML 1.0 does not allow.");
+        throw SqsError.invalid("MessageAttributes must use only XML 1.0 characters.");
       }
       if (type.startsWith("Number") && !NUMBER.matcher(text).matches()) {
         throw SqsError.invalid("The value of the message attribute " + name + " is not a number.");

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The operations of SQS that concern messages, for one client. */
+/** The SQS message operations, for one client. */
 final class MessageOperations {
 
   private static final String VISIBILITY = "VisibilityTimeout";
@@ -131,9 +131,9 @@ final class MessageOperations {
   }
 
   /**
-   * Starts the visibility timeout of received messages, and returns those that the client may have.
+   * Starts the visibility timeout of received messages, and returns the messages to send.
    *
-   * @param seconds the visibility timeout of the request; -1 for that of the queue
+   * @param seconds the request's visibility timeout; -1 for the queue's default
    */
   List<Delivery> hide(String queue, List<Delivery> deliveries, int seconds) {
     if (deliveries.isEmpty()) {

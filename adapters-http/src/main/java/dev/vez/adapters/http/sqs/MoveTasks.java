@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The move tasks of SQS, which are redrives. A redrive continues on the leader even if this node
- * stops, but only this node can report its status. Thread-safe.
+ * SQS message move tasks, implemented as redrives. A redrive continues on the leader even if this
+ * node stops, but only this node can report its status. Thread-safe.
  */
 final class MoveTasks {
 
@@ -60,10 +60,7 @@ final class MoveTasks {
       redrive.setDestination(existing(broker, request, DESTINATION, /* withCounts= */ false));
       description.addProperty(DESTINATION, SqsQueue.arn(redrive.getDestination()));
       if (SqsQueue.isFifo(source) != SqsQueue.isFifo(redrive.getDestination())) {
-        throw SqsError.invalid(
-            "The source queue's type (FIFO or standard) must match the type of "
-                + DESTINATION
-                + ".");
+        throw SqsError.invalid(DESTINATION + " must be of the source queue's type.");
       }
     }
     if (redrive.getRatePerSecond() > 0) {

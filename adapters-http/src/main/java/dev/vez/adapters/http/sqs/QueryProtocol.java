@@ -16,7 +16,7 @@ import javax.xml.stream.XMLStreamWriter;
 import org.eclipse.jetty.http.HttpFields;
 
 /**
- * AWS Query, the older protocol: parameters of a form, and responses in XML. For example, {@code
+ * AWS Query, the older protocol: form-encoded parameters and XML responses. For example, {@code
  * MessageAttribute.1.Name=tenant} is the name of the first message attribute.
  *
  * @param operation what the client requests
@@ -26,7 +26,7 @@ record QueryProtocol(String operation) implements SqsProtocol {
   private static final String NAMESPACE = "http://queue.amazonaws.com/doc/2012-11-05/";
   private static final String BATCH_ENTRY = "BatchRequestEntry";
 
-  /** More than any valid request has. What follows is part of the last field. */
+  /** More than any valid request has. Any excess becomes part of the last field. */
   private static final int FIELDS_MAX = 1_000;
 
   private static final int LEVELS_MAX = 8;

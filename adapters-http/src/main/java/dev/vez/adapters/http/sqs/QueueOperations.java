@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operations of SQS that concern queues, for one client. */
+/** The SQS queue operations, for one client. */
 final class QueueOperations {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueOperations.class);
@@ -154,7 +154,7 @@ final class QueueOperations {
     return Long.toString(Instant.now().getEpochSecond());
   }
 
-  /** For a producer, which may not count messages, {@code All} omits the counts. */
+  /** {@code All} omits the message counts for a producer, which is not permitted to read them. */
   JsonObject attributes(SqsRequest request) {
     List<String> names = request.texts("AttributeNames");
     boolean isAll = names.contains("All");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Converts deliveries to the messages of SQS. A receipt handle names a queue and a lease. */
+/** Converts deliveries to SQS messages. A receipt handle identifies a queue and a lease. */
 final class ReceivedMessages {
 
   /** The 28 bytes of a lease ID in Base64. */
@@ -68,7 +68,7 @@ final class ReceivedMessages {
     return system;
   }
 
-  /** Returns a number that is greater for each message that the leader accepts. */
+  /** Returns a number that increases with each message that the leader accepts. */
   static String sequenceNumber(String messageId) {
     return Long.toString(timeAndCounter(messageId));
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A message that a client sends, checked by the rules of SQS.
+ * A message from a client, validated against the SQS rules.
  *
  * @param message what to publish
  * @param digests the part of the response that does not depend on the broker
@@ -33,8 +33,7 @@ record SentMessage(NewMessage message, JsonObject digests) {
   static SentMessage of(SqsRequest request, String queue, Function<String, SqsQueue> queues) {
     String body = request.required("MessageBody");
     if (QueryProtocol.NOT_IN_XML.matcher(body).find()) {
-      throw SqsError.of(
-          "InvalidMessageContents", "MessageBody contains characters that XML 1.0 does not allow.");
+      throw SqsError.of("InvalidMessageContents", "MessageBody must use only XML 1.0 characters.");
     }
     long bytes = size(request);
     if (bytes > QueueAttribute.MESSAGE_BYTES_MIN) {
@@ -90,8 +89,7 @@ record SentMessage(NewMessage message, JsonObject digests) {
   private static String contentBasedId(String body, SqsQueue queue) {
     if (!Boolean.parseBoolean(queue.get(QueueAttribute.CONTENT_BASED_DEDUPLICATION))) {
       throw SqsError.invalid(
-          "MessageDeduplicationId is required unless the queue has "
-              + "ContentBasedDeduplication enabled.");
+          "MessageDeduplicationId is required unless the queue has ContentBasedDeduplication.");
     }
     return MessageAttributes.sha256(body);
   }

@@ -4,8 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /**
- * An error of the SQS API. The SDKs turn its name into their own exception class, and repeat a
- * request if its status is 500 or greater, or if it was throttled.
+ * An SQS API error. The SDKs map its name to their own exception class, and retry on throttling or
+ * a status of 500 or above.
  */
 final class SqsError extends RuntimeException {
 
@@ -110,7 +110,7 @@ final class SqsError extends RuntimeException {
     return oldName;
   }
 
-  /** Whether another request could succeed. */
+  /** Whether the client is at fault, so that a different request could succeed. */
   boolean isFaultOfClient() {
     return httpStatus < 500;
   }

@@ -24,8 +24,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of Amazon SQS clients. They send them to any path, so this handler accepts
- * all POST requests with the media types of SQS.
+ * Handles requests from Amazon SQS clients. Clients may use any path, so this handler accepts every
+ * POST request with an SQS media type.
  *
  * <p>The API key is the session token of the client's AWS credentials. Signatures are not checked.
  */

@@ -15,7 +15,7 @@ sealed interface SqsProtocol permits SqsProtocol.Json, QueryProtocol {
   /** Returns the body of an error, and adds the headers that it needs. */
   String write(SqsError error, HttpFields.Mutable headers);
 
-  /** AWS JSON 1.0, which SDKs use since the end of 2023. */
+  /** AWS JSON 1.0, which SDKs have used since late 2023. */
   record Json() implements SqsProtocol {
 
     static final String MEDIA_TYPE = "application/x-amz-json-1.0";

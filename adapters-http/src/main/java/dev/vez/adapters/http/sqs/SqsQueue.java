@@ -39,7 +39,7 @@ record SqsQueue(QueueDescription description) {
             .getQueues(0));
   }
 
-  /** Whether the messages of a group are processed one after the other. */
+  /** Whether the messages of a group are processed one at a time. */
   static boolean isFifo(String name) {
     return name.endsWith(".fifo");
   }
@@ -48,7 +48,7 @@ record SqsQueue(QueueDescription description) {
     return ARN + name;
   }
 
-  /** Returns the name in the ARN of a queue, whatever its region and account are. */
+  /** Returns the queue name in an ARN, ignoring the region and account. */
   static String nameIn(String parameter, String arn) {
     String[] parts = arn.split(":", 6);
     if (parts.length < 6 || !parts[0].equals("arn") || parts[5].isEmpty()) {

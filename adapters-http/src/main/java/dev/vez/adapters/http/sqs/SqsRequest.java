@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SqsRequest(JsonObject parameters) {
 
-  /** Returns the parameters in a JSON text. There are none if it is not an object. */
+  /** Returns the parameters in a JSON body; none if the body is not an object. */
   static SqsRequest parse(String json) {
     try {
       return new SqsRequest(JsonParser.parseString(json).getAsJsonObject());
@@ -49,14 +49,14 @@ record SqsRequest(JsonObject parameters) {
     return type.cast(value);
   }
 
-  /** Returns a text; empty if it is absent. */
+  /** Returns a string; empty if it is absent. */
   String text(String name) {
     JsonPrimitive value = get(name, JsonPrimitive.class, "a string or a number");
     return value == null ? "" : value.getAsString();
   }
 
   /**
-   * Returns a text.
+   * Returns a string.
    *
    * @throws SqsError if it is absent or empty
    */
@@ -91,7 +91,7 @@ record SqsRequest(JsonObject parameters) {
         && Integer.parseInt(text) <= max;
   }
 
-  /** Returns a map of texts; empty if it is absent. */
+  /** Returns a map of strings; empty if it is absent. */
   Map<String, String> textsByName(String name) {
     SqsRequest map = new SqsRequest(map(name));
     return map.parameters.keySet().stream().collect(Collectors.toMap(key -> key, map::text));
@@ -103,7 +103,7 @@ record SqsRequest(JsonObject parameters) {
     return map == null ? new JsonObject() : map;
   }
 
-  /** Returns a list of texts; empty if it is absent. */
+  /** Returns a list of strings; empty if it is absent. */
   List<String> texts(String name) {
     return elements(name).stream()
         .map(each -> as(name, each, JsonPrimitive.class, "a list of strings").getAsString())

@@ -1,4 +1,4 @@
-/** The API of Amazon SQS, for software that was written for it. */
+/** An Amazon SQS-compatible API, for software written for SQS. */
 @NullMarked
 package dev.vez.adapters.http.sqs;
 

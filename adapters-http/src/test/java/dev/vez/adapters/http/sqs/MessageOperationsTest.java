@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** SQS clients cannot tell how much of a lease is left, so the adapter checks it for them. */
+/** SQS clients cannot see the remaining lease time, so the adapter checks it before delivery. */
 final class MessageOperationsTest {
 
   private static final long VISIBILITY_MILLIS = 600_000;

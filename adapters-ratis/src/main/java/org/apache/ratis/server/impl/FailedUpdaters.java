@@ -20,8 +20,8 @@ public final class FailedUpdaters {
   private FailedUpdaters() {}
 
   /**
-   * Whether a division closes because the thread failed. Call this only when the state machine is
-   * closed: for any other reason, the thread was told before at which index to stop.
+   * Whether a division is closing because this thread failed. Call this only once the state machine
+   * is closed: in any other case, the thread has already been given a stop index.
    */
   public static boolean isCauseOfClose(RaftServer.Division division) {
     StateMachineUpdater updater = ((RaftServerImpl) division).getState().getStateMachineUpdater();

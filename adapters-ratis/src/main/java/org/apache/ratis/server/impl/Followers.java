@@ -42,7 +42,7 @@ public final class Followers {
   }
 
   /**
-   * Marks those members as caught up that have received the latest configuration. After Ratis has
+   * Marks members that have received the latest configuration as caught up. After Ratis has
    * restarted a log appender, the follower does not vote until it is marked again (RATIS-2283).
    * Does nothing unless this node is the leader.
    */
@@ -97,8 +97,8 @@ public final class Followers {
   }
 
   /**
-   * Starts log appenders for those of the given members that still have none. Does nothing unless
-   * this node is the leader.
+   * Starts log appenders for any of the given members that still lack one. Does nothing unless this
+   * node is the leader.
    */
   public static void supply(RaftServer.Division division, Set<RaftPeerId> unsupplied) {
     RaftServerImpl member = (RaftServerImpl) division;

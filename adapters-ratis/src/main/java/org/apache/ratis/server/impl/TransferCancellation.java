@@ -9,7 +9,7 @@ import org.apache.ratis.server.RaftServer;
  * transferee loses the election and the group has no leader until the election timeout.
  *
  * <p>The adapter therefore gives Ratis a timeout of weeks. If this class stops working, a leader
- * rejects proposals for as long after a failed transfer.
+ * rejects proposals for weeks after a failed transfer.
  */
 public final class TransferCancellation {
 

@@ -6,8 +6,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * Releases entries that wait to be applied. Ratis 3.3.0 keeps a transaction with the complete entry
  * from the time a follower writes it until it applies it, without any limit. A restarted follower
- * reads its log faster than it applies it, so it ran out of memory. If there is no transaction,
- * Ratis creates a new one from the entry in the log.
+ * reads its log faster than it applies it, so it would run out of memory. If there is no
+ * transaction, Ratis creates a new one from the entry in the log.
  */
 public final class WaitingTransactions {
 

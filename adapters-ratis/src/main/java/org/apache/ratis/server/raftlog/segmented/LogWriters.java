@@ -8,9 +8,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.TruncationSegments;
 
 /**
- * Wakes the thread that writes a group's log. That thread checks only once per second whether it
- * must end, unless it has work, so a group would take up to a second longer to stop. Only classes
- * of this package can add work.
+ * Wakes the thread that writes a group's log. When idle, that thread checks only once per second
+ * whether it must end, so a group would take up to a second longer to stop. Only classes of this
+ * package can add work.
  */
 public final class LogWriters {
 
