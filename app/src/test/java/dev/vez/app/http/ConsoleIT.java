@@ -117,7 +117,7 @@ final class ConsoleIT {
       browser.open(address(server));
       browser.click("jobs");
       browser.await("3 of 3.*is at its concurrency limit of 3");
-      browser.await("waits for the shared limit llm");
+      browser.await("is waiting for the shared limit llm");
       browser.await("Dead\\s+12\\s[\\s\\S]+Latest errors[\\s\\S]+HTTP 503");
       assertThat(browser.evaluate("document.title").getAsString()).isEqualTo("jobs – Vez");
       if ("write".equals(System.getProperty("vez.docs"))) {
@@ -260,7 +260,7 @@ final class ConsoleIT {
               .findLast(link => link.href !== window.opened?.href);
           opened.click()
           """);
-      browser.click("Show the payload");
+      browser.click("Show payload");
       browser.await("\"report\": \\d+");
       assertNoProblems(browser, "a message");
     }
@@ -297,7 +297,7 @@ final class ConsoleIT {
       logIn(browser, "wrong");
       browser.await("(?i)log in[\\s\\S]+API key[\\s\\S]+(unknown|invalid)");
       logIn(browser, stranger);
-      browser.await("This API key may not see this page");
+      browser.await("This API key cannot view this page");
       browser.click("Log out");
       logIn(browser, KEY);
       browser.await("There are no queues yet");
@@ -349,10 +349,10 @@ final class ConsoleIT {
       browser.evaluate("location.hash = '#/queues/jobs/tenants/default'; 0");
       browser.await("Pending messages");
       browser.clickFirst("a.id");
-      browser.click("Show the payload");
+      browser.click("Show payload");
       browser.await("Payload[\\s\\S]+permission");
       browser.evaluate("location.hash = '#/queues/%zz'; 0");
-      browser.await("There is nothing here");
+      browser.await("Not found");
     }
   }
 
@@ -488,7 +488,7 @@ final class ConsoleIT {
       assertThat(browser.text()).doesNotContain("welcome");
       browser.click("Resume import");
       browser.click("Resume");
-      browser.await("The lane import waits for its turn");
+      browser.await("The lane import is waiting for its turn");
 
       browser.click("Delete messages of import");
       browser.await("Delete 3 messages of the lane import of default in jobs");
@@ -542,7 +542,7 @@ final class ConsoleIT {
 
       browser.click("Summary");
       browser.click("Delete messages");
-      browser.await("Delete 2 messages.*\\s+1 pending, 1 follow-up of a batch");
+      browser.await("Delete 2 messages.*\\s+1 pending, 1 batch follow-up");
       browser.click("Delete messages");
       browser.await("2 messages of default in jobs deleted");
       browser.click("Cancel all");
@@ -669,7 +669,7 @@ final class ConsoleIT {
 
       browser.click("Stop " + job.getAsJsonObject("message").get("id").getAsString());
       browser.click("Stop");
-      browser.await("The job has been told to stop");
+      browser.await("Stop requested");
       String extend =
           "{'queue': 'jobs', 'extends': [{'leaseId': %s, 'durationMs': 30000}]}"
               .formatted(job.get("leaseId"));
@@ -695,11 +695,11 @@ final class ConsoleIT {
         browser.open(address(server));
         browser.await("There are no queues yet");
       }
-      browser.await("The broker does not answer. The page shows the state of \\d\\d:\\d\\d:\\d\\d");
+      browser.await("The broker is not responding. Showing data as of \\d\\d:\\d\\d:\\d\\d");
       browser.evaluate("location.hash = '#/cluster'; 0");
-      browser.await("This page cannot be loaded\\s+The broker does not answer");
+      browser.await("This page cannot be loaded\\s+The broker is not responding");
       try (VezServer _ = start("data", port)) {
-        browser.await("^(?![\\s\\S]*does not answer)[\\s\\S]*A single node");
+        browser.await("^(?![\\s\\S]*is not responding)[\\s\\S]*A single node");
       }
     }
   }

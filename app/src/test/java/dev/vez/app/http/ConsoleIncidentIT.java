@@ -109,7 +109,7 @@ final class ConsoleIncidentIT {
         browser.open(address(server));
 
         browser.await("orders: .*fail[\\s\\S]+1 of 2 queues has a problem");
-        browser.click("Show the errors");
+        browser.click("Show errors");
         browser.await("Latest errors[\\s\\S]+no template for order \\d+");
         assertThat(browser.count(".errors tbody tr")).as("rows for 40 orders").isOne();
         browser.clickFirst(".errors a");
@@ -133,7 +133,7 @@ final class ConsoleIncidentIT {
       browser.open(address(server));
 
       browser.await("orders: No worker is connected");
-      browser.click("Show the queue");
+      browser.click("Show queue");
       browser.await("Start a worker[\\s\\S]+Pending\\s+7\\s[\\s\\S]+workers connected\\s+0\\s");
 
       try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT, _ -> {})) {
@@ -158,7 +158,7 @@ final class ConsoleIncidentIT {
         browser.open(address(server));
 
         browser.await("orders: acme .*concurrency limit");
-        browser.click("Show the tenant");
+        browser.click("Show tenant");
         browser.await("1 of 1[\\s\\S]+Running jobs[\\s\\S]+export-7\\s+" + THIS_WORKER);
         browser.click("export-7");
         browser.await("This job is running[\\s\\S]+Stop");
@@ -182,7 +182,7 @@ final class ConsoleIncidentIT {
         browser.open(address(server));
 
         browser.await("orders: .*payments");
-        browser.click("Show the limit");
+        browser.click("Show limit");
         browser.await(
             "Shared limit payments[\\s\\S]+until the pause ends\\s+\\d min\\s+rate\\s+50/s");
         assertThat(deliveries).isEmpty();
@@ -205,7 +205,7 @@ final class ConsoleIncidentIT {
         VezServer third = startNode(3, secret, bindAddress(), "cluster.peers=" + firstAddress);
         Browser browser = new Browser(profile)) {
       browser.open(address(third) + "#/cluster");
-      browser.await("Node \\d is the leader\\s+All 3 nodes answer[\\s\\S]+voters\\s+3\\s");
+      browser.await("Node \\d is the leader\\s+All 3 nodes are reachable[\\s\\S]+voters\\s+3\\s");
       // On a busy machine, the first node may already have lost the leadership.
       int leader =
           browser.evaluate("+document.querySelector('h1').innerText.match(/\\d/)[0]").getAsInt();
@@ -216,17 +216,16 @@ final class ConsoleIncidentIT {
 
       leading.close();
 
-      browser.await("Node %d .*Show the nodes[\\s\\S]+Set one".formatted(leader));
-      browser.click("Show the nodes");
-      browser.await(
-          "Node [^%d] is the leader\\s+Node %d does not answer".formatted(leader, leader));
+      browser.await("Node %d .*Show nodes[\\s\\S]+Set one".formatted(leader));
+      browser.click("Show nodes");
+      browser.await("Node [^%d] is the leader\\s+Node %d is unreachable".formatted(leader, leader));
 
       nodes.getFirst().close();
       browser.open(address(nodes.getLast()) + "?again");
 
       browser.await("no leader[\\s\\S]+The cluster is unavailable");
-      browser.click("Show the nodes");
-      browser.await("There is no leader\\s+Node \\d and Node \\d do not answer");
+      browser.click("Show nodes");
+      browser.await("There is no leader\\s+Node \\d and Node \\d are unreachable");
     }
   }
 

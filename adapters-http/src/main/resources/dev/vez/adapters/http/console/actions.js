@@ -1,4 +1,4 @@
-// Changes. They exist only if the broker's setting console.actions is true, and the API key permits them.
+// Action buttons. Shown only if the broker's console.actions setting is true and the API key permits the action.
 import { call, callForLong, forget, peek } from './api.js';
 import { currentCounts } from './counts.js';
 import { h } from './dom.js';
@@ -9,7 +9,7 @@ const RECOUNT_MS = 1_000;
 const isEnabled = document.body.dataset.actions === 'true';
 let permitted = {};
 
-/** Finds out what the API key permits, with calls that need the same permissions as changes. */
+/** Probes the API key's permissions, using calls that need the same permissions as the actions. */
 export async function learn(queue) {
   if (!isEnabled || permitted.queue === queue) return;
   const isPermitted = (method, request) =>
@@ -31,7 +31,7 @@ export async function learn(queue) {
 export const mayChangeQueue = () => isEnabled && permitted.own;
 
 /**
- * A button that asks before it changes something; null if that is not permitted.
+ * A button that asks for confirmation before it acts; null if the action is not permitted.
  * @param change an object with
  *   isOwn: whether permission for the queue is enough
  *   name: what the button changes, if there are several with the same label
@@ -41,8 +41,8 @@ export const mayChangeQueue = () => isEnabled && permitted.own;
  *   count: replaces question and details; an async function that counts the affected messages and returns
  *     { question, details, total, isFinal }. It is repeated while the dialog is open, unless the count is final.
  *   fields: optional list of { name, label, value, hint, ...attributes of the input }
- *   command: function from the values of the fields, and `total`, to the command that does the same
- *   run: function from these values to a promise of a text, which says what has happened
+ *   command: function from the values of the fields, and `total`, to the equivalent CLI command
+ *   run: function from these values to a promise of the confirmation message
  */
 export function button(label, change) {
   const attributes = {
@@ -88,7 +88,7 @@ function ask(label, change) {
     fields.map(({ label: name, hint, ...attributes }) =>
       h('label', {}, name, h('input', { autocomplete: 'off', ...attributes }), hint && h('small', {}, hint)),
     ),
-    h('p', { class: 'command' }, 'The same in a terminal:', preview),
+    h('p', { class: 'command' }, 'Equivalent command:', preview),
     problem,
     h('div', { class: 'controls' }, h('button', { type: 'button', onclick: () => dialog.close() }, 'Back'), submit),
   );
@@ -104,7 +104,7 @@ function ask(label, change) {
       }
       if (latest.isFinal) return;
     } catch (failure) {
-      question.textContent = 'The messages cannot be counted';
+      question.textContent = 'Could not count the messages';
       details.textContent = failure.message;
       submit.disabled = true;
     }
@@ -120,7 +120,7 @@ function ask(label, change) {
   }
 }
 
-/** Says what has happened, and shows it at once. */
+/** Shows a confirmation message, and refreshes the page. */
 export function report(result) {
   const done = document.getElementById('done');
   done.textContent = result;
@@ -138,9 +138,9 @@ const byState = (counts, states) =>
   states
     .filter(state => number(counts[state]) > 0)
     .map(state => (NOUNS[state] ? counted(counts[state], ...NOUNS[state]) : `${count(counts[state])} ${state}`))
-    .join(', ') || 'None is left';
+    .join(', ') || 'None left';
 
-const NOUNS = { batches: ['follow-up of a batch', 'follow-ups of batches'], schedules: ['recurring schedule'] };
+const NOUNS = { batches: ['batch follow-up', 'batch follow-ups'], schedules: ['recurring schedule'] };
 
 const sum = (counts, states) => states.reduce((total, state) => total + number(counts[state]), 0);
 
@@ -170,15 +170,15 @@ export function switchPause(target, isPaused) {
   const question = `${verb} ${target.limit ? 'the shared limit ' : ''}${nameOf(target)}?`;
   const effect = subject =>
     isPaused
-      ? `${subject} will be delivered, as far as other limits allow.`
-      : `${subject} will wait until you resume it, and so will any that become pending. Running jobs continue.`;
+      ? `${subject} will be delivered, subject to other limits.`
+      : `${subject} will wait until you resume delivery, as will new messages. Running jobs continue.`;
   const count = async () => ({
     question,
     details: effect(counted((await currentCounts(target)).pending, 'pending message')),
   });
   return button(verb, {
     name: target.limit && `${verb} ${target.limit}`,
-    ...(target.limit ? { question, details: effect('In all queues, the messages that need it') } : { count }),
+    ...(target.limit ? { question, details: effect('Messages that use this limit, in any queue,') } : { count }),
     command: () => commandFor(target, verb.toLowerCase()),
     run: async () => {
       // Removing the override is enough to resume, unless the application has declared the pause.
@@ -201,12 +201,12 @@ export function stop(queue, peeked) {
     name: `Stop ${id}`,
     question: `Stop the job ${labelOf(peeked)}?`,
     details:
-      'Its handler is told to stop, which counts as a failed attempt. Its lease ends within half a minute, even if the handler hangs.',
+      'The handler is asked to stop, which counts as a failed attempt. The lease ends within 30 seconds, even if the handler hangs.',
     fields: [{ name: 'drop', type: 'checkbox', label: 'Drop the message instead of retrying it' }],
     command: ({ drop }) => `vez stop ${argument(queue)} ${id}${drop ? ' --drop' : ''}`,
     run: async ({ drop }) => {
       await call('vez.v1.VezService/StopJob', { queue, messageId: id, drop: Boolean(drop) });
-      return 'The job has been told to stop.';
+      return 'Stop requested.';
     },
   });
 }
@@ -226,7 +226,7 @@ export function retryNow(queue, peeked) {
   return forMessage(`${verb} now`, queue, peeked, {
     isOwn: true,
     question: `${verb} the message ${labelOf(peeked)} now?`,
-    details: 'It becomes pending, behind the other pending messages of its tenant.',
+    details: 'The message becomes pending, at the back of its tenant’s backlog.',
     verb: 'retry',
     method: 'RetryMessage',
     result: 'The message is pending.',
@@ -236,14 +236,14 @@ export function retryNow(queue, peeked) {
 export const redriveMessage = (queue, peeked, source) =>
   forMessage('Redrive', queue, peeked, {
     question: `Redrive the dead letter ${labelOf(peeked)} to ${source}?`,
-    details: 'Its attempts are counted from the beginning.',
+    details: 'Its attempt count is reset.',
     verb: 'redrive',
     method: 'RedriveMessage',
-    result: `The message is redriven to ${source}.`,
+    result: `Message redriven to ${source}.`,
   });
 
 const DELETION = {
-  MESSAGE_STATE_RECURRING: 'This ends the schedule. A run that it has already published continues.',
+  MESSAGE_STATE_RECURRING: 'This ends the schedule. A run that was already published continues.',
   MESSAGE_STATE_WAITING_FOR_BATCH: 'The follow-up will never run. The members of its batch continue.',
 };
 
@@ -252,10 +252,10 @@ export const deleteMessage = (queue, peeked) =>
     isOwn: true,
     isDestructive: true,
     question: `Delete the message ${labelOf(peeked)}?`,
-    details: DELETION[peeked.state] ?? 'It cannot be restored.',
+    details: DELETION[peeked.state] ?? 'This cannot be undone.',
     verb: 'delete',
     method: 'DeleteMessage',
-    result: 'The message is deleted.',
+    result: 'Message deleted.',
   });
 
 /** Cancels all messages of a tenant, including its running jobs. */
@@ -270,13 +270,13 @@ export const cancelAll = (target, shown) =>
       return {
         total,
         question: `Cancel ${messages(total, target)}?`,
-        details: `${byState(counts, CANCELLED)}. Running jobs are told to stop. All other messages are deleted, and cannot be restored.`,
+        details: `${byState(counts, CANCELLED)}. Running jobs are asked to stop. All other messages are permanently deleted.`,
       };
     },
     command: () => `vez cancel ${argument(target.queue)}${option('tenant', target.tenant)} --all`,
     run: async () => {
       const { cancelled } = await callForLong('vez.v1.VezService/CancelAll', target);
-      return `${messages(cancelled, target)} cancelled. Running jobs have been told to stop.`;
+      return `${messages(cancelled, target)} cancelled. Running jobs were asked to stop.`;
     },
   });
 
@@ -295,8 +295,8 @@ export const purge = (target, shown, noun = 'message') =>
         question: `Delete ${counts.isIncomplete ? 'at least ' : ''}${messages(total, target, noun)}?`,
         details:
           noun === 'message'
-            ? `${byState(counts, PURGED)}. They cannot be restored. Running jobs${counts.schedules ? ' and recurring schedules' : ''} remain.`
-            : 'They cannot be restored.',
+            ? `${byState(counts, PURGED)}. This cannot be undone. Running jobs${counts.schedules ? ' and recurring schedules' : ''} remain.`
+            : 'This cannot be undone.',
       };
     },
     command: () =>
@@ -350,7 +350,7 @@ export function redrive(target, error) {
         total,
         isFinal: true,
         question: `Redrive ${messages(total, target, 'dead letter')}?`,
-        details: `${which}Each returns to the queue that it came from, and its attempts are counted from the beginning.`,
+        details: `${which}Each message returns to its source queue, and its attempt count is reset.`,
       };
     },
     fields: [RATE],

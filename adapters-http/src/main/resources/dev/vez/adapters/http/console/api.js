@@ -1,6 +1,6 @@
 // Calls the broker's JSON API (docs/http.md).
 
-/** A call that failed. `code` is that of the response, or `unreachable` if there was none. */
+/** A call that failed. `code` is the response's error code, or `unreachable` if there was no response. */
 export class Failure extends Error {
   constructor(code, message) {
     super(message);
@@ -32,11 +32,11 @@ export async function post(path, request, options = {}) {
     });
     text = await response.text();
   } catch {
-    throw new Failure('unreachable', 'The broker does not answer');
+    throw new Failure('unreachable', 'The broker is not responding');
   }
   const body = response.headers.get('Content-Type') === 'application/json' ? JSON.parse(text) : {};
   if (response.ok) return body;
-  throw new Failure(body.code ?? 'unknown', body.message ?? `The broker answers with the status ${response.status}`);
+  throw new Failure(body.code ?? 'unknown', body.message ?? `The broker returned HTTP status ${response.status}`);
 }
 
 const MAX_RESPONSES = 1_000;
@@ -83,7 +83,7 @@ export async function peek(request, { wanted, pages, only, maxAgeMs = 0 }) {
   return { messages, nextPageToken: pageToken };
 }
 
-/** Forgets all responses, after a change or on another page. */
+/** Clears the response cache, after an action or navigation. */
 export function forget() {
   responses.clear();
 }

@@ -6,12 +6,12 @@ import { facts, nothing, section, table, title } from './parts.js';
 import { count, counted, duration, number, rate } from './text.js';
 
 function state({ reachable, joining, snapshotCopy: copy }) {
-  if (!reachable) return h('span', { class: 'critical' }, 'does not answer');
-  if (!copy) return joining ? 'is joining' : 'answers';
+  if (!reachable) return h('span', { class: 'critical' }, 'unreachable');
+  if (!copy) return joining ? 'joining' : 'reachable';
   const [copied, total, speed] = [copy.copiedBytes, copy.totalBytes, copy.bytesPerSecond].map(each => number(each) / 1e6);
-  if (copied >= total) return `is installing a snapshot of ${count(Math.ceil(total))} MB`;
+  if (copied >= total) return `installing a snapshot of ${count(Math.ceil(total))} MB`;
   const rest = speed ? ` at ${rate(speed)} MB/s, ${duration(number(copy.remainingSeconds) * 1_000)} left` : '';
-  return `is copying a snapshot: ${count(Math.floor(copied))} of ${count(Math.ceil(total))} MB${rest}`;
+  return `copying a snapshot: ${count(Math.floor(copied))} of ${count(Math.ceil(total))} MB${rest}`;
 }
 
 export async function cluster() {
@@ -27,12 +27,12 @@ export async function cluster() {
   return [
     title(leader ? `Node ${leader} is the leader` : 'There is no leader', [
       down.length
-        ? `${down.map(node => `Node ${node.nodeId}`).join(' and ')} ${down.length === 1 ? 'does' : 'do'} not answer.`
-        : `All ${nodes.length} nodes answer.`,
+        ? `${down.map(node => `Node ${node.nodeId}`).join(' and ')} ${down.length === 1 ? 'is' : 'are'} unreachable.`
+        : `All ${nodes.length} nodes are reachable.`,
       !leader && ' The cluster serves no calls until a majority of the voters has elected a leader.',
     ]),
     facts(
-      [`${nodes.length - down.length} of ${nodes.length}`, 'nodes answer', down.length > 0],
+      [`${nodes.length - down.length} of ${nodes.length}`, 'nodes reachable', down.length > 0],
       [count(group.voters?.length), 'voters'],
       [count(group.term), 'term'],
       [count(group.committedIndex), 'log entries'],
@@ -44,7 +44,7 @@ export async function cluster() {
         ['Node', '', node => `Node ${node.nodeId}`],
         ['Role', 'reason', role],
         ['State', 'reason', state],
-        ['Address for clients', 'reason', node => node.clientAddress],
+        ['Client address', 'reason', node => node.clientAddress],
         ['Lag', 'figure', node => (applied.has(node.nodeId) ? counted(lag(node), 'entry', 'entries') : nothing())],
       ]),
     ),

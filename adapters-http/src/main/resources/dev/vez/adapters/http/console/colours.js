@@ -1,4 +1,4 @@
-// Colours of tenants. The eight that use the workers most have one; all others are grey.
+// Colours of tenants. The eight heaviest users of workers get a colour; all others are grey.
 
 const COLOURS = 8;
 const given = new Map();

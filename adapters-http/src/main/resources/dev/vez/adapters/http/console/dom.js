@@ -20,8 +20,8 @@ export function h(name, attributes = {}, ...children) {
 }
 
 /**
- * Gives an element new children, but keeps those that are already there. So focus, selection, scroll positions and
- * input survive a refresh. Children with the same `data-key` are the same; without one, those at the same place are.
+ * Updates an element's children, reusing the existing elements, so that focus, selection, scroll positions and
+ * input survive a refresh. Children are matched by `data-key`, or else by position.
  */
 export function update(parent, children) {
   const old = new Map([...parent.childNodes].map((node, i) => [identity(node, i), node]));

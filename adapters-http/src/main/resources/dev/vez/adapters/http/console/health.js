@@ -10,7 +10,7 @@ let problems = [];
 /** The node that receives this call answers it, even without a leader. */
 export const health = () => read('vez.v1.VezAdmin/GetHealth', {}, INTERVAL_MS);
 
-const toCluster = () => h('a', { href: '#/cluster' }, 'Show the nodes');
+const toCluster = () => h('a', { href: '#/cluster' }, 'Show nodes');
 
 /** Keeps the banners current. Does not wait for the page, whose calls can hang without a leader. */
 export async function watchHealth() {

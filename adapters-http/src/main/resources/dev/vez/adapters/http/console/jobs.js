@@ -12,7 +12,7 @@ export const lookup = (target, name) => call('vez.v1.VezService/Lookup', { ...ta
 
 const OUTCOMES = {
   JOB_STATE_SUCCEEDED: 'This job has succeeded',
-  JOB_STATE_DEAD: 'This job has become a dead letter',
+  JOB_STATE_DEAD: 'This job was dead-lettered',
   JOB_STATE_CANCELLED: 'This job was cancelled',
   JOB_STATE_EXPIRED: 'This job has expired',
 };
@@ -30,7 +30,7 @@ export const outcome = (name, status) =>
         status.error && section('Last error', '', h('p', { class: 'error' }, status.error)),
         data('Result', status.result),
       ]
-    : [title('No result', `The broker keeps no outcome for ${name}.`)];
+    : [title('No result', `The broker has no stored result for ${name}.`)];
 
 /** A section with the progress or result of a job, which is in Base64. */
 export const data = (heading, bytes) => bytes && section(heading, '', h('pre', { tabindex: 0 }, decode(bytes)));
@@ -57,7 +57,7 @@ export function members({ unfinished, succeeded, failed, dropped } = {}) {
 /** The section about the batch of a follow-up. */
 export const batch = ({ state, counts = {}, closed }) =>
   section(
-    'Members of its batch',
+    'Batch members',
     state === 'JOB_STATE_WAITING_FOR_BATCH' &&
       (closed ? 'the batch is closed' : 'the producer has not closed the batch yet'),
     facts(

@@ -80,7 +80,7 @@ function switchPause(target, status) {
     name: `${verb} ${target.lane}`,
     count: async () => ({
       question: `${verb} ${nameOf(target)}?`,
-      details: `${counted((await laneStatus(target)).pending, 'pending message')} will ${isPaused ? 'be delivered, as far as other limits allow' : 'wait, and so will any that become pending. Running jobs and other lanes continue'}.`,
+      details: `${counted((await laneStatus(target)).pending, 'pending message')} will ${isPaused ? 'be delivered, subject to other limits' : 'wait, as will new messages. Running jobs and other lanes continue'}.`,
     }),
     fields: isPaused ? [] : [DURATION],
     command: ({ time }) => commandFor(target, verb.toLowerCase()) + (isPaused ? '' : ` --for ${time}`),

@@ -67,7 +67,7 @@ async function byError(source, letters, total) {
     groups.length > 0 &&
     section(
       groups.length > ERRORS ? `The ${ERRORS} most frequent errors` : 'Errors',
-      isPart ? `of the first ${GROUPED} dead letters` : 'errors that differ only in IDs and numbers are one row',
+      isPart ? `of the first ${GROUPED} dead letters` : 'errors that differ only in IDs and numbers are grouped',
       table(
         groups.slice(0, ERRORS),
         ([first]) => first.errorPattern,

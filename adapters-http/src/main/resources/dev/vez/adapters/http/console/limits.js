@@ -46,7 +46,7 @@ export async function awaitedLimit({ sharedLimit: name, limit: level, reason, wa
   const isPaused = reason === 'WAIT_REASON_SHARED_LIMIT_PAUSED';
   return section(
     `Shared limit ${name}`,
-    isPaused && (waitMs == null ? 'paused until somebody resumes it' : 'paused by a worker or script'),
+    isPaused && (waitMs == null ? 'paused until resumed' : 'paused by a worker or script'),
     facts(
       isPaused && waitMs != null && [duration(waitMs), 'until the pause ends', true],
       effective.rate != null && [`${rate(effective.rate)}/s`, 'rate'],
@@ -57,7 +57,7 @@ export async function awaitedLimit({ sharedLimit: name, limit: level, reason, wa
       'div',
       { class: 'controls' },
       isPaused && switchPause(target, true),
-      h('a', { href: link('limits', name) }, 'Settings of the limit'),
+      h('a', { href: link('limits', name) }, 'Limit settings'),
     ),
   );
 }

@@ -35,14 +35,14 @@ export const LISTS = {
     title: 'Pending messages',
     state: 'PENDING',
     noun: ['pending message'],
-    order: 'The next to start is first.',
+    order: 'In delivery order.',
     columns: queue => [HEADERS, ERROR, ATTEMPTS, AGE, actions(each => redriveIfDead(queue, each))],
   },
   running: {
     title: 'Running jobs',
     state: 'RUNNING',
     noun: ['running job'],
-    order: 'On each page, the longest running job is first.',
+    order: 'Longest-running first, within each page.',
     columns: queue => [
       ['Worker', 'reason', each => workerName(each.worker)],
       ATTEMPTS,
@@ -55,21 +55,21 @@ export const LISTS = {
     title: 'Retrying messages',
     state: 'RETRYING',
     noun: ['retrying message'],
-    order: 'The next to be due is first.',
+    order: 'Earliest due first.',
     columns: queue => [ERROR, ATTEMPTS, DUE, actions(each => retryNow(queue, each))],
   },
   scheduled: {
     title: 'Scheduled messages',
     state: 'SCHEDULED',
     noun: ['scheduled message'],
-    order: 'The next to be due is first.',
+    order: 'Earliest due first.',
     columns: queue => [HEADERS, DUE, actions(each => retryNow(queue, each))],
   },
   batches: {
     title: 'Batches',
     state: 'WAITING_FOR_BATCH',
     noun: ['unfinished batch', 'unfinished batches'],
-    order: 'Each row is the follow-up of a batch, with the counts of its members.',
+    order: 'Each row is a batch follow-up, with member counts.',
     columns: () => [
       ['Status', 'reason', each => (each.closed ? 'closed' : 'open')],
       ['Members', 'share', each => members(each.counts)],
@@ -85,7 +85,7 @@ export const LISTS = {
     title: 'Schedules',
     state: 'RECURRING',
     noun: ['recurring schedule'],
-    order: 'Times are in the time zone of this browser.',
+    order: 'Times are in your local time zone.',
     columns: () => [
       ['Rule', 'reason', each => h('code', {}, ruleOf(each.repeat))],
       ['Next run', 'figure', each => runTime(each.nextRunMs)],
@@ -139,7 +139,7 @@ function messageTable({ queue, tenant, lane }, { columns }, messages) {
 /** A page of a list, with links to the first and the next page. */
 export function pageOfList(target, kind, { messages, nextPageToken }, address, options) {
   const none = nextPageToken
-    ? 'None was found yet. The next page continues the search.'
+    ? 'No matches yet. The search continues on the next page.'
     : 'There are no more messages.';
   return h(
     'section',

@@ -126,23 +126,23 @@ const breadcrumbs = trail =>
     trail.map(([name, href], i) => (i < trail.length - 1 ? h('a', { href }, name) : h('strong', {}, name))),
   );
 
-/** Returns a page that says why there is none; null if the present one remains. */
+/** Returns an error page, or null to keep the current page. */
 function failed(failure, address) {
   switch (failure.code ?? failure.name) {
     case 'unauthenticated':
-      return login(localStorage.getItem('session') && 'The session has ended, or its API key is no longer valid.');
+      return login(localStorage.getItem('session') && 'The session has expired, or its API key is no longer valid.');
     case 'permission_denied':
-      return [title('This API key may not see this page', failure.message)];
+      return [title('This API key cannot view this page', failure.message)];
     case 'not_found':
     case 'invalid_argument':
     case 'URIError': // The address is malformed.
-      return [title('There is nothing here', failure.message)];
+      return [title('Not found', failure.message)];
     default:
-      // Old numbers would suggest that all is well.
+      // Stale numbers would suggest that all is well.
       if (outage() && address !== '#/cluster') return [outage()];
       if (loaded?.address !== address)
         return [title('This page cannot be loaded', `${failure.message ?? failure}. The console keeps trying.`)];
-      stale.textContent = `${failure.message ?? failure}. The page shows the state of ${time(loaded.at).slice(-8)}.`;
+      stale.textContent = `${failure.message ?? failure}. Showing data as of ${time(loaded.at).slice(-8)}.`;
       stale.hidden = false;
       return null;
   }
@@ -204,7 +204,7 @@ document.getElementById('search').onsubmit = event => {
 };
 logout.onclick = logOut;
 addEventListener('hashchange', () => {
-  // Until the next page is there, nobody should use the buttons of this one.
+  // Disables this page's buttons until the next page has loaded.
   main.inert = true;
   document.getElementById('dialog').close();
   changed();

@@ -71,7 +71,7 @@ const HEADLINES = {
   RUNNING: 'This job is running',
   SCHEDULED: 'This message is scheduled',
   RETRYING: 'This message is retrying',
-  WAITING_FOR_BATCH: 'This follow-up waits for its batch',
+  WAITING_FOR_BATCH: 'This follow-up is waiting for its batch',
   RECURRING: 'This is a recurring schedule',
 };
 
@@ -147,12 +147,12 @@ export async function message(target, id, place) {
       ].filter(([, value]) => value),
     ),
     pairs('Headers', ownHeaders(found)) ||
-      section('Headers', '', h('p', {}, 'None, or you need admin permission to see them.')),
+      section('Headers', '', h('p', {}, 'None, or hidden because you lack admin permission.')),
     section(
       'Payload',
       bytes(found.payloadBytes),
       mine.payload == null
-        ? h('button', { type: 'button', onclick: () => showPayload(target, mine) }, 'Show the payload')
+        ? h('button', { type: 'button', onclick: () => showPayload(target, mine) }, 'Show payload')
         : h('pre', { tabindex: 0 }, mine.payload),
     ),
   ];
@@ -182,7 +182,7 @@ function attempts(headers) {
     list.length > 0 &&
     section(
       'Failed attempts',
-      'the latest first',
+      'newest first',
       table(list.toReversed(), each => String(each.attempt), [
         ['Attempt', 'message', each => count(each.attempt)],
         ['Time', 'message', each => time(each.failed_at_ms)],

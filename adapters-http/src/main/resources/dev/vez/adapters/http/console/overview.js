@@ -35,7 +35,7 @@ export async function overview({ filter = '', from }) {
 function headline({ queues = [], totalQueues = 0, queuesWithProblems = 0 }, filter, offset) {
   const all = counted(totalQueues, 'queue') + (filter && ` with “${filter}” in the name`);
   const affected = `${count(queuesWithProblems)} of ${all} ${queuesWithProblems === 1 ? 'has a problem' : 'have problems'}.`;
-  if (!queues.length) return ['No such queues', `There ${totalQueues === 1 ? 'is' : 'are'} ${all}.`];
+  if (!queues.length) return ['No matching queues', `There ${totalQueues === 1 ? 'is' : 'are'} ${all}.`];
   if (offset > 0) return [`Queues ${count(offset + 1)} to ${count(offset + queues.length)}`, affected];
   const [{ queue, problem }] = queues;
   if (!problem) return ['No queue has a problem', `${all}.`];
@@ -43,7 +43,7 @@ function headline({ queues = [], totalQueues = 0, queuesWithProblems = 0 }, filt
   return [
     marked(problem, `${queue.name}: ${problem.summary}`),
     [
-      since(problem) && `This has lasted ${since(problem)}. `,
+      since(problem) && `Ongoing ${since(problem)}. `,
       totalQueues > 1 && `${affected} `,
       h('a', { href }, label),
     ],

@@ -1,4 +1,4 @@
-// Parts that several pages have.
+// Components shared by several pages.
 import { h } from './dom.js';
 import { count, linkTo, number } from './text.js';
 

@@ -8,21 +8,21 @@ import { count, duration, linkTo, number } from './text.js';
  * optionally advice.
  */
 const KINDS = {
-  NO_WORKER: ['', 'Show the queue', 'Start a worker, or check why the workers cannot connect.'],
-  FAILING: ['', 'Show the errors'],
-  LONG_RUNNING: ['running', 'Show the running jobs'],
-  PAUSED: ['', 'Show the queue'],
-  SHARED_LIMIT: ['', 'Show the limit'],
-  TENANT_LIMIT: ['', 'Show the tenant'],
-  BACKLOG: ['', 'Show the queue', 'Add workers, or make the jobs faster.'],
-  DEAD_LETTERS: ['dead', 'Show the dead letters'],
-  RETRYING: ['retrying', 'Show the retrying messages'],
+  NO_WORKER: ['', 'Show queue', 'Start a worker, or check why the workers cannot connect.'],
+  FAILING: ['', 'Show errors'],
+  LONG_RUNNING: ['running', 'Show running jobs'],
+  PAUSED: ['', 'Show queue'],
+  SHARED_LIMIT: ['', 'Show limit'],
+  TENANT_LIMIT: ['', 'Show tenant'],
+  BACKLOG: ['', 'Show queue', 'Add workers, or make the jobs faster.'],
+  DEAD_LETTERS: ['dead', 'Show dead letters'],
+  RETRYING: ['retrying', 'Show retrying messages'],
 };
 
 /** Returns the address of the page that shows the cause of a problem, a label for it, and advice. */
 export function causeOf({ queue, tenant }, problem) {
   const kind = problem.kind?.replace('PROBLEM_KIND_', '');
-  const [page, label, advice] = KINDS[kind] ?? ['', 'Show the queue'];
+  const [page, label, advice] = KINDS[kind] ?? ['', 'Show queue'];
   // Workers belong to the queue, whichever tenant suffers most.
   const target = advice ? { queue } : { queue, tenant: problem.tenant ?? tenant };
   return { href: page ? linkTo(target, page) : linkTo(target), label, advice };
@@ -41,7 +41,7 @@ export const sinceNote = problem => since(problem) && [' ', h('span', { class: '
 export function problemTitle(target, problem, ...controls) {
   const { href, label, advice } = causeOf(target, problem);
   const details = [
-    since(problem) && `This has lasted ${since(problem)}. `,
+    since(problem) && `Ongoing ${since(problem)}. `,
     advice && `${advice} `,
     href !== linkTo(target) && h('a', { href }, label),
   ];
@@ -62,7 +62,7 @@ export const otherProblems = (target, problems) =>
   );
 
 const NO_ERRORS =
-  'No recent errors to show. The lists of retrying and dead messages have the error of each message. ' +
+  'No recent errors. The Retrying and Dead lists show the error of each message. ' +
   'Errors are shown only to API keys with admin permission for the queue.';
 
 /** The errors in a response of `Explain`. Each leads to a message that has it. */
@@ -76,11 +76,11 @@ export function errors(target, { errors: groups = [], problems = [] }) {
     h(
       'a',
       { class: 'clipped', href: linkTo({ ...target, tenant: target.tenant ?? tenants[0] }, 'errors', pattern) },
-      example || 'no error text',
+      example || 'no error message',
     );
   return section(
     'Latest errors',
-    'errors that differ only in IDs and numbers are one row',
+    'errors that differ only in IDs and numbers are grouped',
     table(
       // In the broker's order, the rows of two frequent errors would swap all the time.
       groups.toSorted((a, b) => isRecent(b) - isRecent(a) || number(b.firstAgoMs) - number(a.firstAgoMs)),
@@ -89,8 +89,8 @@ export function errors(target, { errors: groups = [], problems = [] }) {
         ['Error', '', error],
         ['Tenants', 'reason', group => tenantLinks(target.queue, group.tenants)],
         [target.tenant == null ? 'Attempts' : 'Attempts, all tenants', 'figure', group => count(group.count)],
-        ['First', 'figure', group => `${duration(group.firstAgoMs)} ago`],
-        ['Latest', 'figure', group => `${duration(group.lastAgoMs)} ago`],
+        ['First seen', 'figure', group => `${duration(group.firstAgoMs)} ago`],
+        ['Last seen', 'figure', group => `${duration(group.lastAgoMs)} ago`],
       ],
       { class: 'errors' },
     ),

@@ -43,15 +43,15 @@ export async function queue(name) {
     waiting.length > 0 &&
       section(
         'Tenants with pending messages',
-        'bars show the share of worker time in the last minute, marks the fair share',
+        'bars show the share of worker time in the last minute; ticks mark the fair share',
         tenantTable(name, waiting, tenants),
       ),
-    deliveries.length > 0 && section('Turns', 'the last deliveries, newest on the right', turns(deliveries)),
+    deliveries.length > 0 && section('Turns', 'recent deliveries, newest on the right', turns(deliveries)),
     h(
       'div',
       { class: 'pair', 'data-key': 'charts' },
       throughput(state.rates),
-      use.length > 0 && section('Worker use', 'running jobs by tenant', workerUse(name, use)),
+      use.length > 0 && section('Worker usage', 'running jobs by tenant', workerUse(name, use)),
     ),
     workers(state),
   ];
@@ -70,7 +70,7 @@ function headline(name, state, waiting) {
   const held = waiting.find(isHeld);
   return held
     ? [`${held.tenant} ${reason(held)}`, `Its next message has waited for ${duration(held.waitedMs)}.`]
-    : ['Every tenant gets its turn', `${waiting[0].tenant} has waited longest: ${duration(waiting[0].waitedMs)}.`];
+    : ['All tenants are being served', `${waiting[0].tenant} has waited longest: ${duration(waiting[0].waitedMs)}.`];
 }
 
 function workers({ workers: total, connectedWorkers = [] }) {
@@ -107,7 +107,7 @@ function turns(deliveries) {
 
 let order = [];
 
-/** Rows keep their places while somebody points at them. */
+/** Rows keep their order while the pointer is over them. */
 function sorted(waiting) {
   if (document.querySelector('#tenants:is(:hover, :focus-within)')) {
     const place = new Map(order.map((tenant, i) => [tenant, i]));
@@ -119,7 +119,7 @@ function sorted(waiting) {
 
 function tenantTable(name, waiting, tenants) {
   const weights = waiting.reduce((sum, each) => sum + (each.weight || 1), 0) + Math.max(0, tenants - waiting.length);
-  // Tenants that do not wait get all that they need. The others share the rest.
+  // Tenants without a backlog get all they need. The others share the rest.
   const rest = tenants > waiting.length ? 1 : waiting.reduce((sum, each) => sum + (each.workerShare ?? 0), 0);
   const fair = each => (rest * (each.weight || 1)) / weights;
   const rows = sorted(waiting);
@@ -147,7 +147,7 @@ function tenantTable(name, waiting, tenants) {
         [axis, 'share optional', each => share(each, fair(each), scale)],
         ['Pending', 'figure', each => figure(each.pending)],
         ['Running', 'figure', running],
-        ['Last starts in', 'figure', each => (each.lastStartIn ? range(each.lastStartIn) : nothing())],
+        ['Time to drain', 'figure', each => (each.lastStartIn ? range(each.lastStartIn) : nothing())],
         ['Status', 'reason', each => h('span', { class: isHeld(each) && 'held' }, reason(each), soon(each))],
       ],
       { id: 'tenants' },
@@ -156,7 +156,7 @@ function tenantTable(name, waiting, tenants) {
       h(
         'p',
         { class: 'more' },
-        `${counted(tenants - rows.length, 'more tenant has', 'more tenants have')} pending messages. Use the search.`,
+        `${counted(tenants - rows.length, 'more tenant has', 'more tenants have')} pending messages. Use search to find them.`,
       ),
   ];
 }

@@ -14,8 +14,8 @@ export function rateFacts(rates) {
     [`${rate(rates.publishedPerSecond)}/s`, 'published'],
     [`${rate(rates.succeededPerSecond)}/s`, 'succeeded'],
     [`${rate(rates.failedPerSecond)}/s`, 'failed', rates.failedPerSecond > (rates.succeededPerSecond ?? 0)],
-    change > 0 && [`+${rate(change)}/s`, 'the backlog grows'],
-    change < 0 && !rates.emptyIn && [`−${rate(-change)}/s`, 'the backlog shrinks'],
+    change > 0 && [`+${rate(change)}/s`, 'backlog growing'],
+    change < 0 && !rates.emptyIn && [`−${rate(-change)}/s`, 'backlog shrinking'],
     rates.emptyIn && [range(rates.emptyIn), 'until the backlog is empty'],
   ];
 }

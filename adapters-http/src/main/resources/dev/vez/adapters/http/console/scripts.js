@@ -10,7 +10,7 @@ const ON_FAILURE = { name: 'on_failure', field: 'onFailure', option: '--on-failu
 
 let preview = {};
 
-/** The queue that is being rekeyed because somebody has saved its script here. */
+/** The queue that is being rekeyed after its script was saved here. */
 let rekeyed;
 
 /** Returns a section for each script of a `SettingsView`. A script that defines both hooks has one section. */
@@ -48,7 +48,7 @@ function script(view, hooks, rekey) {
         { class: 'alarm' },
         broken.state === 'SCRIPT_STATE_OFF'
           ? 'Scripts are disabled on the broker.'
-          : `The script fails: ${broken.reason}`,
+          : `The script is failing: ${broken.reason}`,
       ),
     mayChangeQueue()
       ? h('textarea', editor, source)
@@ -80,7 +80,7 @@ const REKEY = {
   name: 'rekey',
   type: 'checkbox',
   checked: true,
-  label: 'Also choose new tenants for its messages, including scheduled and running ones',
+  label: 'Also rekey existing messages, including scheduled and running ones',
 };
 
 const save = (target, hooks, edited) =>
@@ -108,7 +108,7 @@ const reset = (target, hooks) =>
     isOwn: true,
     name: `Reset ${nameOf(hooks)}`,
     question: `Reset ${nameOf(hooks)} of ${target.queue}?`,
-    details: 'The override is removed, and what the application has declared applies again.',
+    details: 'The override is removed, and the declared script applies again.',
     command: () => [commandFor(target, 'reset'), ...hooks.map(hook => hook.option)].join(' '),
     run: async () => {
       await override(target, { clear: hooks.map(hook => hook.name) });
@@ -137,7 +137,7 @@ function decisions({ problem, previews = [], depth }) {
   ];
   const outcome = ({ present, next, error }) => {
     if (!next) return h('span', { class: 'alarm' }, `fails: ${error}`);
-    return text(next) === text(present) ? 'the same' : h('strong', {}, text(next));
+    return text(next) === text(present) ? 'unchanged' : h('strong', {}, text(next));
   };
   return h(
     'div',
@@ -146,12 +146,12 @@ function decisions({ problem, previews = [], depth }) {
       'p',
       {},
       previews.length
-        ? `What it would decide about the first ${previews.length} of ${counted(depth, 'message')}. Nothing has changed yet.`
+        ? `Preview for the first ${previews.length} of ${counted(depth, 'message')}. Nothing has changed yet.`
         : 'The script is valid. There are no pending messages.',
     ),
     previews.length > 0 &&
       table(groups, ([key]) => key, [
-        ['Tenant now', '', ([, [first]]) => text(first.present)],
+        ['Current tenant', '', ([, [first]]) => text(first.present)],
         ['With this script', 'reason', ([, [first]]) => outcome(first)],
         ['Messages', 'figure', ([, list]) => count(list.length)],
       ]),

@@ -34,8 +34,8 @@ export async function search(text, options) {
     title(`Search for ${text}`, [
       `Found ${found.join(', ')}. `,
       searched < total &&
-        `Tenants and messages were searched in ${count(searched)} of ${count(total)} queues, the fullest first. `,
-      ID.test(text) && `An ID is found only among the first ${count(SEARCHED)} messages of a queue.`,
+        `Searched ${count(searched)} of ${count(total)} queues for tenants and messages, largest first. `,
+      ID.test(text) && `Search by ID covers only the first ${count(SEARCHED)} messages of a queue.`,
     ]),
     results('Messages', 'with this name', messages, [
       ['Message', 'message', each => h('a', { href: each.href }, text)],

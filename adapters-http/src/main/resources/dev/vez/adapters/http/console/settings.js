@@ -1,4 +1,4 @@
-// Settings of queues, tenants and shared limits. The broker describes which settings there are.
+// Settings of queues, tenants and shared limits. The broker supplies the list of settings.
 import { read } from './api.js';
 import { button, commandFor, nameOf, override, purge } from './actions.js';
 import { countsOf } from './counts.js';
@@ -119,7 +119,7 @@ export async function settings(target) {
       `Settings of ${nameOf(target)}`,
       isQueue
         ? 'The application declares settings, and operators override them.'
-        : "They take precedence over the queue's per_tenant settings.",
+        : "These settings take precedence over the queue's per_tenant settings.",
       purge(target, counts),
     ),
     tabs(target, counts, 'settings'),

@@ -1,6 +1,6 @@
-// Numbers, durations and reasons for people.
+// Formats numbers, durations and wait reasons for display.
 
-/** Returns a number of the API, which omits zeros and sends large numbers as texts. */
+/** Parses a number from the API, which omits zeros and sends large numbers as strings. */
 export const number = value => Number(value ?? 0);
 
 export const count = value => number(value).toLocaleString('en');
@@ -68,17 +68,17 @@ export function decode(base64) {
   }
 }
 
-/** Says what a tenant or lane does, without its name: for example "waits for its turn". */
+/** Says what a tenant or lane does, without its name: for example "is waiting for its turn". */
 export function reason(status) {
   switch (status.reason?.replace('WAIT_REASON_', '')) {
     case 'NO_MESSAGES':
       return 'has no pending messages';
     case 'TURN':
-      return 'waits for its turn';
+      return 'is waiting for its turn';
     case 'WORKER_TIME':
       return 'has used more than its share of worker time';
     case 'SCHEDULED':
-      return 'has no message that is due';
+      return 'has no messages due';
     case 'TENANT_CONCURRENCY':
       return `is at its concurrency limit of ${count(status.concurrencyLimit)}`;
     case 'TENANT_PAUSED':
@@ -88,17 +88,17 @@ export function reason(status) {
     case 'LANE_RATE':
       return 'is at its rate limit';
     case 'SHARED_LIMIT_RATE':
-      return `waits for the shared limit ${status.sharedLimit} (rate)`;
+      return `is waiting for the shared limit ${status.sharedLimit} (rate)`;
     case 'SHARED_LIMIT_CONCURRENCY':
-      return `waits for the shared limit ${status.sharedLimit} (concurrency ${count(status.limit?.concurrencyLimit)})`;
+      return `is waiting for the shared limit ${status.sharedLimit} (concurrency ${count(status.limit?.concurrencyLimit)})`;
     case 'SHARED_LIMIT_PAUSED':
-      return `waits for the shared limit ${status.sharedLimit} (paused)`;
+      return `is waiting for the shared limit ${status.sharedLimit} (paused)`;
     case 'LANES':
-      return 'waits for its lanes, which are paused or at their limits';
+      return 'is waiting for its lanes, which are paused or at their limits';
     case 'LANE_CONCURRENCY':
       return 'is at its concurrency limit';
     default:
-      return 'waits for a reason that only newer versions know';
+      return 'is waiting for a reason that this console does not recognise';
   }
 }
 
@@ -121,7 +121,7 @@ const LIMIT_SHOWN_MS = 10_000;
 const limited = new Map();
 
 /**
- * Returns the status of a tenant with a reason that can be read. A tenant that uses up a limit waits for it many times a
+ * Returns the status of a tenant with a stable reason. A tenant at a limit waits for that limit many times a
  * second, and for its turn in between. So the limit remains the reason for ten seconds.
  */
 export function steady(queue, status) {
