@@ -9,7 +9,7 @@ import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.storage.StateStore;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -118,8 +118,8 @@ class ClockStepTest {
 
   @Test
   void shouldShowTheNextRunOfAnIntervalByTheWallClock() {
-    long unset = RequestedTiming.UNSET;
-    publish(new RequestedTiming(unset, unset, "hourly", 0).with(0, Recurrence.every(HOUR)));
+    long unset = PublishOptions.UNSET;
+    publish(new PublishOptions(unset, unset, "hourly", 0).with(0, Recurrence.every(HOUR)));
     node.process().jumpWallClock(stepMillis);
     long startMillis = node.process().wallMillis();
 
@@ -134,18 +134,18 @@ class ClockStepTest {
   }
 
   private void publishTimedMessages() {
-    publish(new RequestedTiming(2 * HOUR, 0, "", 0));
+    publish(new PublishOptions(2 * HOUR, 0, "", 0));
     node.createQueue("codes");
-    node.accepted(node.publish("codes", message(new RequestedTiming(0, 2 * HOUR, "", 0)), 1));
+    node.accepted(node.publish("codes", message(new PublishOptions(0, 2 * HOUR, "", 0)), 1));
   }
 
-  private void publish(RequestedTiming timing) {
-    node.accepted(node.publish(QUEUE, message(timing), 1));
+  private void publish(PublishOptions options) {
+    node.accepted(node.publish(QUEUE, message(options), 1));
   }
 
-  private static PublishInput.Message message(RequestedTiming timing) {
+  private static PublishInput.Message message(PublishOptions options) {
     return new PublishInput.Message(
-        TestNode.message(Map.of(), TestNode.bytes("a")).content(), "", timing);
+        TestNode.message(Map.of(), TestNode.bytes("a")).content(), "", options);
   }
 
   private void restartAfterAnHour(long clockAheadMillis) {

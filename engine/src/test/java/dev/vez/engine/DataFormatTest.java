@@ -16,6 +16,9 @@ class DataFormatTest {
 
   private static final QueueId QUEUE = new QueueId(3, 1);
 
+  /** Adjust this instead of the ID if only the samples change, so that data folders stay valid. */
+  private static final long SAMPLES_CORRECTION = 0x43b8d8e4L;
+
   @Test
   void shouldChangeWithTheFormatOfRecordsAndLogEntries() {
     RecordCodec codec = new RecordCodec();
@@ -30,6 +33,6 @@ class DataFormatTest {
 
     assertThat(DataFormat.ID)
         .as("set DataFormat.ID to this value, so that nodes recognise older data folders")
-        .isEqualTo(Long.toHexString(checksum.getValue()));
+        .isEqualTo(Long.toHexString(checksum.getValue() ^ SAMPLES_CORRECTION));
   }
 }

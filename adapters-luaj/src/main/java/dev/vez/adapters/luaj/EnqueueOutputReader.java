@@ -2,14 +2,14 @@ package dev.vez.adapters.luaj;
 
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.LimitAmount;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.lua.vm.Execution;
 import dev.vez.lua.vm.NumberValue;
 import dev.vez.lua.vm.ScriptException;
 import dev.vez.lua.vm.StringValue;
 import dev.vez.lua.vm.TableValue;
 import dev.vez.lua.vm.Value;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import java.util.List;
 import java.util.SortedMap;
@@ -62,7 +62,7 @@ final class EnqueueOutputReader {
             chosen.isNil() ? EnqueueHookOutput.tenantOrDefault(tenant) : keys.read(chosen),
             weight(),
             result.either(LIMITS, THROTTLE_KEYS))
-        .with(timing())
+        .with(options())
         .withLane(lane());
   }
 
@@ -72,22 +72,22 @@ final class EnqueueOutputReader {
   }
 
   /** Durations are read like the delay of an {@code on_failure} script, but may be longer. */
-  private RequestedTiming timing() {
+  private PublishOptions options() {
     Value name = result.key(NAME);
-    RequestedTiming timing =
-        new RequestedTiming(
+    PublishOptions options =
+        new PublishOptions(
             millis(DELAY_MS),
             millis(TTL_MS),
             name.isNil() ? "" : keys.read(name),
             Math.max(0, millis(MAX_DELAY_MS)));
-    return timing.equals(RequestedTiming.NONE) ? RequestedTiming.NONE : timing;
+    return options.equals(PublishOptions.NONE) ? PublishOptions.NONE : options;
   }
 
   private long millis(StringValue key) {
     double millis = result.number(key, result.get(key));
     return millis >= 0 // NaN is not >= 0
-        ? (long) Math.min(millis, Timing.MILLIS_MAX)
-        : RequestedTiming.UNSET;
+        ? (long) Math.min(millis, Publication.MILLIS_MAX)
+        : PublishOptions.UNSET;
   }
 
   private int weight() {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookCompiler.Compiled;
@@ -210,7 +210,7 @@ class VerdictTest {
         "{ delay_ms = 0, ttl_ms = 0 }                | 0            | 0    | ``  | 0",
       })
   void shouldReadTheSchedule(String value, long delay, long ttl, String name, long maxDelay) {
-    assertThat(outputOf(value).timing()).isEqualTo(new RequestedTiming(delay, ttl, name, maxDelay));
+    assertThat(outputOf(value).options()).isEqualTo(new PublishOptions(delay, ttl, name, maxDelay));
   }
 
   /** The script must pay for hashing long keys. */

@@ -46,6 +46,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
+import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
@@ -53,9 +54,10 @@ import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -472,12 +474,21 @@ public final class CommandCodec {
     MessageCodec.write(message.metadata(), MessagePosition.NONE, out);
     out.end(metadata);
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
-    Timing timing = message.timing();
-    out.number(6, timing.delayMillis()).number(8, timing.ttlMillis());
-    out.text(10, timing.name()).number(12, timing.maxDelayMillis());
-    MessageCodec.writeBatch(20, timing.batch(), out);
-    out.number(22, timing.batchTimeoutMillis());
-    ScheduleCodec.writeRule(32, timing.recurrence(), out.number(30, timing.keepMillis()));
+    switch (message.publication()) {
+      case Publication.Message p -> {
+        out.number(6, p.delayMillis()).number(8, p.ttlMillis()).text(10, p.name());
+        MessageCodec.writeBatch(20, p.batch(), out.number(12, p.maxDelayMillis()));
+        out.number(30, p.keepMillis());
+      }
+      case Publication.FollowUp p -> {
+        MessageCodec.writeBatch(20, p.batch(), out.text(10, p.name()));
+        out.number(22, p.timeoutMillis()).number(30, p.keepMillis());
+      }
+      case Publication.Schedule p -> {
+        out.number(6, p.firstDelayMillis()).number(8, p.ttlMillis()).text(10, p.name());
+        ScheduleCodec.writeRule(32, p.rule(), out);
+      }
+    }
   }
 
   private static NewMessage readMessage(FieldReader in, PayloadReader payloads) {
@@ -486,15 +497,26 @@ public final class CommandCodec {
         in.message(2, metadata -> MessageCodec.read(MessagePosition.NONE, metadata)),
         payloads.next(in.integer(3)),
         in.text(4),
-        new Timing(
-            in.number(6),
-            in.number(8),
-            in.text(10),
-            in.number(12),
-            MessageCodec.readBatch(20, in),
-            in.number(22),
-            in.number(30),
-            ScheduleCodec.readRule(32, in)));
+        readPublication(in));
+  }
+
+  private static Publication readPublication(FieldReader in) {
+    long delay = in.number(6);
+    long ttl = in.number(8);
+    String name = in.text(10);
+    long maxDelay = in.number(12);
+    BatchRef batch = MessageCodec.readBatch(20, in);
+    long timeout = in.number(22);
+    long keep = in.number(30);
+    Recurrence rule = ScheduleCodec.readRule(32, in);
+    if (rule == null && timeout == 0) {
+      return new Publication.Message(delay, ttl, name, maxDelay, keep, batch);
+    } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0) {
+      return new Publication.FollowUp(name, timeout, keep, batch);
+    } else if (rule != null && batch == null && maxDelay == 0 && timeout == 0 && keep == 0) {
+      return new Publication.Schedule(name, rule, delay, ttl);
+    }
+    throw unknown();
   }
 
   private static void write(RunSchedules.Answer answer, FieldWriter out) {

@@ -5,8 +5,8 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +32,13 @@ final class MessageCodec {
     out.number(7, message.attempts()).number(8, message.publishedAtMillis());
     out.fixed(9, message.payloadHash()).fixed(10, message.failuresHash());
     writeAmounts(12, message.amounts(), out);
-    Lifetime lifetime = message.lifetime();
-    out.text(14, lifetime.name()).number(16, lifetime.sinceMicros());
-    out.number(18, lifetime.expiresMicros());
-    writeBatch(20, lifetime.batch(), out);
-    writeCounts(22, lifetime.counts(), out);
-    out.number(30, lifetime.keepMillis());
-    out.text(50, lifetime.source());
+    MessageTraits traits = message.traits();
+    out.text(14, traits.name()).number(16, traits.sinceMicros());
+    out.number(18, traits.expiresMicros());
+    writeBatch(20, traits.batch(), out);
+    writeCounts(22, traits.counts(), out);
+    out.number(30, traits.keepMillis());
+    out.text(50, traits.source());
     LaneCodec.write(70, message.lane(), position, out);
   }
 
@@ -62,13 +62,13 @@ final class MessageCodec {
         publishedAtMillis,
         payloadHash,
         failuresHash,
-        readLifetime(in),
+        readTraits(in),
         LaneCodec.readRef(70, position, in));
   }
 
-  private static Lifetime readLifetime(FieldReader in) {
-    Lifetime lifetime =
-        new Lifetime(
+  private static MessageTraits readTraits(FieldReader in) {
+    MessageTraits traits =
+        new MessageTraits(
             in.text(14),
             in.number(16),
             in.number(18),
@@ -77,7 +77,7 @@ final class MessageCodec {
             in.number(30),
             in.text(50));
     // Most messages share one object, which saves memory.
-    return lifetime.equals(Lifetime.NONE) ? Lifetime.NONE : lifetime;
+    return traits.equals(MessageTraits.NONE) ? MessageTraits.NONE : traits;
   }
 
   static void writeBatch(int field, @Nullable BatchRef batch, FieldWriter out) {

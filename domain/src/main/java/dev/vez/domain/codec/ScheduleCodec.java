@@ -10,11 +10,9 @@ final class ScheduleCodec {
 
   private ScheduleCodec() {}
 
-  static void writeRule(int field, @Nullable Recurrence rule, FieldWriter out) {
-    if (rule != null) {
-      int start = out.begin(field);
-      out.number(1, rule.everyMillis()).text(2, rule.cron()).text(3, rule.zone()).endElement(start);
-    }
+  static void writeRule(int field, Recurrence rule, FieldWriter out) {
+    int start = out.begin(field);
+    out.number(1, rule.everyMillis()).text(2, rule.cron()).text(3, rule.zone()).endElement(start);
   }
 
   static @Nullable Recurrence readRule(int field, FieldReader in) {

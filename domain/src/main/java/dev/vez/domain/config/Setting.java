@@ -5,7 +5,7 @@ import static dev.vez.domain.config.SettingType.duration;
 import static dev.vez.domain.config.SettingType.integer;
 
 import dev.vez.domain.command.NackVerdict;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public enum Setting {
   TIMEOUT(
       2,
       "timeout_ms",
-      duration(0, Timing.MILLIS_MAX),
+      duration(0, Publication.MILLIS_MAX),
       0L,
       Scope.QUEUE,
       "How long a job may run before its client stops it and fails the attempt; 0 for no limit."),
@@ -50,14 +50,14 @@ public enum Setting {
   DELAY(
       5,
       "delay_ms",
-      duration(0, Timing.MILLIS_MAX),
+      duration(0, Publication.MILLIS_MAX),
       0L,
       Scope.QUEUE,
       "Delay of new messages, unless the message or the script sets one."),
   TTL(
       6,
       "ttl_ms",
-      duration(0, Timing.MILLIS_MAX),
+      duration(0, Publication.MILLIS_MAX),
       0L,
       Scope.QUEUE,
       "Time to live of new messages, unless the message or the script sets one; 0 for no limit."),

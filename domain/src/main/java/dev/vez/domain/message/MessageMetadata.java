@@ -21,7 +21,7 @@ import java.util.List;
  *     without reading it again
  * @param failuresHash 64-bit hash of the failure history, for the same purpose; 0 if there is no
  *     history
- * @param lifetime its name and when it expires
+ * @param traits its name and when it expires
  * @param lane its lane, and its position there
  */
 public record MessageMetadata(
@@ -34,7 +34,7 @@ public record MessageMetadata(
     long publishedAtMillis,
     long payloadHash,
     long failuresHash,
-    Lifetime lifetime,
+    MessageTraits traits,
     LaneRef lane) {
 
   /** Creates the metadata of a message without a lane. */
@@ -48,7 +48,7 @@ public record MessageMetadata(
       long publishedAtMillis,
       long payloadHash,
       long failuresHash,
-      Lifetime lifetime) {
+      MessageTraits traits) {
     this(
         id,
         published,
@@ -59,7 +59,7 @@ public record MessageMetadata(
         publishedAtMillis,
         payloadHash,
         failuresHash,
-        lifetime,
+        traits,
         LaneRef.NONE);
   }
 
@@ -83,7 +83,7 @@ public record MessageMetadata(
         publishedAtMillis,
         payloadHash,
         failuresHash,
-        Lifetime.NONE);
+        MessageTraits.NONE);
   }
 
   public MessageMetadata {
@@ -109,7 +109,7 @@ public record MessageMetadata(
         publishedAtMillis,
         newPayloadHash,
         failuresHash,
-        lifetime,
+        traits,
         LaneRef.of(lane.name(), position));
   }
 
@@ -146,12 +146,12 @@ public record MessageMetadata(
         publishedAtMillis,
         payloadHash,
         failuresHash,
-        lifetime,
+        traits,
         lane);
   }
 
-  /** Returns a copy with another lifetime and time of enqueueing. */
-  public MessageMetadata with(Lifetime newLifetime, long newPublishedAtMillis) {
+  /** Returns a copy with other traits and another publish time. */
+  public MessageMetadata with(MessageTraits newTraits, long newPublishedAtMillis) {
     return new MessageMetadata(
         id,
         published,
@@ -162,7 +162,7 @@ public record MessageMetadata(
         newPublishedAtMillis,
         payloadHash,
         failuresHash,
-        newLifetime,
+        newTraits,
         lane);
   }
 
@@ -178,7 +178,7 @@ public record MessageMetadata(
         publishedAtMillis,
         payloadHash,
         failuresHash,
-        lifetime,
+        traits,
         LaneRef.of(name, position));
   }
 
@@ -198,7 +198,7 @@ public record MessageMetadata(
         publishedAtMillis,
         payloadHash,
         newFailuresHash,
-        lifetime,
+        traits,
         lane);
   }
 }

@@ -12,10 +12,14 @@ import java.util.List;
  *     when the message is enqueued
  * @param payload what the producer has sent, encoded; not interpreted here
  * @param idempotencyKey detects duplicates; empty for none
- * @param timing when it is delivered, and which earlier message it replaces
+ * @param publication what the publish creates, and its options
  */
 public record NewMessage(
-    String tenant, MessageMetadata metadata, Bytes payload, String idempotencyKey, Timing timing) {
+    String tenant,
+    MessageMetadata metadata,
+    Bytes payload,
+    String idempotencyKey,
+    Publication publication) {
 
   /** The tenant of messages for which neither a producer nor a script has chosen one. */
   public static final String DEFAULT_TENANT = "default";
@@ -42,10 +46,10 @@ public record NewMessage(
             publishedAtMillis,
             0,
             0,
-            Lifetime.NONE),
+            MessageTraits.NONE),
         payload,
         idempotencyKey,
-        Timing.NONE);
+        Publication.Message.PLAIN);
   }
 
   /** Creates a message that takes 1 from each of its limits. */
@@ -71,9 +75,9 @@ public record NewMessage(
     this(id, tenant, weight, sharedLimits, publishedAtMillis, payload, "");
   }
 
-  /** Returns a copy with another timing. */
-  public NewMessage with(Timing newSchedule) {
-    return new NewMessage(tenant, metadata, payload, idempotencyKey, newSchedule);
+  /** Returns a copy with another publication. */
+  public NewMessage with(Publication newPublication) {
+    return new NewMessage(tenant, metadata, payload, idempotencyKey, newPublication);
   }
 
   /** Returns a copy with a lane; itself if the name is empty. */
@@ -81,7 +85,11 @@ public record NewMessage(
     return name.isEmpty()
         ? this
         : new NewMessage(
-            tenant, metadata.inLane(name, MessagePosition.NONE), payload, idempotencyKey, timing);
+            tenant,
+            metadata.inLane(name, MessagePosition.NONE),
+            payload,
+            idempotencyKey,
+            publication);
   }
 
   /** Returns the message's ID. */

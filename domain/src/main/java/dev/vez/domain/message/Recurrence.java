@@ -3,8 +3,8 @@ package dev.vez.domain.message;
 /**
  * When a schedule runs: at an interval, or at the times of a cron expression.
  *
- * @param everyMillis the interval, {@link #EVERY_MILLIS_MIN} to {@link Timing#MILLIS_MAX}; 0 with
- *     {@code cron}
+ * @param everyMillis the interval, {@link #EVERY_MILLIS_MIN} to {@link Publication#MILLIS_MAX}; 0
+ *     with {@code cron}
  * @param cron five fields as in Unix cron; empty with an interval
  * @param zone the IANA time zone of {@code cron}; empty for UTC
  */

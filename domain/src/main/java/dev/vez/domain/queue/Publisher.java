@@ -10,11 +10,11 @@ import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
+import dev.vez.domain.queue.lifecycle.Publications;
 import dev.vez.domain.queue.lifecycle.Schedules;
-import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
@@ -31,7 +31,7 @@ final class Publisher {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final TimedMessages timedMessages;
+  private final Publications publications;
   private final Schedules schedules;
   private final IdempotencyKeys idempotencyKeys;
   private final BatchMembers members;
@@ -39,13 +39,13 @@ final class Publisher {
   Publisher(
       GroupState group,
       WaitingMessages waiting,
-      TimedMessages timedMessages,
+      Publications publications,
       Schedules schedules,
       IdempotencyKeys idempotencyKeys,
       BatchMembers members) {
     this.group = group;
     this.waiting = waiting;
-    this.timedMessages = timedMessages;
+    this.publications = publications;
     this.schedules = schedules;
     this.idempotencyKeys = idempotencyKeys;
     this.members = members;
@@ -92,7 +92,7 @@ final class Publisher {
   }
 
   private MessageOutcome decide(MessageQueue queue, NewMessage message, PublishMessages command) {
-    BatchRef batch = message.timing().batch();
+    BatchRef batch = message.publication().batch();
     MessageOutcome refusal =
         batch == null || members.isOpen(batch)
             ? refuseAtFullBacklog(queue, message)
@@ -118,8 +118,8 @@ final class Publisher {
     long backlog = flow == null ? 0 : flow.allPending() + flow.delayed() - flow.kinds().results();
     return backlog < max
             // The runs of schedules can exceed the limit, which must not block a deployment.
-            || ((backlog == max || message.timing().recurrence() != null)
-                && timedMessages.isWaiting(queue, message.timing().name(), tenant))
+            || ((backlog == max || message.publication() instanceof Publication.Schedule)
+                && publications.isWaiting(queue, message.publication().name(), tenant))
         ? null
         : new MessageOutcome.BacklogFull(max);
   }
@@ -132,13 +132,14 @@ final class Publisher {
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, message.payload()), info.payloadHash());
 
-    if (message.timing().equals(Timing.NONE)) {
-      flow.turns.setWeight(info.weight());
-      waiting.put(flow, Place.PENDING, position, info);
-    } else if (message.timing().recurrence() != null) {
-      schedules.publish(flow, info, message.timing(), message.timing().recurrence());
-    } else {
-      timedMessages.publish(flow, info, message.timing());
+    switch (message.publication()) {
+      case Publication.Message options when options.isPlain() -> {
+        flow.turns.setWeight(info.weight());
+        waiting.put(flow, Place.PENDING, position, info);
+      }
+      case Publication.Message options -> publications.publish(flow, info, options);
+      case Publication.FollowUp followUp -> publications.publish(flow, info, followUp);
+      case Publication.Schedule schedule -> schedules.publish(flow, info, schedule);
     }
     if (!message.idempotencyKey().isEmpty()) {
       idempotencyKeys.add(queue, message, position);

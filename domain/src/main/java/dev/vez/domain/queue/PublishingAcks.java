@@ -5,6 +5,7 @@ import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
 import dev.vez.domain.queue.lifecycle.Settlements;
 import dev.vez.domain.queue.state.GroupState;
@@ -66,7 +67,7 @@ final class PublishingAcks {
         && command.publish().stream()
             .filter(each -> each.queue().equals(command.queue()))
             .flatMap(each -> each.messages().stream())
-            .anyMatch(each -> each.timing().name().equals(lease.message.lifetime().name()));
+            .anyMatch(each -> each.publication().name().equals(lease.message.traits().name()));
   }
 
   private AckAndPublish.@Nullable Refused refusal(List<PublishMessages> publish) {
@@ -87,8 +88,8 @@ final class PublishingAcks {
     MessageQueue target = Objects.requireNonNull(group.queue(command.queue()));
     for (NewMessage message : command.messages()) {
       publisher.put(target, message);
-      if (message.timing().opensBatch()) {
-        var _ = members.close(new BatchRef(target.id, message.timing().name(), message.id()));
+      if (message.publication() instanceof Publication.FollowUp followUp) {
+        var _ = members.close(new BatchRef(target.id, followUp.name(), message.id()));
       }
     }
   }

@@ -281,7 +281,7 @@ public class QueueStateMachine implements StateMachine {
       case PauseLane c -> parts.lanes.pause(c);
       case PauseRedrive c -> parts.sweeps.pause(c);
       case RekeyMessages c -> parts.rekeys.apply(c);
-      case CancelMessages c -> parts.timedMessages.cancel(c);
+      case CancelMessages c -> parts.publications.cancel(c);
       case ChangeMessage c -> parts.messageChanges.apply(c);
       case RunSchedules c -> parts.schedules.run(c);
       case StopJob c -> parts.settlements.stop(c);

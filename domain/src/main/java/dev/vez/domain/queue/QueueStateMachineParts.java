@@ -18,10 +18,10 @@ import dev.vez.domain.queue.lifecycle.JobStatusReader;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageChanges;
 import dev.vez.domain.queue.lifecycle.MessageNames;
+import dev.vez.domain.queue.lifecycle.Publications;
 import dev.vez.domain.queue.lifecycle.Results;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
-import dev.vez.domain.queue.lifecycle.TimedMessages;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.limit.LimitTable;
 import dev.vez.domain.queue.limit.ParkedFlows;
@@ -57,7 +57,7 @@ final class QueueStateMachineParts {
   final WaitingMessages waiting;
   final DeadLetters deadLetters;
   final DelayedMessages delayedMessages;
-  final TimedMessages timedMessages;
+  final Publications publications;
   final Schedules schedules;
   final JobStatusReader jobStatuses;
   final FailedDeliveries failedDeliveries;
@@ -96,8 +96,8 @@ final class QueueStateMachineParts {
     waiting = new WaitingMessages(group, backlog, lanes, names, endedMessages);
     deadLetters = new DeadLetters(group, waiting, endedMessages);
     followUps = new FollowUps(group, names, batchMembers, waiting, deadLetters);
-    timedMessages = new TimedMessages(group, waiting, names, endedMessages, leases, batchMembers);
-    schedules = new Schedules(group, waiting, names, endedMessages, timedMessages);
+    publications = new Publications(group, waiting, names, endedMessages, leases, batchMembers);
+    schedules = new Schedules(group, waiting, names, endedMessages, publications);
     jobStatuses = new JobStatusReader(group, names, waiting);
     delayedMessages =
         new DelayedMessages(
@@ -111,7 +111,7 @@ final class QueueStateMachineParts {
             group, leases, throttler, waiting, failedDeliveries, endedMessages, results);
     idempotencyKeys = new IdempotencyKeys(group);
     publisher =
-        new Publisher(group, waiting, timedMessages, schedules, idempotencyKeys, batchMembers);
+        new Publisher(group, waiting, publications, schedules, idempotencyKeys, batchMembers);
     publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin =

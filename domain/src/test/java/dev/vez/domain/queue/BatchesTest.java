@@ -26,9 +26,9 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.message.Lifetime;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -73,7 +73,7 @@ class BatchesTest {
             member(batch),
             member(batch),
             member(batch),
-            member(batch, new Timing(0, 0, "m", 0))));
+            member(batch, new Publication.Message(0, 0, "m", 0))));
     group.apply(new CancelMessages(ROWS, List.of("m")));
     List<Deliver> jobs = take(ROWS, 3);
     group.apply(
@@ -89,10 +89,10 @@ class BatchesTest {
 
     assertThat(last.effects()).contains(new BatchEnded(QUEUE, false));
     Deliver followUp = take(QUEUE, 1).getFirst();
-    assertThat(followUp.message().lifetime().counts()).isEqualTo(new BatchCounts(0, 2, 1, 1));
+    assertThat(followUp.message().traits().counts()).isEqualTo(new BatchCounts(0, 2, 1, 1));
     assertThat(followUp.message().publishedAtMillis()).isEqualTo(group.nowMicros / 1_000);
-    assertThat(group.waiting(DEAD_LETTERS).getFirst().message().lifetime())
-        .isEqualTo(Lifetime.NONE);
+    assertThat(group.waiting(DEAD_LETTERS).getFirst().message().traits())
+        .isEqualTo(MessageTraits.NONE);
     group.apply(ack(followUp), new CloseBatch(batch));
     assertThat(group.store.all(NameRecord.class)).isEmpty();
     assertThat(group.store.all(DelayedMessageRecord.class)).isEmpty();
@@ -161,7 +161,7 @@ class BatchesTest {
     group.apply(then(take(ROWS, 1).getFirst(), to(ROWS, followUp, member(inner))));
     group.apply(ack(take(ROWS, 1).getFirst()));
     Deliver innerFollowUp = take(ROWS, 1).getFirst();
-    assertThat(innerFollowUp.message().lifetime().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
+    assertThat(innerFollowUp.message().traits().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
     assertThat(released()).isEmpty();
     group.apply(ack(innerFollowUp));
 
@@ -215,7 +215,7 @@ class BatchesTest {
   void shouldReleaseAFollowUpWhoseLastMemberIsPurgedInTheEntryOfItsTimeout() {
     BatchRef batch = open("b");
     group.apply(
-        to(ROWS, member(batch, new Timing(3_600_000, 0, "", 0))),
+        to(ROWS, member(batch, new Publication.Message(3_600_000, 0, "", 0))),
         new CloseBatch(batch),
         purge(ROWS));
 
@@ -365,19 +365,19 @@ class BatchesTest {
   }
 
   private NewMessage followUp(String name, @Nullable BatchRef outer) {
-    return group.message("a", 1).with(new Timing(0, 0, name, 0).withBatch(outer, TIMEOUT_MILLIS));
+    return group.message("a", 1).with(new Publication.FollowUp(name, TIMEOUT_MILLIS, 0, outer));
   }
 
   private NewMessage member(BatchRef batch) {
-    return member(batch, Timing.NONE);
+    return member(batch, Publication.Message.PLAIN);
   }
 
-  private NewMessage member(BatchRef batch, Timing timing) {
-    return group.message("a", 1).with(timing.withBatch(batch, 0));
+  private NewMessage member(BatchRef batch, Publication.Message options) {
+    return group.message("a", 1).with(options.withBatch(batch));
   }
 
   private NewMessage named(String name) {
-    return group.message("a", 1).with(new Timing(0, 0, name, 0));
+    return group.message("a", 1).with(new Publication.Message(0, 0, name, 0));
   }
 
   private Deliver running(String name) {
@@ -395,7 +395,7 @@ class BatchesTest {
   /** Returns the counts of the pending follow-ups. */
   private List<BatchCounts> released() {
     return group.waiting(QUEUE).stream()
-        .map(it -> Objects.requireNonNull(it.message().lifetime().counts()))
+        .map(it -> Objects.requireNonNull(it.message().traits().counts()))
         .toList();
   }
 

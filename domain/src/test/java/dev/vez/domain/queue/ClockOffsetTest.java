@@ -11,7 +11,7 @@ import dev.vez.domain.command.SetClockOffset;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.ApiKeyRecord;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ class ClockOffsetTest {
   void shouldDateAFollowUpByTheWallClock(long offsetMillis) {
     long wallMillis = step(offsetMillis);
     NewMessage followUp =
-        group.message("a", 1).with(new Timing(0, 0, "import", 0).withBatch(null, 60_000));
+        group.message("a", 1).with(new Publication.FollowUp("import", 60_000, 0, null));
     group.apply(new PublishMessages(QUEUE, List.of(followUp)));
 
     group.apply(new CloseBatch(new BatchRef(QUEUE, "import", followUp.id())));

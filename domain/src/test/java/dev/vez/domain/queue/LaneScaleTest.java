@@ -22,7 +22,7 @@ import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.statemachine.ApplyResult;
@@ -142,7 +142,9 @@ class LaneScaleTest {
     apply(
         List.of(
             new PublishMessages(
-                QUEUE, List.of(group.message("zenith", 1).with(new Timing(1_001, 0, "", 0))))));
+                QUEUE,
+                List.of(
+                    group.message("zenith", 1).with(new Publication.Message(1_001, 0, "", 0))))));
     group.advance(2 * SECOND);
 
     start(1);

@@ -31,7 +31,7 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.DeliveryStatus.TenantStatus;
 import dev.vez.domain.queue.stats.DeliveryStatus.WaitReason;
 import dev.vez.domain.queue.stats.FlowCounts;
@@ -328,7 +328,7 @@ class LanesTest {
     group.apply(
         publishTo(
             named("a1", "first"),
-            message("a2").with(new Timing(0, 1_000, "", 0)),
+            message("a2").with(new Publication.Message(0, 1_000, "", 0)),
             message("a3"),
             message("a4")));
 
@@ -403,8 +403,8 @@ class LanesTest {
     publish("a1", "a2", "a3", "a4", "a5", "b1", "-1");
     group.apply(
         publishTo(
-            message("a6").with(new Timing(60_000, 0, "", 0)),
-            message("b2").with(new Timing(60_000, 0, "", 0))));
+            message("a6").with(new Publication.Message(60_000, 0, "", 0)),
+            message("b2").with(new Publication.Message(60_000, 0, "", 0))));
 
     group.apply(new StartSweep(QUEUE, new SweepTask.Purge(ACME, Long.MAX_VALUE, false, "a")));
     publish("a7");
@@ -511,7 +511,7 @@ class LanesTest {
   }
 
   private NewMessage named(String label, String name) {
-    return message(label).with(new Timing(0, 0, name, 0));
+    return message(label).with(new Publication.Message(0, 0, name, 0));
   }
 
   private static PublishMessages publishTo(NewMessage... messages) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.state.MessageCache;
 import dev.vez.domain.record.StateReader;
 import java.lang.reflect.Proxy;
@@ -68,7 +68,7 @@ class MessageCacheTest {
   void shouldCacheFewMessagesWithNames() {
     restart(Long.MAX_VALUE);
     group.apply(group.publishMany("a", 1, 128));
-    NewMessage named = group.message("a", 1).with(new Timing(0, 0, "name", 0));
+    NewMessage named = group.message("a", 1).with(new Publication.Message(0, 0, "name", 0));
     group.apply(new PublishMessages(GroupFixture.QUEUE, List.of(named)));
 
     group.attach(129);

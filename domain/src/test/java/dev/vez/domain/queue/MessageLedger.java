@@ -53,7 +53,7 @@ final class MessageLedger {
       boolean isExempt) {
 
     String name() {
-      return message.lifetime().name();
+      return message.traits().name();
     }
   }
 
@@ -180,7 +180,7 @@ final class MessageLedger {
           }
           return seen == null
               ? superseded.contains(named.getOrDefault(message, ""))
-              : seen.message().lifetime().isOver(logTimeMicros)
+              : seen.message().traits().hasExpired(logTimeMicros)
                   || superseded.contains(seen.name())
                   || last.contains(message);
         });
@@ -210,7 +210,7 @@ final class MessageLedger {
         superseded.addAll(cancel.names());
       } else if (command instanceof PublishMessages publish) {
         for (NewMessage message : publish.messages()) {
-          String name = message.timing().name();
+          String name = message.publication().name();
           if (!name.isEmpty()) {
             superseded.add(name);
             named.put(message.id(), name);

@@ -38,8 +38,8 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
@@ -70,7 +70,7 @@ class MixedJobsTest {
   @Test
   void shouldNotConfuseARedrivenMessageWithItsKeptOutcome() {
     GroupFixture group = GroupFixture.withDeadLetters();
-    Timing kept = new Timing(0, 0, "job", 0).withKeep(60_000);
+    Publication kept = new Publication.Message(0, 0, "job", 0, 60_000, null);
     NewMessage first = group.message("a", 1).with(kept);
     group.apply(new PublishMessages(QUEUE, List.of(first)));
     group.attach(2);
@@ -188,24 +188,25 @@ class MixedJobsTest {
       String name = any(NAMES);
       BatchRef batch = batches.isEmpty() || random.nextBoolean() ? null : recentBatch();
       long keep = random.nextInt(3) * 2_000L;
-      Timing timing =
+      Publication publication =
           switch (random.nextInt(6)) {
             case 0 ->
-                Timing.ofSchedule(name, Recurrence.every(random.nextInt(1, 3) * 1_000L), 1_000, -1);
-            case 1 -> new Timing(0, 0, name, 0).withBatch(batch, 3_000).withKeep(keep);
-            case 2, 3 -> new Timing(millis(), millis(), name, 0).withBatch(batch, 0).withKeep(keep);
-            default -> new Timing(millis(), millis(), "", 0).withBatch(batch, 0);
+                new Publication.Schedule(
+                    name, Recurrence.every(random.nextInt(1, 3) * 1_000L), 1_000, -1);
+            case 1 -> new Publication.FollowUp(name, 3_000, keep, batch);
+            case 2, 3 -> new Publication.Message(millis(), millis(), name, 0, keep, batch);
+            default -> new Publication.Message(millis(), millis(), "", 0).withBatch(batch);
           };
-      if (timing.opensBatch()) {
+      if (publication instanceof Publication.FollowUp) {
         batches.add(new BatchRef(QUEUE, name, message.id()));
       }
-      return new PublishMessages(QUEUE, List.of(message.with(timing)));
+      return new PublishMessages(QUEUE, List.of(message.with(publication)));
     }
 
     private Command answer(ScheduleDue question) {
       RunSchedules.Answer answer =
           new RunSchedules.Answer(
-              question.message().lifetime().name(),
+              question.message().traits().name(),
               question.message().id(),
               question.schedule().dueMicros(),
               message(),
@@ -263,7 +264,7 @@ class MixedJobsTest {
       group.store.all(DelayedMessageRecord.class).forEach(it -> all.add(it.message()));
       List<NameRecord> names = group.store.all(NameRecord.class);
       for (MessageMetadata row : all) {
-        String name = row.lifetime().name();
+        String name = row.traits().name();
         assertThat(name.isEmpty() || names.stream().anyMatch(it -> it.message().equals(row.id())))
             .as("%s has its name", row)
             .isTrue();
@@ -276,7 +277,7 @@ class MixedJobsTest {
           BatchRef ref = new BatchRef(QUEUE, name.name(), name.message());
           assertThat(batch.isComplete()).isFalse();
           assertThat(batch.counts().unfinished())
-              .isEqualTo(all.stream().filter(it -> ref.equals(it.lifetime().batch())).count());
+              .isEqualTo(all.stream().filter(it -> ref.equals(it.traits().batch())).count());
         }
       }
     }

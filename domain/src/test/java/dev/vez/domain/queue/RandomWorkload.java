@@ -38,8 +38,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyPage;
@@ -453,7 +453,7 @@ final class RandomWorkload {
                   nowMicros / 1_000,
                   Bytes.wrap(payload),
                   random.nextInt(3) == 0 ? "key" + random.nextInt(60) : "")
-              .with(timing())
+              .with(publication())
               .inLane(anyLane()));
     }
     return new PublishMessages(
@@ -468,13 +468,13 @@ final class RandomWorkload {
         IntStream.range(first, first + messages).boxed().toList());
   }
 
-  private Timing timing() {
+  private Publication publication() {
     if (random.nextInt(3) > 0) {
-      return Timing.NONE;
+      return Publication.Message.PLAIN;
     }
     long delayMillis = (long) random.nextInt(2) * random.nextInt(3_000);
     String name = random.nextBoolean() ? anyName() : "";
-    return new Timing(
+    return new Publication.Message(
         delayMillis,
         random.nextInt(3) == 0 ? 1 + random.nextInt(3_000) : 0,
         name,

@@ -10,8 +10,8 @@ import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.effect.ScheduleDue;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.Timing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class SchedulesTest {
 
   @Test
   void shouldSkipEveryRunUntilThePreviousOneHasEnded() {
-    Timing everySecond = Timing.ofSchedule("sync", Recurrence.every(1_000), 1_000, -1);
+    Publication everySecond = new Publication.Schedule("sync", Recurrence.every(1_000), 1_000, -1);
     group.apply(new PublishMessages(QUEUE, List.of(group.message("a", 1).with(everySecond))));
     group.attach(10);
     assertThat(nextRun()).isEqualTo(STARTED);

@@ -31,7 +31,7 @@ import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.NameRecord;
@@ -137,7 +137,7 @@ class StoppedJobsTest {
   @Test
   void shouldNotStopAReplacedJob() {
     Deliver job = start();
-    group.apply(publish("a", new Timing(0, 0, "name", 0)));
+    group.apply(publish("a", new Publication.Message(0, 0, "name", 0)));
 
     assertThat(extend(job))
         .isEqualTo(
@@ -165,7 +165,7 @@ class StoppedJobsTest {
     List<Deliver> running = group.takeDelivered();
     group.apply(nack(running.getFirst(), new NackVerdict.Retry(1)));
     for (int i = 0; i < 9; i++) {
-      group.apply(publish("a", new Timing(i % 2 == 0 ? 1 : HOUR_MILLIS, 0, "", 0)));
+      group.apply(publish("a", new Publication.Message(i % 2 == 0 ? 1 : HOUR_MILLIS, 0, "", 0)));
     }
     group.apply(group.publish("b"));
     long last = group.message("a", 1).id().low() - 2;
@@ -238,13 +238,13 @@ class StoppedJobsTest {
 
   /** Starts a job of the tenant "a" with the name "name". Its worker takes no further message. */
   private Deliver start() {
-    group.apply(publish("a", new Timing(0, 0, "name", 0)));
+    group.apply(publish("a", new Publication.Message(0, 0, "name", 0)));
     group.attach(1);
     return group.takeDelivered().getFirst();
   }
 
-  private PublishMessages publish(String tenant, Timing timing) {
-    return new PublishMessages(QUEUE, List.of(group.message(tenant, 1).with(timing)));
+  private PublishMessages publish(String tenant, Publication publication) {
+    return new PublishMessages(QUEUE, List.of(group.message(tenant, 1).with(publication)));
   }
 
   private static Command command(Stop stop, Deliver job) {

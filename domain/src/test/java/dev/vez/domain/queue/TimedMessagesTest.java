@@ -27,7 +27,7 @@ import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.DeliveryStatus;
 import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.SweepTask;
@@ -67,7 +67,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldJoinTheEndOfItsTenantAfterItsDelay() {
-    group.apply(publish("a", delayed(1_000)), publish("a", Timing.NONE));
+    group.apply(publish("a", delayed(1_000)), publish("a", Publication.Message.PLAIN));
     group.advance(SECOND);
     group.apply(new Tick());
 
@@ -109,7 +109,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldRemoveAMessageThatHasExpired() {
-    group.apply(publish("a", expiring(2_000)), publish("b", Timing.NONE));
+    group.apply(publish("a", expiring(2_000)), publish("b", Publication.Message.PLAIN));
     group.advance(2 * SECOND);
     ApplyResult applied = group.apply(new Tick());
 
@@ -120,7 +120,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldLetTheTimeToLiveBeginAfterTheDelay() {
-    group.apply(publish("a", new Timing(3_000, 2_000, "", 0)));
+    group.apply(publish("a", new Publication.Message(3_000, 2_000, "", 0)));
     group.advance(3 * SECOND);
     group.apply(new Tick());
     group.advance(2 * SECOND - 1);
@@ -131,7 +131,9 @@ class TimedMessagesTest {
   @Test
   void shouldRemoveAnExpiredMessageBehindAnotherWhenItsTurnComes() {
     group.apply(
-        publish("a", Timing.NONE), publish("a", expiring(1_000)), publish("a", Timing.NONE));
+        publish("a", Publication.Message.PLAIN),
+        publish("a", expiring(1_000)),
+        publish("a", Publication.Message.PLAIN));
     group.advance(5 * SECOND);
     group.apply(new Tick());
     assertThat(group.counts().pending()).isEqualTo(3);
@@ -168,7 +170,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldReplaceAWaitingMessageAndKeepItsPlace() {
-    group.apply(publish("a", named("n")), publish("a", Timing.NONE));
+    group.apply(publish("a", named("n")), publish("a", Publication.Message.PLAIN));
     ApplyResult applied = group.apply(publish("a", named("n")));
 
     assertThat(applied.effects()).contains(new MessagesDropped(QUEUE, Reason.REPLACED, 1));
@@ -208,7 +210,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldDelayAnUpdatedMessageAgainButNotLongerThanAllowed() {
-    Timing debounce = new Timing(2_000, 0, "n", 5_000);
+    Publication debounce = new Publication.Message(2_000, 0, "n", 5_000);
     group.attach(9);
     long accepted = group.nowMicros;
     while (group.delivered.isEmpty()) {
@@ -263,8 +265,8 @@ class TimedMessagesTest {
   void shouldCancelMessagesByName() {
     group.apply(
         publish("a", named("ready")),
-        publish("a", new Timing(9_000, 0, "delayed", 0)),
-        publish("a", new Timing(0, 1_000, "expired", 0)));
+        publish("a", new Publication.Message(9_000, 0, "delayed", 0)),
+        publish("a", new Publication.Message(0, 1_000, "expired", 0)));
     group.advance(SECOND);
 
     assertThat(cancel("ready", "delayed", "expired", "unknown", "ready"))
@@ -292,7 +294,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldForgetNameAndExpiryOfADeadLetter() {
-    group.apply(publish("a", new Timing(0, 60_000, "n", 0)));
+    group.apply(publish("a", new Publication.Message(0, 60_000, "n", 0)));
     group.attach(1);
     group.apply(nack(group.takeDelivered().getFirst(), new NackVerdict.DeadLetter()));
 
@@ -310,9 +312,11 @@ class TimedMessagesTest {
             QUEUE,
             List.of(
                 new CatalogueChange.TenantValue(TenantSettings.EACH_TENANT, Setting.BACKLOG, 2))));
-    group.apply(publish("a", new Timing(9_000, 0, "n", 0)), publish("a", Timing.NONE));
+    group.apply(
+        publish("a", new Publication.Message(9_000, 0, "n", 0)),
+        publish("a", Publication.Message.PLAIN));
 
-    assertThat(group.outcome(publish("a", Timing.NONE)))
+    assertThat(group.outcome(publish("a", Publication.Message.PLAIN)))
         .as("delayed messages count, too")
         .isInstanceOf(PublishMessages.PerMessage.class);
     assertThat(group.outcome(publish("a", named("n")))).isEqualTo(new PublishMessages.Published());
@@ -342,7 +346,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldNotLetOtherTenantsWaitForExpiredMessages() {
-    group.apply(publish("noisy", Timing.NONE)); // So that the timer finds nothing to remove.
+    group.apply(
+        publish("noisy", Publication.Message.PLAIN)); // So that the timer finds nothing to remove.
     for (int i = 0; i < 20; i++) {
       group.apply(
           new PublishMessages(
@@ -359,20 +364,20 @@ class TimedMessagesTest {
     assertThat(group.takeDeliveredKeys()).containsExactly("noisy", "quiet", "quiet", "quiet");
   }
 
-  private static Timing delayed(long millis) {
-    return new Timing(millis, 0, "", 0);
+  private static Publication delayed(long millis) {
+    return new Publication.Message(millis, 0, "", 0);
   }
 
-  private static Timing expiring(long millis) {
-    return new Timing(0, millis, "", 0);
+  private static Publication expiring(long millis) {
+    return new Publication.Message(0, millis, "", 0);
   }
 
-  private static Timing named(String name) {
-    return new Timing(0, 0, name, 0);
+  private static Publication named(String name) {
+    return new Publication.Message(0, 0, name, 0);
   }
 
-  private PublishMessages publish(String key, Timing timing) {
-    return new PublishMessages(QUEUE, List.of(group.message(key, 1).with(timing)));
+  private PublishMessages publish(String key, Publication publication) {
+    return new PublishMessages(QUEUE, List.of(group.message(key, 1).with(publication)));
   }
 
   private List<Result> cancel(String... names) {

@@ -39,7 +39,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   private static @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
     Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
     for (PublishInput.Message message : input.messages()) {
-      BatchName joined = message.timing().batch();
+      BatchName joined = message.options().batch();
       if (denial == null && joined != null) {
         denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, joined.queue());
       }

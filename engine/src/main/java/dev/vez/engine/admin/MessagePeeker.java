@@ -5,9 +5,9 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.FailedAttempt;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.stats.JobStatus;
@@ -25,7 +25,7 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.Holder;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Rejection.InvalidArgument;
 import dev.vez.ports.result.Result;
@@ -66,7 +66,7 @@ final class MessagePeeker {
       problem = checks.tenantFilter(peek.tenant());
     }
     if (problem == null) {
-      problem = RequestValidator.size("name", peek.name(), RequestedTiming.NAME_BYTES_MAX);
+      problem = RequestValidator.size("name", peek.name(), PublishOptions.NAME_BYTES_MAX);
     }
     if (problem == null) {
       problem = RequestValidator.laneOf(peek.tenant(), peek.lane());
@@ -226,10 +226,10 @@ final class MessagePeeker {
     private Map<MessageId, JobStatus> statuses(QueueQueries queries, MessagePage page) {
       Map<MessageId, JobStatus> statuses = new HashMap<>();
       for (MessageView each : page.messages()) {
-        Lifetime lifetime = each.message().lifetime();
-        if (!each.kind().becomesPending() || lifetime.keepMillis() > 0) {
+        MessageTraits traits = each.message().traits();
+        if (!each.kind().becomesPending() || traits.keepMillis() > 0) {
           JobStatus status =
-              queries.status(queue, lifetime.name(), group.logTimeMicros()).orElseThrow();
+              queries.status(queue, traits.name(), group.logTimeMicros()).orElseThrow();
           // A newer message may have the name.
           if (status.message() != null) {
             statuses.put(status.message().id(), status);
@@ -330,26 +330,26 @@ final class MessagePeeker {
       JobStatus status = found.statuses.getOrDefault(id, JobStatus.UNKNOWN);
       // Messages that are waiting for a rekey have no due time.
       boolean hasEnd = view.state() != MessageState.PENDING && view.untilMicros() != Long.MAX_VALUE;
-      Lifetime lifetime = view.message().lifetime();
+      MessageTraits traits = view.message().traits();
       FailedAttempt failure = stored.failure();
       return new PeekedMessage(
           view.state(),
           view.tenant(),
           view.message()
               .with(
-                  new Lifetime(
-                      ScopedName.nameOf(lifetime.name()),
-                      lifetime.sinceMicros(),
-                      lifetime.expiresMicros()),
+                  new MessageTraits(
+                      ScopedName.nameOf(traits.name()),
+                      traits.sinceMicros(),
+                      traits.expiresMicros()),
                   view.message().publishedAtMillis()),
           stored.content(),
           stored.payloadBytes(),
           view.kind() == RowKind.SCHEDULE
               ? status.dueInMillis()
               : hasEnd ? millisUntil(view.untilMicros()) : 0,
-          view.state() == MessageState.LEASED || lifetime.expiresMicros() == 0
+          view.state() == MessageState.LEASED || traits.expiresMicros() == 0
               ? -1
-              : millisUntil(lifetime.expiresMicros()),
+              : millisUntil(traits.expiresMicros()),
           found.holders.get(id),
           MessagePlace.of(view).encode(),
           failure != null && isList() ? failure.withoutStackTrace() : failure,

@@ -9,16 +9,16 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.LimitAmount;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
@@ -148,7 +148,7 @@ public final class RequestValidator {
     if (problem == null) {
       problem = amounts(message.content().limits());
     }
-    return problem == null ? timing(message.timing()) : problem;
+    return problem == null ? options(message.options()) : problem;
   }
 
   /** Checks a tenant as producers send it; empty for none. */
@@ -190,56 +190,57 @@ public final class RequestValidator {
     return null;
   }
 
-  private static @Nullable InvalidArgument timing(RequestedTiming timing) {
-    if (timing.equals(RequestedTiming.NONE)) {
+  private static @Nullable InvalidArgument options(PublishOptions options) {
+    if (options.equals(PublishOptions.NONE)) {
       return null;
     }
-    InvalidArgument problem = duration("delay_ms", timing.delayMillis());
+    InvalidArgument problem = duration("delay_ms", options.delayMillis());
     if (problem == null) {
-      problem = duration("ttl_ms", timing.ttlMillis());
+      problem = duration("ttl_ms", options.ttlMillis());
     }
-    if (problem == null && timing.maxDelayMillis() != 0) {
+    if (problem == null && options.maxDelayMillis() != 0) {
       problem =
-          timing.name().isEmpty()
+          options.name().isEmpty()
               ? new InvalidArgument("max_delay_ms", "requires the message to have a name")
-              : timing.maxDelayMillis() < timing.delayMillis()
+              : options.maxDelayMillis() < options.delayMillis()
                   ? new InvalidArgument(
                       "max_delay_ms",
                       "must be at least delay_ms (%d), but is %d"
-                          .formatted(timing.delayMillis(), timing.maxDelayMillis()))
-                  : duration("max_delay_ms", timing.maxDelayMillis());
+                          .formatted(options.delayMillis(), options.maxDelayMillis()))
+                  : duration("max_delay_ms", options.maxDelayMillis());
     }
-    if (problem == null && timing.keepMillis() != 0) {
-      problem = keep(timing);
+    if (problem == null && options.keepMillis() != 0) {
+      problem = keep(options);
     }
-    if (problem == null && timing.recurrence() != null) {
-      problem = schedule(timing, timing.recurrence());
+    if (problem == null && options.recurrence() != null) {
+      problem = schedule(options, options.recurrence());
     }
-    if (problem == null && timing.batchTimeoutMillis() != 0) {
-      problem = followUp(timing);
+    if (problem == null && options.batchTimeoutMillis() != 0) {
+      problem = followUp(options);
     }
-    return problem == null ? size("name", timing.name(), RequestedTiming.NAME_BYTES_MAX) : problem;
+    return problem == null ? size("name", options.name(), PublishOptions.NAME_BYTES_MAX) : problem;
   }
 
-  private static @Nullable InvalidArgument keep(RequestedTiming timing) {
-    if (timing.name().isEmpty()) {
+  private static @Nullable InvalidArgument keep(PublishOptions options) {
+    if (options.name().isEmpty()) {
       return new InvalidArgument("keep_ms", "requires the message to have a name");
     }
-    return timing.keepMillis() > Timing.KEEP_MILLIS_MAX
-        ? exceeded("keep_ms", "milliseconds (7 days)", Timing.KEEP_MILLIS_MAX, timing.keepMillis())
+    return options.keepMillis() > Publication.KEEP_MILLIS_MAX
+        ? exceeded(
+            "keep_ms", "milliseconds (7 days)", Publication.KEEP_MILLIS_MAX, options.keepMillis())
         : null;
   }
 
   /** The cron expression and the zone are checked when the first time is computed. */
-  private static @Nullable InvalidArgument schedule(RequestedTiming timing, Recurrence rule) {
-    if (timing.name().isEmpty()) {
+  private static @Nullable InvalidArgument schedule(PublishOptions options, Recurrence rule) {
+    if (options.name().isEmpty()) {
       return new InvalidArgument("repeat", "a schedule must have a name");
     }
-    if (timing.delayMillis() > 0 || timing.maxDelayMillis() != 0 || timing.keepMillis() != 0) {
+    if (options.delayMillis() > 0 || options.maxDelayMillis() != 0 || options.keepMillis() != 0) {
       return new InvalidArgument(
           "repeat", "cannot be combined with delay_ms, max_delay_ms or keep_ms");
     }
-    if (timing.batch() != null || timing.batchTimeoutMillis() != 0) {
+    if (options.batch() != null || options.batchTimeoutMillis() != 0) {
       return new InvalidArgument("repeat", "cannot be combined with batch or batch_timeout_ms");
     }
     if (rule.isInterval() != rule.cron().isEmpty()) {
@@ -253,12 +254,13 @@ public final class RequestValidator {
       return new InvalidArgument("repeat.zone", "applies only to cron, not to every_ms");
     }
     return rule.everyMillis() >= Recurrence.EVERY_MILLIS_MIN
-            && rule.everyMillis() <= Timing.MILLIS_MAX
+            && rule.everyMillis() <= Publication.MILLIS_MAX
         ? null
         : new InvalidArgument(
             "repeat.every_ms",
             "must be %d to %d milliseconds (ten years), but is %d"
-                .formatted(Recurrence.EVERY_MILLIS_MIN, Timing.MILLIS_MAX, rule.everyMillis()));
+                .formatted(
+                    Recurrence.EVERY_MILLIS_MIN, Publication.MILLIS_MAX, rule.everyMillis()));
   }
 
   /** Checks all fields of a lookup. */
@@ -288,15 +290,15 @@ public final class RequestValidator {
         : null;
   }
 
-  private static @Nullable InvalidArgument followUp(RequestedTiming timing) {
-    if (timing.name().isEmpty()) {
+  private static @Nullable InvalidArgument followUp(PublishOptions options) {
+    if (options.name().isEmpty()) {
       return new InvalidArgument("name", "the follow-up of a batch must have a name");
     }
-    return timing.delayMillis() > 0 || timing.ttlMillis() > 0 || timing.maxDelayMillis() > 0
+    return options.delayMillis() > 0 || options.ttlMillis() > 0 || options.maxDelayMillis() > 0
         ? new InvalidArgument(
             "batch_timeout_ms",
             "the follow-up of a batch cannot have delay_ms, max_delay_ms or ttl_ms")
-        : duration("batch_timeout_ms", timing.batchTimeoutMillis());
+        : duration("batch_timeout_ms", options.batchTimeoutMillis());
   }
 
   /** Checks the batch that a producer joins or closes. */
@@ -312,12 +314,13 @@ public final class RequestValidator {
   }
 
   private static @Nullable InvalidArgument duration(String field, long millis) {
-    if (millis >= RequestedTiming.UNSET && millis <= Timing.MILLIS_MAX) {
+    if (millis >= PublishOptions.UNSET && millis <= Publication.MILLIS_MAX) {
       return null;
     }
     return new InvalidArgument(
         field,
-        "must be 0 to %d milliseconds (ten years), but is %d".formatted(Timing.MILLIS_MAX, millis));
+        "must be 0 to %d milliseconds (ten years), but is %d"
+            .formatted(Publication.MILLIS_MAX, millis));
   }
 
   /** Checks the names of messages to cancel. */
@@ -329,7 +332,7 @@ public final class RequestValidator {
       return exceeded(field, "names", CancelRequest.NAMES_MAX, names.size());
     }
     for (String name : names) {
-      InvalidArgument problem = size(field, name, RequestedTiming.NAME_BYTES_MAX);
+      InvalidArgument problem = size(field, name, PublishOptions.NAME_BYTES_MAX);
       if (problem != null) {
         return problem;
       }
@@ -387,7 +390,7 @@ public final class RequestValidator {
         return problem;
       }
     }
-    return size("name", output.timing().name(), RequestedTiming.NAME_BYTES_MAX);
+    return size("name", output.options().name(), PublishOptions.NAME_BYTES_MAX);
   }
 
   /** Checks the source of a script. */

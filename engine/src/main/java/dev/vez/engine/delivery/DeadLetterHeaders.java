@@ -35,7 +35,7 @@ final class DeadLetterHeaders {
 
   /** Adds the header with the source, if the message has one. */
   static MessageContent withSource(MessageContent content, MessageMetadata message) {
-    String source = message.lifetime().source();
+    String source = message.traits().source();
     return source.isEmpty() ? content : content.withHeaders(Map.of(BrokerHeaders.SOURCE, source));
   }
 

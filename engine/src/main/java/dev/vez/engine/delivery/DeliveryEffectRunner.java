@@ -171,7 +171,7 @@ final class DeliveryEffectRunner {
   }
 
   private static boolean isDeadLetter(ConsumerSubscription consumer, Deliver deliver) {
-    return !deliver.message().lifetime().source().isEmpty()
+    return !deliver.message().traits().source().isEmpty()
         || Catalogue.isDeadLetterName(consumer.request().queue());
   }
 
@@ -180,7 +180,7 @@ final class DeliveryEffectRunner {
       Deliver deliver,
       MessageContent content,
       FailureHistory failures) {
-    String name = deliver.message().lifetime().name();
+    String name = deliver.message().traits().name();
     return new Delivery(
         consumer.request().queue(),
         deliver.lease(),
@@ -204,7 +204,7 @@ final class DeliveryEffectRunner {
 
   /** Returns null if the message is in no batch, or the queue of the follow-up was deleted. */
   private @Nullable BatchName batchOf(Deliver deliver) {
-    BatchRef batch = deliver.message().lifetime().batch();
+    BatchRef batch = deliver.message().traits().batch();
     if (batch == null) {
       return null;
     }

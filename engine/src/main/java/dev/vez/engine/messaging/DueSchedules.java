@@ -44,7 +44,7 @@ final class DueSchedules {
     int free = MAX - count;
     if (queue.count < free && (ofTenant == null || ofTenant.size() < free / 4)) {
       ofTenant = queue.tenants.computeIfAbsent(due.tenant(), _ -> new LinkedHashMap<>());
-      if (ofTenant.put(due.message().lifetime().name(), due) == null) {
+      if (ofTenant.put(due.message().traits().name(), due) == null) {
         queue.count++;
         count++;
       }

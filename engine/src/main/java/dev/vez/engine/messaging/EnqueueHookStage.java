@@ -5,7 +5,7 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -15,7 +15,7 @@ import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.engine.hooks.QueueScript;
 import dev.vez.engine.hooks.ScriptRunner;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
@@ -172,16 +172,16 @@ final class EnqueueHookStage {
       return problem;
     }
     long nowMillis = clock.wallMillis();
-    RequestedTiming requested = call.next().timing();
+    PublishOptions requested = call.next().options();
     if (requested.recurrence() == null) {
-      Timing timing = rules.timing(tenant, requested.orElse(output.timing()));
-      call.resolveNext(ids.next(), output, timing, rules, nowMillis);
+      Publication publication = rules.publication(tenant, requested.orElse(output.options()));
+      call.resolveNext(ids.next(), output, publication, rules, nowMillis);
       return null;
     }
-    switch (times.timing(tenant, requested, requested.recurrence(), nowMillis)) {
-      case Result.Accepted<Timing>(var resolved) ->
+    switch (times.publication(tenant, requested, requested.recurrence(), nowMillis)) {
+      case Result.Accepted<Publication>(var resolved) ->
           call.resolveNext(ids.next(), output, resolved, rules, nowMillis);
-      case Result.Rejected<Timing>(var reason) -> problem = reason;
+      case Result.Rejected<Publication>(var reason) -> problem = reason;
     }
     return problem;
   }

@@ -337,7 +337,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     }
     Rejection problem = RequestValidator.queueName("queue", next.queue());
     return problem == null
-        ? checks.message(new PublishInput.Message(next.content(), "", next.timing()))
+        ? checks.message(new PublishInput.Message(next.content(), "", next.options()))
         : problem;
   }
 

@@ -5,8 +5,8 @@ import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.ScopedName;
 import dev.vez.engine.admission.Utf8;
@@ -122,7 +122,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
    * @param output with all shared limits of the message
    */
   void resolveNext(
-      MessageId id, EnqueueHookOutput output, Timing timing, PublishRules rules, long nowMillis) {
+      MessageId id,
+      EnqueueHookOutput output,
+      Publication publication,
+      PublishRules rules,
+      long nowMillis) {
     int outputBytes = sizeOf(output);
     String tenant = next().content().requestedTenant();
     // The memory for the tenant is part of the request.
@@ -133,18 +137,25 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       }
       nameBytes += outputBytes;
     }
-    BatchName joined = next().timing().batch();
+    BatchName joined = next().options().batch();
     if (joined != null) {
       switch (batches.resolve(tenant, joined)) {
         case Result.Accepted<BatchRef>(var ref) -> {
-          if (replacesFollowUp(timing, ref)) {
+          if (replacesFollowUp(publication, ref)) {
             rejectNext(
                 new Rejection.InvalidArgument(
                     "name",
                     "a member cannot have the same name as its follow-up, which it would replace"));
             return;
           }
-          timing = timing.withBatch(ref, timing.batchTimeoutMillis());
+          publication =
+              switch (publication) {
+                case Publication.Message member -> member.withBatch(ref);
+                case Publication.FollowUp(var name, var timeout, var keep, _) ->
+                    new Publication.FollowUp(name, timeout, keep, ref);
+                case Publication.Schedule _ ->
+                    throw new IllegalStateException("A schedule cannot join a batch");
+              };
         }
         case Result.Rejected<BatchRef>(var reason) -> {
           rejectNext(reason);
@@ -164,14 +175,14 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
                 nowMillis,
                 next().content().encoded(),
                 rules.idempotencyKey(tenant, next().idempotencyKey()))
-            .with(timing)
+            .with(publication)
             .inLane(lane);
     int size =
         COMMAND_BYTES
             + message.payload().size()
             + (int) Utf8.sizeOf(message.idempotencyKey())
-            + (int) Utf8.sizeOf(timing.name())
-            + (timing.recurrence() == null ? 0 : timing.recurrence().cron().length())
+            + (int) Utf8.sizeOf(publication.name())
+            + (publication instanceof Publication.Schedule it ? it.rule().cron().length() : 0)
             + (int) Utf8.sizeOf(lane)
             + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.name()))
             + outputBytes;
@@ -189,8 +200,8 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   }
 
   /** A new follow-up with the same name is allowed, because it starts the batch again. */
-  private boolean replacesFollowUp(Timing member, BatchRef batch) {
-    return !member.opensBatch()
+  private boolean replacesFollowUp(Publication member, BatchRef batch) {
+    return member instanceof Publication.Message
         && batch.queue().equals(queue.id())
         && batch.name().equals(member.name());
   }

@@ -3,9 +3,9 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.ScopedName;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.Map;
@@ -68,29 +68,27 @@ record PublishRules(Settings settings, String boundTenant) {
    * Completes what the message and the script ask for with the queue's defaults. The maximum delay
    * is at least the delay, and only exists with a name.
    */
-  Timing timing(String requestedTenant, RequestedTiming requested) {
+  Publication publication(String requestedTenant, PublishOptions requested) {
+    String name = ScopedName.of(requestedTenant, requested.name());
     if (requested.batchTimeoutMillis() > 0) {
       // Only its batch decides when a follow-up runs.
-      return new Timing(0, 0, ScopedName.of(requestedTenant, requested.name()), 0)
-          .withBatch(null, requested.batchTimeoutMillis())
-          .withKeep(requested.keepMillis());
+      return new Publication.FollowUp(
+          name, requested.batchTimeoutMillis(), requested.keepMillis(), null);
     }
     long delay = orDefault(requested.delayMillis(), Setting.DELAY);
     long ttl = orDefault(requested.ttlMillis(), Setting.TTL);
-    if (requested.name().isEmpty()) {
-      return delay == 0 && ttl == 0 ? Timing.NONE : new Timing(delay, ttl, "", 0);
+    if (name.isEmpty()) {
+      return delay == 0 && ttl == 0
+          ? Publication.Message.PLAIN
+          : new Publication.Message(delay, ttl, "", 0);
     }
-    long maxDelay = requested.maxDelayMillis();
-    return new Timing(
-            delay,
-            ttl,
-            ScopedName.of(requestedTenant, requested.name()),
-            maxDelay == 0 ? 0 : Math.max(delay, maxDelay))
-        .withKeep(requested.keepMillis());
+    long maxDelay =
+        requested.maxDelayMillis() == 0 ? 0 : Math.max(delay, requested.maxDelayMillis());
+    return new Publication.Message(delay, ttl, name, maxDelay, requested.keepMillis(), null);
   }
 
   private long orDefault(long millis, Setting setting) {
-    return millis == RequestedTiming.UNSET ? settings.number(setting) : millis;
+    return millis == PublishOptions.UNSET ? settings.number(setting) : millis;
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -167,7 +168,7 @@ final class PublishingAckStage {
         }
         content = content.withRequestedTenant(ofJob);
       }
-      PublishInput.Message message = new PublishInput.Message(content, "", next.timing());
+      PublishInput.Message message = new PublishInput.Message(content, "", next.options());
       PendingPublish call =
           new PendingPublish(
               target,
@@ -183,10 +184,10 @@ final class PublishingAckStage {
         return reason;
       }
       NewMessage accepted = call.command().messages().getFirst();
-      if (accepted.timing().opensBatch()) {
+      if (accepted.publication() instanceof Publication.FollowUp followUp) {
         opened.put(
-            new BatchName(target.name(), next.timing().name(), ""),
-            new BatchRef(target.id(), accepted.timing().name(), accepted.id()));
+            new BatchName(target.name(), next.options().name(), ""),
+            new BatchRef(target.id(), followUp.name(), accepted.id()));
       }
       bytes += call.bytes();
       return bytes <= PendingPublish.bytesMax(limits)
@@ -198,7 +199,7 @@ final class PublishingAckStage {
     }
 
     private Result<BatchRef> resolveBatch(String ofJob, BatchName batch) {
-      BatchRef own = Objects.requireNonNull(lease).message().lifetime().batch();
+      BatchRef own = Objects.requireNonNull(lease).message().traits().batch();
       boolean isOwn =
           own != null && MessageId.parse(batch.messageId()).equals(Optional.of(own.id()));
       BatchRef found = isOwn ? own : opened.get(batch);

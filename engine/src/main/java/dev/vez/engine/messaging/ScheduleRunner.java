@@ -19,7 +19,7 @@ import dev.vez.engine.delivery.StoredMessage;
 import dev.vez.engine.group.PendingRequest;
 import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.HookResult;
@@ -230,10 +230,10 @@ final class ScheduleRunner {
                   + stored.content().encoded().size()
                   + PendingPublish.sizeOf(output);
           long ttlMillis = question.schedule().ttlMillis();
-          RequestedTiming timing =
-              new RequestedTiming(
-                  output.timing().delayMillis(),
-                  ttlMillis == RequestedTiming.UNSET ? output.timing().ttlMillis() : ttlMillis,
+          PublishOptions options =
+              new PublishOptions(
+                  output.options().delayMillis(),
+                  ttlMillis == PublishOptions.UNSET ? output.options().ttlMillis() : ttlMillis,
                   /* name= */ "",
                   /* maxDelayMillis= */ 0);
           yield new NewMessage(
@@ -245,7 +245,9 @@ final class ScheduleRunner {
                   nowMillis,
                   Bytes.EMPTY,
                   /* idempotencyKey= */ "")
-              .with(new PublishRules(queue.settings(), "").timing(input.requestedTenant(), timing))
+              .with(
+                  new PublishRules(queue.settings(), "")
+                      .publication(input.requestedTenant(), options))
               .inLane(output.laneOr(input.lane()));
         }
         case HookResult.Failed<EnqueueHookOutput>(_, var reason) -> {
@@ -257,7 +259,7 @@ final class ScheduleRunner {
 
     private void add(
         ScheduleDue question, @Nullable NewMessage run, long nextMillis, long nowMillis) {
-      String name = question.message().lifetime().name();
+      String name = question.message().traits().name();
       answers.add(
           new RunSchedules.Answer(
               name,
@@ -276,7 +278,7 @@ final class ScheduleRunner {
               LOG.warn(
                   "Schedule \"{}\" of queue \"{}\" cannot start its run; retrying every 10 seconds"
                       + " ({} similar warnings suppressed): {}",
-                  ScopedName.nameOf(question.message().lifetime().name()),
+                  ScopedName.nameOf(question.message().traits().name()),
                   queue.name(),
                   suppressed,
                   reason));

@@ -1,9 +1,9 @@
 package dev.vez.engine.messaging;
 
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.domain.message.Timing;
 import dev.vez.engine.admission.ScopedName;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.CronParser;
@@ -41,15 +41,17 @@ final class ScheduleTimes {
   }
 
   /**
-   * Returns the timing of a new schedule, or why its rule is invalid. The script and the queue's
-   * defaults apply to its runs instead.
+   * Returns a new schedule, or why its rule is invalid. The script and the queue's defaults apply
+   * to its runs instead.
    */
-  Result<Timing> timing(
-      String tenant, RequestedTiming requested, Recurrence asSent, long nowMillis) {
+  Result<Publication> publication(
+      String tenant, PublishOptions requested, Recurrence asSent, long nowMillis) {
     Recurrence rule = normalized(asSent);
     String name = ScopedName.of(tenant, requested.name());
     return next(rule, nowMillis)
-        .map(first -> Timing.ofSchedule(name, rule, first - nowMillis, requested.ttlMillis()));
+        .map(
+            first ->
+                new Publication.Schedule(name, rule, first - nowMillis, requested.ttlMillis()));
   }
 
   /** Returns a rule in its canonical form, so that equivalent rules are equal. */

@@ -15,7 +15,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -66,7 +66,7 @@ class CheckedBatchesTest {
   @Test
   void shouldRequireThePermissionForTheQueueOfTheFollowUp() {
     PublishInput.Message member =
-        new PublishInput.Message(CONTENT, "", RequestedTiming.NONE.withBatch(IN_MAIL, 0));
+        new PublishInput.Message(CONTENT, "", PublishOptions.NONE.withBatch(IN_MAIL, 0));
 
     assertThat(node.rejected(of("").publish(PublishInput.of("rows", member, 1))).toString())
         .contains("produce:mail");
@@ -75,12 +75,12 @@ class CheckedBatchesTest {
 
   @Test
   void shouldLetABoundKeyCloseOnlyTheBatchesOfItsTenant() {
-    RequestedTiming timing = new RequestedTiming(0, 0, "import", 0).withBatch(null, 60_000);
+    PublishOptions options = new PublishOptions(0, 0, "import", 0).withBatch(null, 60_000);
     MessageId id =
         node.accepted(
             node.publish(
                 "rows",
-                new PublishInput.Message(CONTENT.withRequestedTenant("acme"), "", timing),
+                new PublishInput.Message(CONTENT.withRequestedTenant("acme"), "", options),
                 1));
     BatchName batch = new BatchName("rows", "import", id.toString());
 
@@ -96,7 +96,7 @@ class CheckedBatchesTest {
     return new Settlement.AckAndPublish(
         new LeasedMessage(job.message().id(), job.lease()),
         WorkReport.NONE,
-        List.of(new Next(queue, CONTENT, "", RequestedTiming.NONE)),
+        List.of(new Next(queue, CONTENT, "", PublishOptions.NONE)),
         null);
   }
 

@@ -18,7 +18,7 @@ import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -103,14 +103,14 @@ class LanesTest {
 
   @Test
   void shouldGiveTheRunsOfAScheduleItsLane() {
-    RequestedTiming timing =
-        new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, "report", 0)
+    PublishOptions options =
+        new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, "report", 0)
             .with(0, Recurrence.every(1_000));
     MessageContent content = MessageContent.of(Map.of(), TestNode.bytes("run")).withLane("reports");
     node.accepted(
         node.engine()
             .messaging()
-            .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, "", timing), 1)));
+            .publish(PublishInput.of(QUEUE, new PublishInput.Message(content, "", options), 1)));
     RecordingSink sink = node.consume(QUEUE, 1);
 
     node.scheduler.advanceMillis(2_000);

@@ -27,7 +27,7 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Verdict;
@@ -114,14 +114,14 @@ class SingleMessageTest {
     node.createQueue("parking");
     set(Setting.DEAD_LETTER_QUEUE, "parking");
     set(Setting.PER_LANE_CONCURRENCY, 1L);
-    MessageId scheduled = publish("billing", new RequestedTiming(60_000, 0, "", 0));
+    MessageId scheduled = publish("billing", new PublishOptions(60_000, 0, "", 0));
     node.accepted(change(QUEUE, only(QUEUE).place(), Action.RETRY));
     node.consume(QUEUE, 10, worker);
     nack("bad", "", new Verdict.Permanent());
     worker.close();
     List<MessageId> ids = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      ids.add(publish("billing", RequestedTiming.NONE));
+      ids.add(publish("billing", PublishOptions.NONE));
     }
 
     node.accepted(change("parking", only("parking").place(), Action.REDRIVE));
@@ -160,7 +160,7 @@ class SingleMessageTest {
     node.accepted(change(QUEUE, batchWithOneMember().getFirst().place(), Action.DELETE));
 
     assertThat(only(QUEUE).state()).isEqualTo(MessageState.PENDING);
-    assertThat(only(QUEUE).message().lifetime().name()).isEqualTo("import");
+    assertThat(only(QUEUE).message().traits().name()).isEqualTo("import");
   }
 
   @Test
@@ -248,21 +248,21 @@ class SingleMessageTest {
   private List<PeekedMessage> batchWithOneMember() {
     MessageId followUp = publish("", named("import").with(60_000, null).withBatch(null, 60_000));
     BatchName batch = new BatchName(QUEUE, "import", followUp.toString());
-    publish("billing", RequestedTiming.NONE.withBatch(batch, 0));
+    publish("billing", PublishOptions.NONE.withBatch(batch, 0));
     node.accepted(node.engine().messaging().closeBatch("acme", batch));
     return List.of(
         only(QUEUE),
         peek(new Peek(QUEUE, null, "acme", "import", "", 0, false)).messages().getFirst());
   }
 
-  private static RequestedTiming named(String name) {
-    return new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, name, 0);
+  private static PublishOptions named(String name) {
+    return new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, name, 0);
   }
 
-  private MessageId publish(String lane, RequestedTiming timing) {
+  private MessageId publish(String lane, PublishOptions options) {
     MessageContent content =
         MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant("acme").withLane(lane);
-    return node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1));
+    return node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", options), 1));
   }
 
   private void set(Setting setting, Object value) {
@@ -283,8 +283,8 @@ class SingleMessageTest {
 
   private void publish(String tenant, String name, long delayMillis) {
     MessageContent content = MessageContent.of(Map.of(), Bytes.EMPTY).withRequestedTenant(tenant);
-    RequestedTiming timing = new RequestedTiming(delayMillis, 0, name, 0);
-    node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1));
+    PublishOptions options = new PublishOptions(delayMillis, 0, name, 0);
+    node.accepted(node.publish(QUEUE, new PublishInput.Message(content, "", options), 1));
   }
 
   private void nack(String error, String stackTrace, Verdict verdict) {

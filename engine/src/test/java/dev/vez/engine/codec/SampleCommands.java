@@ -59,9 +59,9 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.MemberRecord;
@@ -107,8 +107,8 @@ public final class SampleCommands {
                 Bytes.wrap(new byte[] {0, 1, 2, 3}, 1, 2),
                 "order-1")
             .with(
-                new Timing(70, 71, "invoice-3", 72)
-                    .withBatch(new BatchRef(QUEUE, "import", MESSAGE), 73));
+                new Publication.Message(70, 71, "invoice-3", 72)
+                    .withBatch(new BatchRef(QUEUE, "import", MESSAGE)));
     Bytes result = Bytes.wrap(new byte[] {0, -1, 2, 3}, 1, 2);
     NewMessage empty = new NewMessage(new MessageId(0, 0), "", 1, List.of(), 0, Bytes.EMPTY);
     NewMessage large = new NewMessage(MESSAGE, "a", 1, List.of(), 0, Bytes.wrap(new byte[300]));
@@ -148,14 +148,22 @@ public final class SampleCommands {
             QUEUE,
             List.of(
                 empty.with(
-                    Timing.ofSchedule(
+                    new Publication.Schedule(
                         "nightly", new Recurrence(81, "0 2 * * *", "Asia/Tokyo"), 82, -1)),
-                empty.with(new Timing(0, 0, "doc", 0).withKeep(83)))),
+                empty.with(
+                    new Publication.FollowUp(
+                        "rows", 73, 74, new BatchRef(QUEUE, "import", MESSAGE))),
+                empty.with(new Publication.Message(0, 0, "doc", 0, 83, null)))),
         new RunSchedules(
             QUEUE,
             List.of(
                 new RunSchedules.Answer(
-                    "nightly", MESSAGE, 84, empty.with(new Timing(85, 86, "", 0)), 87, 88),
+                    "nightly",
+                    MESSAGE,
+                    84,
+                    empty.with(new Publication.Message(85, 86, "", 0)),
+                    87,
+                    88),
                 new RunSchedules.Answer("hourly", MESSAGE, 89, null, 90, 91)),
             92),
         new ChangeMessage(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +104,6 @@ class ClockJumpWarningsTest {
     return new PublishInput.Message(
         TestNode.message(Map.of(), TestNode.bytes("a")).content(),
         "",
-        new RequestedTiming(0, ttl.toMillis(), "", 0));
+        new PublishOptions(0, ttl.toMillis(), "", 0));
   }
 }

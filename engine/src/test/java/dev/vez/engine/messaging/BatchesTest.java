@@ -17,7 +17,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -37,9 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Acks that publish, and batches of jobs. The jobs are in the queue "rows". */
 class BatchesTest {
-  private static final RequestedTiming NONE = RequestedTiming.NONE;
-  private static final RequestedTiming FOLLOW_UP =
-      new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, "import", 0)
+  private static final PublishOptions NONE = PublishOptions.NONE;
+  private static final PublishOptions FOLLOW_UP =
+      new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, "import", 0)
           .withBatch(null, 60_000);
   private static final String OTHER_ID = new MessageId(1, 2).toString();
 
@@ -95,7 +95,7 @@ class BatchesTest {
         Arguments.of(
             next("rows", FOLLOW_UP.withBatch(null, Long.MAX_VALUE)), "publish.batch_timeout_ms"),
         Arguments.of(
-            next("rows", new RequestedTiming(5, 0, "n", 0).withBatch(null, 1)),
+            next("rows", new PublishOptions(5, 0, "n", 0).withBatch(null, 1)),
             "publish.batch_timeout_ms"),
         Arguments.of(next("rows", FOLLOW_UP.with(0, Recurrence.every(1_000))), "publish.repeat"));
   }
@@ -142,7 +142,7 @@ class BatchesTest {
     var _ = ack(last(), List.of(next("rows", NONE.withBatch(batch, 0))));
     node.accepted(node.ack(last()));
 
-    assertThat(take("mail").message().lifetime().counts()).isEqualTo(new BatchCounts(0, 2, 0, 0));
+    assertThat(take("mail").message().traits().counts()).isEqualTo(new BatchCounts(0, 2, 0, 0));
     assertThat(node.telemetry.sums()).containsEntry("mail RELEASED", 1L);
   }
 
@@ -160,7 +160,7 @@ class BatchesTest {
     node.accepted(node.ack(last()));
 
     Delivery released = take("mail");
-    assertThat(released.message().lifetime().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
+    assertThat(released.message().traits().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
     assertThat(released.message().lane().name()).isEqualTo("imports");
   }
 
@@ -170,7 +170,7 @@ class BatchesTest {
     BatchName batch =
         new BatchName(
             "mail", "import", node.accepted(publish("mail", "acme", FOLLOW_UP)).toString());
-    RequestedTiming sameName = new RequestedTiming(0, 0, "import", 0).withBatch(batch, 0);
+    PublishOptions sameName = new PublishOptions(0, 0, "import", 0).withBatch(batch, 0);
 
     assertThat(node.rejected(publish("mail", "acme", sameName)).toString())
         .contains("field=name", "same name as its follow-up");
@@ -180,7 +180,7 @@ class BatchesTest {
 
     node.accepted(node.engine().messaging().closeBatch("acme", batch));
     node.accepted(node.ack(last()));
-    assertThat(take("mail").message().lifetime().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
+    assertThat(take("mail").message().traits().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
   }
 
   @Test
@@ -237,8 +237,8 @@ class BatchesTest {
   }
 
   private CompletableFuture<Result<MessageId>> publish(
-      String queue, String tenant, RequestedTiming timing) {
-    return node.publish(queue, new PublishInput.Message(content(tenant), "", timing), 1);
+      String queue, String tenant, PublishOptions options) {
+    return node.publish(queue, new PublishInput.Message(content(tenant), "", options), 1);
   }
 
   private Result<Settled> ack(Delivery job, List<Next> publish) {
@@ -249,8 +249,8 @@ class BatchesTest {
         node.engine().messaging().settle(SettleInput.of("rows", ack)).thenApply(Result::single));
   }
 
-  private static Next next(String queue, RequestedTiming timing) {
-    return new Next(queue, content(""), "", timing);
+  private static Next next(String queue, PublishOptions options) {
+    return new Next(queue, content(""), "", options);
   }
 
   private static MessageContent content(String tenant) {

@@ -6,8 +6,8 @@ import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.record.NameState.Schedule;
 import java.util.List;
@@ -58,7 +58,7 @@ class DueSchedulesTest {
   private static ScheduleDue due(QueueId queue, String tenant, String name) {
     MessageMetadata message =
         new MessageMetadata(new MessageId(1, 1), MessagePosition.NONE, 1, List.of(), 0, 0, 0, 0)
-            .with(new Lifetime(name, 0, 0), 0);
+            .with(new MessageTraits(name, 0, 0), 0);
     return new ScheduleDue(
         queue, tenant, message, new Schedule(Recurrence.every(1_000), 0, 0, 0, Schedule.Runs.NONE));
   }

@@ -24,7 +24,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -284,9 +284,9 @@ class LookupServiceTest {
   }
 
   private CompletionStage<Result<MessageId>> send(String name, long delay, long ttl, long keep) {
-    RequestedTiming timing = new RequestedTiming(delay, ttl, name, 0).with(keep, null);
+    PublishOptions options = new PublishOptions(delay, ttl, name, 0).with(keep, null);
     return node.publish(
-        QUEUE, new PublishInput.Message(MessageContent.of(Map.of(), bytes("doc")), "", timing), 1);
+        QUEUE, new PublishInput.Message(MessageContent.of(Map.of(), bytes("doc")), "", options), 1);
   }
 
   private Delivery receive() {

@@ -8,7 +8,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admission.RequestLimits;
@@ -75,7 +75,7 @@ class PendingPublishTest {
         batch.resolveNext(
             new MessageId(1, i),
             EnqueueHookOutput.DEFAULT,
-            Timing.NONE,
+            Publication.Message.PLAIN,
             new PublishRules(Settings.NONE, ""),
             0);
       }

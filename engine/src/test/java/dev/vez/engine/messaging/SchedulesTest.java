@@ -21,7 +21,7 @@ import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SchedulesTest {
 
   private static final String QUEUE = "reports";
-  private static final long UNSET = RequestedTiming.UNSET;
+  private static final long UNSET = PublishOptions.UNSET;
   private static final long HOUR = 3_600_000;
   private static final Recurrence EVERY_MINUTE = Recurrence.every(60_000);
 
@@ -286,24 +286,24 @@ class SchedulesTest {
   void shouldRejectInvalidScheduleAndKeepTheOldOne(
       String name, long delay, long every, String cron, String zone, String field) {
     MessageId old = publish("old", EVERY_MINUTE);
-    RequestedTiming timing =
-        new RequestedTiming(delay, UNSET, name.isEmpty() ? "" : "nightly", 0)
+    PublishOptions options =
+        new PublishOptions(delay, UNSET, name.isEmpty() ? "" : "nightly", 0)
             .with(0, new Recurrence(every, cron, zone));
 
-    assertThat(node.rejected(send("new", timing)))
+    assertThat(node.rejected(send("new", options)))
         .isInstanceOfSatisfying(
             Rejection.InvalidArgument.class, it -> assertThat(it.field()).isEqualTo(field));
     assertThat(lookup().message()).extracting(message -> message.id()).isEqualTo(old);
   }
 
   private MessageId publish(String body, Recurrence rule) {
-    return node.accepted(send(body, new RequestedTiming(UNSET, UNSET, "nightly", 0).with(0, rule)));
+    return node.accepted(send(body, new PublishOptions(UNSET, UNSET, "nightly", 0).with(0, rule)));
   }
 
-  private CompletionStage<Result<MessageId>> send(String body, RequestedTiming timing) {
+  private CompletionStage<Result<MessageId>> send(String body, PublishOptions options) {
     MessageContent content =
         MessageContent.of(Map.of(), TestNode.bytes(body)).withRequestedTenant("acme");
-    return node.publish(QUEUE, new PublishInput.Message(content, "", timing), 1);
+    return node.publish(QUEUE, new PublishInput.Message(content, "", options), 1);
   }
 
   private RecordingSink work() {

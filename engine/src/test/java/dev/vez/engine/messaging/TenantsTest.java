@@ -33,7 +33,7 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.api.ScriptPreview;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -53,7 +53,7 @@ class TenantsTest {
 
   private static final String QUEUE = "jobs";
   private static final String ROOT = "root";
-  private static final long UNSET = RequestedTiming.UNSET;
+  private static final long UNSET = PublishOptions.UNSET;
   private static final Settings LIMITS =
       Settings.of(Setting.SHARED_LIMITS, List.of("llm:tokens", "customer:{tenant}", "endpoint:*"));
 
@@ -112,8 +112,7 @@ class TenantsTest {
     PublishedMessage replacement = accepted(named("a", "bc"));
 
     assertThat(peek(null, ""))
-        .extracting(
-            each -> each.content().requestedTenant() + " " + each.message().lifetime().name())
+        .extracting(each -> each.content().requestedTenant() + " " + each.message().traits().name())
         .containsExactly("a bc", "ab c", " abc", " 1:abc", "z bc");
     assertThat(peek("a", "bc"))
         .extracting(each -> each.message().id())
@@ -245,8 +244,8 @@ class TenantsTest {
             EnqueueHookOutput.withoutScript(input.requestedTenant())
                 .with(
                     input.requestedTenant().startsWith("script")
-                        ? new RequestedTiming(2_000, 0, "", 0)
-                        : RequestedTiming.NONE));
+                        ? new PublishOptions(2_000, 0, "", 0)
+                        : PublishOptions.NONE));
     node.createQueue(
         QUEUE,
         Settings.of(Setting.DELAY, 3_000)
@@ -466,12 +465,12 @@ class TenantsTest {
 
   private static PublishInput.Message named(String tenant, String name) {
     return new PublishInput.Message(
-        of(tenant).content(), "", new RequestedTiming(UNSET, UNSET, name, 0));
+        of(tenant).content(), "", new PublishOptions(UNSET, UNSET, name, 0));
   }
 
   private static PublishInput.Message timed(String tenant, long delayMillis, long ttlMillis) {
     return new PublishInput.Message(
-        of(tenant).content(), "", new RequestedTiming(delayMillis, ttlMillis, "", 0));
+        of(tenant).content(), "", new PublishOptions(delayMillis, ttlMillis, "", 0));
   }
 
   private static PublishInput.Message keyed(String tenant, String idempotencyKey) {

@@ -11,7 +11,7 @@ import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.Collections;
@@ -30,7 +30,7 @@ class TimedMessagesTest {
 
   @Test
   void shouldDeliverAfterTheDelayAlsoAfterACrash() {
-    send("reminder", new RequestedTiming(5_000, 0, "", 0));
+    send("reminder", new PublishOptions(5_000, 0, "", 0));
     node.scheduler.advanceMillis(2_000);
     node.crashAndRestart();
     RecordingSink sink = node.consume(QUEUE, 10);
@@ -53,8 +53,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldCancelAndReportWhatWasDropped() {
-    send("first", new RequestedTiming(60_000, 0, "n", 0));
-    send("second", new RequestedTiming(60_000, 0, "n", 0));
+    send("first", new PublishOptions(60_000, 0, "n", 0));
+    send("second", new PublishOptions(60_000, 0, "n", 0));
 
     assertThat(cancel("n", "n", "other"))
         .containsExactly(
@@ -69,8 +69,8 @@ class TimedMessagesTest {
 
   @Test
   void shouldFindAMessageByNameWhereverItIs() {
-    send("other", RequestedTiming.NONE);
-    send("named", new RequestedTiming(60_000, 30_000, "delayed", 0));
+    send("other", PublishOptions.NONE);
+    send("named", new PublishOptions(60_000, 30_000, "delayed", 0));
     assertThat(named("delayed"))
         .satisfies(
             it -> {
@@ -79,7 +79,7 @@ class TimedMessagesTest {
               assertThat(it.expiresInMillis()).isBetween(89_000L, 90_000L);
             });
 
-    send("named", new RequestedTiming(0, 0, "ready", 0));
+    send("named", new PublishOptions(0, 0, "ready", 0));
     assertThat(named("ready").state()).isEqualTo(MessageState.PENDING);
     node.consume(QUEUE, 10);
     node.scheduler.runReady();
@@ -93,14 +93,14 @@ class TimedMessagesTest {
         "script",
         _ ->
             new EnqueueHookOutput("a", 1, List.of())
-                .with(new RequestedTiming(60_000, 1_000, "of script", 0)));
+                .with(new PublishOptions(60_000, 1_000, "of script", 0)));
     node.createQueue("scripted", "script");
 
-    send("scripted", "m1", RequestedTiming.NONE);
+    send("scripted", "m1", PublishOptions.NONE);
     send(
         "scripted",
         "m2",
-        new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, "of producer", 0));
+        new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, "of producer", 0));
 
     assertThat(
             node.accepted(
@@ -167,17 +167,21 @@ class TimedMessagesTest {
     return new PublishInput.Message(
         TestNode.message(Map.of(), TestNode.bytes(body)).content(),
         "",
-        new RequestedTiming(delay, ttl, name, maxDelay));
+        new PublishOptions(delay, ttl, name, maxDelay));
   }
 
-  private void send(String body, RequestedTiming timing) {
-    send(QUEUE, body, timing);
+  private void send(String body, PublishOptions options) {
+    send(QUEUE, body, options);
   }
 
-  private void send(String queue, String body, RequestedTiming timing) {
+  private void send(String queue, String body, PublishOptions options) {
     PublishInput.Message message =
         message(
-            body, timing.delayMillis(), timing.ttlMillis(), timing.name(), timing.maxDelayMillis());
+            body,
+            options.delayMillis(),
+            options.ttlMillis(),
+            options.name(),
+            options.maxDelayMillis());
     assertThat(node.accepted(node.publish(queue, message, 1))).isNotNull();
   }
 

@@ -153,7 +153,7 @@ public final class FakeHookCompiler implements HookCompiler {
                 output.weight(),
                 output.sharedLimits().stream().map(FakeHookCompiler::usable).toList(),
                 output.amounts(),
-                output.timing()));
+                output.options()));
   }
 
   private static String usable(String key) {

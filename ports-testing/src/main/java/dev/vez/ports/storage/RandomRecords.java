@@ -22,9 +22,9 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
@@ -396,8 +396,8 @@ public final class RandomRecords {
         number(),
         number(),
         random.nextBoolean()
-            ? Lifetime.NONE
-            : new Lifetime(oneOf(TENANTS), natural(), natural())
+            ? MessageTraits.NONE
+            : new MessageTraits(oneOf(TENANTS), natural(), natural())
                 .withBatch(
                     random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
                 .withCounts(random.nextBoolean() ? null : counts()));

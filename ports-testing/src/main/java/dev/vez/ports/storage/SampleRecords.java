@@ -21,10 +21,10 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
@@ -521,7 +521,7 @@ public final class SampleRecords {
                 0,
                 5,
                 0,
-                new Lifetime("invoice-2", 142, 143)
+                new MessageTraits("invoice-2", 142, 143)
                     .withBatch(new BatchRef(queue, "import", new MessageId(209, 210)))
                     .withCounts(new BatchCounts(211, 212, 213, 214)))));
   }

@@ -2,7 +2,7 @@ package dev.vez.ports.api;
 
 import dev.vez.domain.message.RetryKey;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ public record PublishInput(
                         ? new Message(
                             each.content().withRequestedTenant(tenant),
                             each.idempotencyKey(),
-                            each.timing())
+                            each.options())
                         : each)
             .toList();
     return new PublishInput(queue, filled, origin, stream, tenant, retry);
@@ -75,13 +75,13 @@ public record PublishInput(
    * @param content headers, payload, tenant, limits, and fields that the broker does not know
    * @param idempotencyKey detects duplicates; at most {@link #IDEMPOTENCY_KEY_BYTES_MAX} bytes,
    *     empty for none
-   * @param timing when it is delivered, and which earlier message it replaces
+   * @param options when it is delivered, and which earlier message it replaces
    */
-  public record Message(MessageContent content, String idempotencyKey, RequestedTiming timing) {
+  public record Message(MessageContent content, String idempotencyKey, PublishOptions options) {
 
-    /** Creates a message that leaves its timing to the queue. */
+    /** Creates a message that leaves its options to the queue. */
     public Message(MessageContent content, String idempotencyKey) {
-      this(content, idempotencyKey, RequestedTiming.NONE);
+      this(content, idempotencyKey, PublishOptions.NONE);
     }
   }
 

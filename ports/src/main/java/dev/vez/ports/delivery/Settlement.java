@@ -46,7 +46,7 @@ public sealed interface Settlement {
      * @param idempotencyKey must be empty: the lease already prevents duplicates
      */
     public record Next(
-        String queue, MessageContent content, String idempotencyKey, RequestedTiming timing) {}
+        String queue, MessageContent content, String idempotencyKey, PublishOptions options) {}
   }
 
   /**

@@ -4,7 +4,7 @@ import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     #SHARED_LIMITS_MAX}, each at most {@link #NAME_BYTES_MAX} bytes
  * @param amounts how much the message takes from each of these limits, 1 to {@link
  *     LimitAmount#MAX}; empty if it takes 1 from each
- * @param timing used for what the producer has not set
+ * @param options used for what the producer has not set
  * @param lane the lane that the script has chosen, at most {@link LaneRef#NAME_BYTES_MAX} bytes;
  *     empty for no lane, and null to keep the lane of the message
  */
@@ -29,7 +29,7 @@ public record EnqueueHookOutput(
     int weight,
     List<String> sharedLimits,
     List<Integer> amounts,
-    RequestedTiming timing,
+    PublishOptions options,
     @Nullable String lane) {
 
   /** The tenant used if neither the producer nor a script chooses one. */
@@ -53,7 +53,7 @@ public record EnqueueHookOutput(
   /** A message without a delay, an expiry or a name. */
   public EnqueueHookOutput(
       String tenant, int weight, List<String> sharedLimits, List<Integer> amounts) {
-    this(tenant, weight, sharedLimits, amounts, RequestedTiming.NONE);
+    this(tenant, weight, sharedLimits, amounts, PublishOptions.NONE);
   }
 
   /** A message that keeps its lane. */
@@ -62,8 +62,8 @@ public record EnqueueHookOutput(
       int weight,
       List<String> sharedLimits,
       List<Integer> amounts,
-      RequestedTiming timing) {
-    this(tenant, weight, sharedLimits, amounts, timing, null);
+      PublishOptions options) {
+    this(tenant, weight, sharedLimits, amounts, options, null);
   }
 
   /** Returns the requested tenant, or the default tenant if none was requested. */
@@ -105,13 +105,13 @@ public record EnqueueHookOutput(
         weight,
         List.copyOf(all.keySet()),
         allAmounts.stream().allMatch(amount -> amount == 1) ? List.of() : allAmounts,
-        timing,
+        options,
         lane);
   }
 
-  /** Returns a copy with another timing. */
-  public EnqueueHookOutput with(RequestedTiming newTiming) {
-    return new EnqueueHookOutput(tenant, weight, sharedLimits, amounts, newTiming, lane);
+  /** Returns a copy with other options. */
+  public EnqueueHookOutput with(PublishOptions newOptions) {
+    return new EnqueueHookOutput(tenant, weight, sharedLimits, amounts, newOptions, lane);
   }
 
   /** Returns the lane of a message, given the lane that its producer has sent; empty for none. */
@@ -121,7 +121,7 @@ public record EnqueueHookOutput(
 
   /** Returns a copy with another lane. */
   public EnqueueHookOutput withLane(@Nullable String newLane) {
-    return new EnqueueHookOutput(tenant, weight, sharedLimits, amounts, timing, newLane);
+    return new EnqueueHookOutput(tenant, weight, sharedLimits, amounts, options, newLane);
   }
 
   public EnqueueHookOutput {

@@ -8,7 +8,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LimitAmount;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.ports.delivery.Verdict;
@@ -64,7 +64,7 @@ public sealed interface Event {
    * @param failure the script's decision on failed attempts; null if the queue has no such script
    * @param isPoison whether the queue's script fails on this message
    * @param idempotencyKey identifies duplicates, empty for none
-   * @param timing when it should be delivered, and which earlier message it replaces
+   * @param publication when it should be delivered, and which earlier message it replaces
    */
   record PublishCalled(
       long call,
@@ -77,7 +77,7 @@ public sealed interface Event {
       @Nullable FailurePlan failure,
       boolean isPoison,
       String idempotencyKey,
-      Timing timing)
+      Publication.Message publication)
       implements Called {}
 
   /** Cancels messages by name. */

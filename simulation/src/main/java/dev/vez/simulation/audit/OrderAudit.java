@@ -2,7 +2,6 @@ package dev.vez.simulation.audit;
 
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.message.Timing;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,7 +68,7 @@ final class OrderAudit {
               new Sender(message.call.origin(), message.call.queue()), _ -> new TreeMap<>())
           .put(message.calledAt, new First(message, message.position));
     }
-    if (!message.call.timing().equals(Timing.NONE)) {
+    if (!message.call.publication().isPlain()) {
       return; // It may have waited, or have the place of a message that it has replaced.
     }
     long term = log.term(lease.id.index());

@@ -1,6 +1,6 @@
 package dev.vez.simulation.audit;
 
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,12 +68,13 @@ final class TimingAudit {
 
   /** A message was delivered under a new lease. */
   void delivered(MessageStory message, LeaseStory lease) {
-    Timing timing = message.call.timing();
-    if (timing.equals(Timing.NONE) || !lease.queue.equals(message.call.queue())) {
+    Publication.Message publication = message.call.publication();
+    if (publication.isPlain() || !lease.queue.equals(message.call.queue())) {
       return;
     }
-    long delayMicros = TimeUnit.MILLISECONDS.toMicros(timing.delayMillis());
-    if (timing.maxDelayMillis() == 0 && lease.beginMicros < message.calledMicros + delayMicros) {
+    long delayMicros = TimeUnit.MILLISECONDS.toMicros(publication.delayMillis());
+    if (publication.maxDelayMillis() == 0
+        && lease.beginMicros < message.calledMicros + delayMicros) {
       findings.breach(
           Invariant.DELAY_KEPT,
           "%s was leased as %s, %d us before the end of its delay"
@@ -86,14 +87,16 @@ final class TimingAudit {
       return;
     }
     long expiresMicros =
-        message.answeredMicros + delayMicros + TimeUnit.MILLISECONDS.toMicros(timing.ttlMillis());
-    if (timing.ttlMillis() > 0 && lease.beginMicros >= expiresMicros) {
+        message.answeredMicros
+            + delayMicros
+            + TimeUnit.MILLISECONDS.toMicros(publication.ttlMillis());
+    if (publication.ttlMillis() > 0 && lease.beginMicros >= expiresMicros) {
       findings.breach(
           Invariant.EXPIRED_NOT_DELIVERED,
           "%s was leased as %s, %d us after its time to live had ended"
               .formatted(message, lease.id, lease.beginMicros - expiresMicros));
     }
-    for (Change each : of(message.call.queue(), timing.name())) {
+    for (Change each : of(message.call.queue(), publication.name())) {
       if (each.calledAt > message.answeredAt && lease.id.index() > each.lastIndex) {
         findings.breach(
             Invariant.NAME_OF_NEWEST,
@@ -105,8 +108,8 @@ final class TimingAudit {
 
   /** Whether a message may have expired, or may have been replaced or cancelled. */
   boolean mayHaveEnded(MessageStory message) {
-    return message.call.timing().ttlMillis() > 0
-        || of(message.call.queue(), message.call.timing().name()).stream()
+    return message.call.publication().ttlMillis() > 0
+        || of(message.call.queue(), message.call.publication().name()).stream()
             .anyMatch(each -> each.call != message.call.call() && each.overAt > message.calledAt);
   }
 

@@ -26,7 +26,7 @@ final class BatchMutants {
   private static final String MESSAGE = "message.MessageMetadata";
   private static final String LEASE = "queue.state.Lease";
   private static final ClassDesc WRONG = ClassPatch.domain("queue.lifecycle.WrongBatches");
-  private static final ClassDesc LIFETIME = ClassPatch.domain("message.Lifetime");
+  private static final ClassDesc TRAITS = ClassPatch.domain("message.MessageTraits");
 
   private BatchMutants() {}
 
@@ -73,13 +73,13 @@ final class BatchMutants {
                         .invokestatic(
                             WRONG,
                             "withBatchOf",
-                            MethodTypeDesc.of(LIFETIME, ClassPatch.domain(MESSAGE), LIFETIME))
+                            MethodTypeDesc.of(TRAITS, ClassPatch.domain(MESSAGE), TRAITS))
                         .astore(1))),
         ofBatches(
             "cancel-counts-running-member",
             "A cancelled member counts as dropped while it still runs.",
             ClassPatch.before(
-                "queue.lifecycle.TimedMessages",
+                "queue.lifecycle.Publications",
                 "supersede",
                 code ->
                     code.aload(0)

@@ -128,7 +128,7 @@ final class EntryMutants {
                                 1, message.metadata().sharedLimits(), message.metadata().amounts()),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.timing()))),
+                        message.publication()))),
         new Mutant(
             "verdict-lost",
             "A message is not stored under the key that its script chose.",
@@ -140,7 +140,7 @@ final class EntryMutants {
                         message.metadata(),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.timing()))),
+                        message.publication()))),
         new Mutant(
             "enqueue-applied-twice",
             "An enqueue is applied twice.",

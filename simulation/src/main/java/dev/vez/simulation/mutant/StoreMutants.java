@@ -191,7 +191,7 @@ final class StoreMutants {
                   message.publishedAtMillis(),
                   message.payloadHash(),
                   message.failuresHash(),
-                  message.lifetime())));
+                  message.traits())));
     }
     return mutation;
   }

@@ -168,7 +168,7 @@ final class ThrottleMutants {
                             .withWeightAndLimits(message.metadata().weight(), List.of(), List.of()),
                         message.payload(),
                         message.idempotencyKey(),
-                        message.timing()))),
+                        message.publication()))),
         new Mutant(
             "blocked-flow-not-woken",
             "A throttled flow is never resumed.",

@@ -4,7 +4,7 @@ import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.simulation.audit.Invariant;
 import java.lang.classfile.Opcode;
 import java.lang.constant.ClassDesc;
@@ -51,12 +51,12 @@ final class TimingMutants {
                 "",
                 new PatchedBroker(
                     ClassPatch.before(
-                        "queue.lifecycle.TimedMessages",
+                        "queue.lifecycle.Publications",
                         "supersede",
                         code ->
                             code.aload(0)
                                 .getfield(
-                                    ClassPatch.domain("queue.lifecycle.TimedMessages"),
+                                    ClassPatch.domain("queue.lifecycle.Publications"),
                                     "names",
                                     NAMES)
                                 .aload(1)
@@ -88,11 +88,17 @@ final class TimingMutants {
                 "A message that is replaced again and again is never delivered.",
                 "graphile/worker#583",
                 EntryMutants.publishing(
-                    message -> {
-                      Timing timing = message.timing();
-                      return message.with(
-                          new Timing(timing.delayMillis(), timing.ttlMillis(), timing.name(), 0));
-                    }))
+                    message ->
+                        message.publication() instanceof Publication.Message it
+                            ? message.with(
+                                new Publication.Message(
+                                    it.delayMillis(),
+                                    it.ttlMillis(),
+                                    it.name(),
+                                    0,
+                                    it.keepMillis(),
+                                    it.batch()))
+                            : message))
             .foundBy(Invariant.DELAY_KEPT));
   }
 }

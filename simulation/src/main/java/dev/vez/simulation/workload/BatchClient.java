@@ -16,7 +16,7 @@ import dev.vez.ports.api.Redrive;
 import dev.vez.ports.delivery.BatchName;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
@@ -167,7 +167,7 @@ final class BatchClient {
         followUp,
         id -> {
           Opened batch =
-              new Opened(tenant, new BatchName(queue, followUp.timing().name(), id.toString()));
+              new Opened(tenant, new BatchName(queue, followUp.options().name(), id.toString()));
           opened.add(batch);
           IntStream.range(0, chance().between(0, 3)).forEach(_ -> addMember(batch));
           if (chance().percent(60)) {
@@ -176,7 +176,7 @@ final class BatchClient {
         });
     if (chance().percent(25)) {
       // A purge or a cancellation at the moment of the timeout.
-      long micros = followUp.timing().batchTimeoutMillis() * 1_000 - chance().skewed(0, 20_000);
+      long micros = followUp.options().batchTimeoutMillis() * 1_000 - chance().skewed(0, 20_000);
       whileFaulty(micros, () -> remove(queue, tenant));
     }
   }
@@ -255,14 +255,14 @@ final class BatchClient {
               ? named(job.queue(), job.name())
               : chance().percent(20) ? followUp(queue) : job(queue);
       drafts.add(draft.in(chance().percent(80) ? batch : null));
-      if (draft.timing().batchTimeoutMillis() > 0) {
-        batch = new BatchName(queue, draft.timing().name(), "");
+      if (draft.options().batchTimeoutMillis() > 0) {
+        batch = new BatchName(queue, draft.options().name(), "");
       }
     } while (chance().percent(30));
     String tenant = job.content().requestedTenant();
     List<Next> publish =
         drafts.stream()
-            .map(each -> new Next(each.queue(), content(tenant), "", each.timing()))
+            .map(each -> new Next(each.queue(), content(tenant), "", each.options()))
             .toList();
     settle(
         job,
@@ -271,8 +271,8 @@ final class BatchClient {
           for (Next each : publish) {
             boolean lasts =
                 tenant.equals(CALM)
-                    && each.timing().name().isEmpty()
-                    && each.timing().ttlMillis() == 0;
+                    && each.options().name().isEmpty()
+                    && each.options().ttlMillis() == 0;
             if (answer.isFailure()) {
               refused.add(each.content().payload());
             } else if (answer == AuditedAnswer.ACCEPTED && lasts) {
@@ -291,7 +291,7 @@ final class BatchClient {
 
   private void publish(String tenant, Draft draft, Consumer<MessageId> onAccepted) {
     PublishInput.Message message =
-        new PublishInput.Message(content(tenant).withRequestedTenant(tenant), "", draft.timing());
+        new PublishInput.Message(content(tenant).withRequestedTenant(tenant), "", draft.options());
     calls.call(
         node ->
             node.messaging()
@@ -301,9 +301,9 @@ final class BatchClient {
   }
 
   /** A message without its content. */
-  private record Draft(String queue, RequestedTiming timing) {
+  private record Draft(String queue, PublishOptions options) {
     Draft in(@Nullable BatchName batch) {
-      return new Draft(queue, timing.withBatch(batch, timing.batchTimeoutMillis()));
+      return new Draft(queue, options.withBatch(batch, options.batchTimeoutMillis()));
     }
   }
 
@@ -315,7 +315,7 @@ final class BatchClient {
     long delayMillis = chance().percent(20) ? chance().skewed(1L, 2_000L) : 0;
     long ttlMillis = chance().percent(10) ? chance().skewed(1L, 2_000L) : 0;
     return new Draft(
-        queue, new RequestedTiming(delayMillis, ttlMillis, name, 0).with(keepMillis(name), null));
+        queue, new PublishOptions(delayMillis, ttlMillis, name, 0).with(keepMillis(name), null));
   }
 
   private Draft followUp(String queue) {
@@ -324,7 +324,7 @@ final class BatchClient {
         chance().percent(30) ? chance().between(50L, 500L) : chance().between(500L, 10_000L);
     return new Draft(
         queue,
-        new RequestedTiming(0, 0, name, 0)
+        new PublishOptions(0, 0, name, 0)
             .with(keepMillis(name), null)
             .withBatch(null, timeoutMillis));
   }

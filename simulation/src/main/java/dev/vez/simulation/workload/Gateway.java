@@ -68,7 +68,7 @@ final class Gateway {
             message.chosenFailure(),
             message.isPoison() && message.queue().hasScript(),
             message.auditedIdempotencyKey(),
-            message.auditedTiming());
+            message.auditedPublication());
     connection.toNode(
         () ->
             call(

@@ -19,7 +19,7 @@ import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.result.Result;
@@ -120,7 +120,7 @@ final class NamedJobClient {
     int dice = chance().between(0, 99);
     if (dice < 45) {
       for (int i = chance().skewed(1, 3); i > 0; i--) {
-        publish(tenant, chance().any(NAMES), drawTiming());
+        publish(tenant, chance().any(NAMES), drawOptions());
       }
     } else if (dice < 85) {
       lookup(tenant, name);
@@ -143,20 +143,20 @@ final class NamedJobClient {
     calls.call(node -> node.settings().change(change, false), _ -> hasQueue = true);
   }
 
-  private RequestedTiming drawTiming() {
-    long ttlMillis = chance().percent(20) ? chance().skewed(1L, 3_000L) : RequestedTiming.UNSET;
+  private PublishOptions drawOptions() {
+    long ttlMillis = chance().percent(20) ? chance().skewed(1L, 3_000L) : PublishOptions.UNSET;
     if (scenario.has(Feature.SCHEDULES)
         && chance().percent(scenario.has(Feature.RESULTS) ? 40 : 90)) {
-      return new RequestedTiming(RequestedTiming.UNSET, ttlMillis, "", 0)
+      return new PublishOptions(PublishOptions.UNSET, ttlMillis, "", 0)
           .with(0, chance().any(RULES));
     }
     long delayMillis = chance().percent(25) ? chance().skewed(1L, 3_000L) : 0;
     boolean isKept = scenario.has(Feature.RESULTS) && chance().percent(85);
-    return new RequestedTiming(delayMillis, ttlMillis, "", 0)
+    return new PublishOptions(delayMillis, ttlMillis, "", 0)
         .with(isKept ? chance().between(1L, 8_000L) : 0, null);
   }
 
-  private void publish(String tenant, String name, RequestedTiming timing) {
+  private void publish(String tenant, String name, PublishOptions options) {
     MessageContent content =
         MessageContent.of(Map.of(Scripts.KEY, tenant), bytes("job " + world.nextNumber()))
             .withRequestedTenant(tenant);
@@ -164,8 +164,8 @@ final class NamedJobClient {
         new PublishInput.Message(
             LaneAdministrator.inAnyLane(content, scenario, chance()),
             "",
-            timing.orElse(
-                new RequestedTiming(RequestedTiming.UNSET, RequestedTiming.UNSET, name, 0)));
+            options.orElse(
+                new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, name, 0)));
     List<MessageId> ofName = accepted.computeIfAbsent(tenant + name, _ -> new ArrayList<>());
     List<MessageId> older = List.copyOf(ofName);
     calls.call(
@@ -191,7 +191,7 @@ final class NamedJobClient {
             if (isCancelling) {
               cancelAll(tenant);
             } else {
-              publish(tenant, name, RequestedTiming.NONE.with(0, rule));
+              publish(tenant, name, PublishOptions.NONE.with(0, rule));
             }
           });
     }

@@ -1,7 +1,7 @@
 package dev.vez.simulation.workload;
 
 import dev.vez.domain.message.LimitAmount;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.Purge;
 import dev.vez.simulation.audit.AuditedAnswer;
@@ -162,7 +162,7 @@ final class ProducerClient {
             chance().percent(scenario.keyedPercent()) ? drawIdempotencyKey(queue, number) : "",
             scenario.hasSchedules() && chance().percent(SCHEDULED_PERCENT)
                 ? drawSchedule()
-                : new Timing(plan == null ? 0 : plan.delayMillis(), 0, "", 0),
+                : new Publication.Message(plan == null ? 0 : plan.delayMillis(), 0, "", 0),
             tenant,
             limits));
   }
@@ -177,10 +177,10 @@ final class ProducerClient {
     return lastKeys.getOrDefault(queue.name(), "key-" + number);
   }
 
-  private Timing drawSchedule() {
+  private Publication.Message drawSchedule() {
     long delayMillis = chance().percent(60) ? chance().skewed(1L, SCHEDULE_MILLIS_MAX) : 0;
     String name = chance().percent(60) ? anyName() : "";
-    return new Timing(
+    return new Publication.Message(
         delayMillis,
         chance().percent(30) ? chance().skewed(1L, SCHEDULE_MILLIS_MAX) : 0,
         name,

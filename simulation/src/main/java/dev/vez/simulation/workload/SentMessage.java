@@ -2,12 +2,12 @@ package dev.vez.simulation.workload;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LimitAmount;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
-import dev.vez.domain.message.Timing;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.simulation.audit.FailurePlan;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param size of the body in bytes, {@link #SIZE_MIN} or greater
  * @param idempotencyKey identifies duplicates, empty for none. With {@link #RETRY_PREFIX}, it is
  *     sent as a retry key
- * @param timing when it should be delivered, and which earlier message it replaces
+ * @param publication when it should be delivered, and which earlier message it replaces
  * @param tenant that the producer names, empty for none
  * @param limits the amounts that the producer gives
  */
@@ -46,7 +46,7 @@ record SentMessage(
     boolean isEndless,
     int size,
     String idempotencyKey,
-    Timing timing,
+    Publication.Message publication,
     String tenant,
     Map<String, Integer> limits) {
 
@@ -93,7 +93,7 @@ record SentMessage(
         isEndless,
         size,
         idempotencyKey,
-        timing,
+        publication,
         tenant,
         limits);
   }
@@ -113,11 +113,13 @@ record SentMessage(
                 ? content
                 : content.withRequestedTenant(tenant),
             hasRetryKey ? "" : idempotencyKey,
-            new RequestedTiming(
-                timing.delayMillis() == delayOfQueue ? RequestedTiming.UNSET : timing.delayMillis(),
-                timing.ttlMillis(),
-                timing.name(),
-                timing.maxDelayMillis()));
+            new PublishOptions(
+                publication.delayMillis() == delayOfQueue
+                    ? PublishOptions.UNSET
+                    : publication.delayMillis(),
+                publication.ttlMillis(),
+                publication.name(),
+                publication.maxDelayMillis()));
     PublishInput input = new PublishInput(queue.name(), List.of(message), origin, stream);
     if (hasRetryKey) {
       int first = Integer.parseInt(idempotencyKey.substring(RETRY_PREFIX.length()));
@@ -150,13 +152,13 @@ record SentMessage(
         plan != null && plan.sharesIdempotencyKeys() && !isBound() ? "" : tenant, idempotencyKey);
   }
 
-  /** Returns its timing for the auditor, to which names are unique in a queue. */
-  Timing auditedTiming() {
-    return new Timing(
-        timing.delayMillis(),
-        timing.ttlMillis(),
-        audited(tenant, timing.name()),
-        timing.maxDelayMillis());
+  /** Returns its options for the auditor, to which names are unique in a queue. */
+  Publication.Message auditedPublication() {
+    return new Publication.Message(
+        publication.delayMillis(),
+        publication.ttlMillis(),
+        audited(tenant, publication.name()),
+        publication.maxDelayMillis());
   }
 
   static String audited(String tenant, String name) {

@@ -10,6 +10,7 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.NameRecord;
@@ -132,7 +133,7 @@ final class BatchRules {
         batches.put(name.message(), batch);
       }
     }
-    messages.forEach(each -> join(each.message().id(), each.lifetime().batch()));
+    messages.forEach(each -> join(each.message().id(), each.traits().batch()));
   }
 
   /** Whether any follow-up waits. */
@@ -195,20 +196,20 @@ final class BatchRules {
         && ack.publish().stream()
             .filter(each -> each.queue().equals(job.queue()))
             .flatMap(each -> each.messages().stream())
-            .anyMatch(each -> each.timing().name().equals(job.lifetime().name()))) {
+            .anyMatch(each -> each.publication().name().equals(job.traits().name()))) {
       misstep.accept(Invariant.CHAINS_EXACT, "a replaced job has taken its name back: " + job);
     }
   }
 
   private void accept(NewMessage message, boolean isFromAck) {
-    BatchRef ref = message.timing().batch();
+    BatchRef ref = message.publication().batch();
     Batch joined = ref == null ? null : batches.get(ref.id());
     if (ref != null && !isFromAck && (joined == null || joined.isClosed)) {
       misstep.accept(
           Invariant.BATCHES_EXACT, "a producer has joined a batch that is not open: " + ref);
     }
     join(message.id(), ref);
-    if (message.timing().opensBatch()) {
+    if (message.publication() instanceof Publication.FollowUp) {
       Batch opened = new Batch();
       opened.isClosed = isFromAck;
       batches.put(message.id(), opened);
@@ -249,7 +250,7 @@ final class BatchRules {
     if (now == null) {
       return false; // The ledger checks the cause.
     }
-    BatchCounts counts = now.lifetime().counts();
+    BatchCounts counts = now.traits().counts();
     if (before != null && !before.queue().equals(now.queue())) {
       if (counts == null || nowMicros < before.untilMicros() || entry.wasCancelled(before)) {
         misstep.accept(

@@ -302,7 +302,7 @@ final class LaneRules {
    */
   private boolean mayHaveJoinedLater(OfLane key, MessageMetadata message) {
     return purging.contains(key.queue())
-        && message.lifetime().counts() != null
+        && message.traits().counts() != null
         && Stream.concat(
                 Objects.requireNonNull(changed.get(key)).pending().stream(),
                 ended.getOrDefault(key, List.of()).stream())
@@ -390,12 +390,12 @@ final class LaneRules {
     NewMessage message = published.accepted.values().iterator().next();
     OfLane key = keyOf(command.queue(), message.tenant(), message.metadata());
     Before before = changed.get(key);
-    if (before == null || message.timing().name().isEmpty()) {
+    if (before == null || message.publication().name().isEmpty()) {
       return;
     }
     for (MessageMetadata earlier : before.pending()) {
-      if (earlier.lifetime().name().equals(message.timing().name())
-          && !earlier.lifetime().isOver(nowMicros)
+      if (earlier.traits().name().equals(message.publication().name())
+          && !earlier.traits().hasExpired(nowMicros)
           && Stream.concat(lane(key).pending(), begun.stream().map(LeaseRecord::message))
               .anyMatch(
                   each -> each.id().equals(message.id()) && !each.lane().equals(earlier.lane()))) {

@@ -20,10 +20,10 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -121,13 +121,13 @@ final class MessageLedger {
           && !message.sharedLimits().contains(limit);
     }
 
-    Lifetime lifetime() {
-      return message.lifetime();
+    MessageTraits traits() {
+      return message.traits();
     }
 
     /** Returns its name in its queue, or null if it has none, or a newer message may have it. */
     @Nullable NameOf name() {
-      return isLast() || lifetime().name().isEmpty() ? null : new NameOf(queue, lifetime().name());
+      return isLast() || traits().name().isEmpty() ? null : new NameOf(queue, traits().name());
     }
   }
 
@@ -607,7 +607,7 @@ final class MessageLedger {
     return before != null
         && (before.isLast()
             || stops.mayDrop(before)
-            || before.lifetime().isOver(nowMicros)
+            || before.traits().hasExpired(nowMicros)
             || published.names.containsKey(before.name()));
   }
 
@@ -715,7 +715,7 @@ final class MessageLedger {
   private void judgeStep(@Nullable Standing before, Standing now, List<NackMessage> nacks) {
     boolean isNewlyLeased =
         now.state() == State.LEASED && (before == null || !now.lease().equals(before.lease()));
-    if (isNewlyLeased && now.lifetime().isOver(nowMicros)) {
+    if (isNewlyLeased && now.traits().hasExpired(nowMicros)) {
       misstep(Invariant.EXPIRED_NOT_DELIVERED, "an expired message was leased: " + now);
     }
     if (before == null) {
@@ -745,14 +745,16 @@ final class MessageLedger {
       misstep(Invariant.ATTEMPTS_ONLY_GROW, "a new message has the state " + now);
     }
     NewMessage sent = published.accepted.get(now.message().id());
-    Timing timing = sent == null ? Timing.NONE : sent.timing();
-    long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(timing.delayMillis());
-    if (now.lifetime().counts() == null) {
-      dueMicros += TimeUnit.MILLISECONDS.toMicros(timing.batchTimeoutMillis());
+    Publication publication = sent == null ? Publication.Message.PLAIN : sent.publication();
+    Publication.Message options =
+        publication instanceof Publication.Message it ? it : Publication.Message.PLAIN;
+    long dueMicros = nowMicros + TimeUnit.MILLISECONDS.toMicros(options.delayMillis());
+    if (publication instanceof Publication.FollowUp followUp && now.traits().counts() == null) {
+      dueMicros += TimeUnit.MILLISECONDS.toMicros(followUp.timeoutMillis());
     }
-    if (timing.maxDelayMillis() > 0) {
+    if (options.maxDelayMillis() > 0) {
       long latestMicros =
-          firstMicros(now) + TimeUnit.MILLISECONDS.toMicros(timing.maxDelayMillis());
+          firstMicros(now) + TimeUnit.MILLISECONDS.toMicros(options.maxDelayMillis());
       dueMicros = Math.max(nowMicros, Math.min(dueMicros, latestMicros));
     }
     if (dueMicros != (now.state() == State.DELAYED ? now.untilMicros() : nowMicros)) {
@@ -761,20 +763,20 @@ final class MessageLedger {
           "a new message should wait until " + dueMicros + " us, but has the state " + now);
     }
     long expiresMicros =
-        timing.ttlMillis() == 0
+        options.ttlMillis() == 0
             ? 0
-            : dueMicros + TimeUnit.MILLISECONDS.toMicros(timing.ttlMillis());
-    if (now.lifetime().expiresMicros() != expiresMicros) {
+            : dueMicros + TimeUnit.MILLISECONDS.toMicros(options.ttlMillis());
+    if (now.traits().expiresMicros() != expiresMicros) {
       misstep(
           Invariant.EXPIRED_NOT_DELIVERED,
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
     }
-    if (!now.lifetime().name().equals(timing.name())) {
+    if (!now.traits().name().equals(publication.name())) {
       misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
     }
-    if (sent != null && !timing.name().isEmpty()) {
+    if (sent != null && !publication.name().isEmpty()) {
       String tenant = new MessageContent(sent.payload()).requestedTenant();
-      if (!tenantsOfNames.computeIfAbsent(timing.name(), _ -> tenant).equals(tenant)) {
+      if (!tenantsOfNames.computeIfAbsent(publication.name(), _ -> tenant).equals(tenant)) {
         misstep(Invariant.NAME_OF_NEWEST, "a new message has the name of another tenant: " + now);
       }
     }
@@ -794,8 +796,8 @@ final class MessageLedger {
     if (earlier == null) {
       return nowMicros;
     }
-    long ofEarlier = earlier.lifetime().sinceMicros();
-    boolean isUpdate = earlier.attempts() == 0 && !earlier.lifetime().isOver(nowMicros);
+    long ofEarlier = earlier.traits().sinceMicros();
+    boolean isUpdate = earlier.attempts() == 0 && !earlier.traits().hasExpired(nowMicros);
     MessageId message = earlier.message().id();
     // Depends on what the entry has done first.
     boolean isOpen =
@@ -808,16 +810,14 @@ final class MessageLedger {
                     each ->
                         each.command() instanceof AckReturnedMessage ack
                             && ack.message().equals(message));
-    return isUpdate && !(isOpen && now.lifetime().sinceMicros() == nowMicros)
-        ? ofEarlier
-        : nowMicros;
+    return isUpdate && !(isOpen && now.traits().sinceMicros() == nowMicros) ? ofEarlier : nowMicros;
   }
 
   private void judgeStay(Standing before, Standing now, List<NackMessage> nacks) {
     if (batches.isWaiting(before)) {
       return; // BatchRules checks its release.
     }
-    if (!now.isDeadLetter() && !now.lifetime().equals(before.lifetime())) {
+    if (!now.isDeadLetter() && !now.traits().equals(before.traits())) {
       misstep(Invariant.MESSAGE_UNCHANGED, before, now);
     }
     boolean hasFailed = now.attempts() == before.attempts() + 1;
@@ -1014,7 +1014,7 @@ final class MessageLedger {
   /** Whether the last redrive of its queue may move a dead letter to this queue. */
   private boolean isRedrivenTo(Standing before, Standing now) {
     Sweep redrive = earlierRedrives.getOrDefault(before.queue(), redrives.get(before.queue()));
-    String source = before.lifetime().source();
+    String source = before.traits().source();
     return redrive != null
         && redrive.task() instanceof SweepTask.Redrive task
         && (source.isEmpty()
@@ -1025,7 +1025,7 @@ final class MessageLedger {
   private void judgeDeadLetter(Standing before, Standing now) {
     String source = names.get(before.queue());
     boolean isOwn = (source + Catalogue.DEAD_LETTER_SUFFIX).equals(names.get(now.queue()));
-    if (!isTarget(before, now) || !now.lifetime().source().equals(isOwn ? "" : source)) {
+    if (!isTarget(before, now) || !now.traits().source().equals(isOwn ? "" : source)) {
       misstep(Invariant.DEAD_LETTERS_FIND_THEIR_WAY, before, now);
     }
     boolean isFailure = before.state() == State.LEASED && now.attempts() == before.attempts() + 1;

@@ -8,6 +8,7 @@ import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -200,23 +201,24 @@ final class NameLedger {
     }
 
     private void publish(QueueId queue, NewMessage message) {
-      if (message.timing().name().isEmpty()) {
+      if (message.publication().name().isEmpty()) {
         return;
       }
-      RecordKey.OfName key = keyOf(queue, message.timing().name());
-      Recurrence rule = message.timing().recurrence();
+      RecordKey.OfName key = keyOf(queue, message.publication().name());
+
       Plan earlier = plans.get(key);
       plans.put(
           key,
-          rule == null
-              ? null
-              : new Plan(
+          message.publication()
+                  instanceof Publication.Schedule(_, var rule, var firstDelayMillis, _)
+              ? new Plan(
                   message.id(),
                   rule,
                   earlier != null && earlier.rule().equals(rule)
                       ? earlier.dueMicros()
-                      : nowMicros + message.timing().delayMillis() * 1_000,
-                  earlier == null ? MessagePosition.NONE : earlier.lastRun()));
+                      : nowMicros + firstDelayMillis * 1_000,
+                  earlier == null ? MessagePosition.NONE : earlier.lastRun())
+              : null);
     }
 
     private void run(RecordKey.OfName key, RunSchedules.Answer answer) {
@@ -300,7 +302,7 @@ final class NameLedger {
         return;
       }
       MessageMetadata message = messages.get(earlier.message());
-      long keepMicros = message == null ? 0 : message.lifetime().keepMillis() * 1_000;
+      long keepMicros = message == null ? 0 : message.traits().keepMillis() * 1_000;
       if (now != null && !isSame) {
         misstep(Invariant.OUTCOME_KEPT, "an older message has taken the name of " + earlier);
       } else if (earlier.state() instanceof NameState.Outcome) {

@@ -7,6 +7,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -61,12 +62,12 @@ final class PublishReading {
         for (NewMessage message : publish.messages()) {
           // Each payload contains the number of its message.
           if (hasWritten(message)) {
-            if (message.timing().recurrence() == null) {
+            if (!(message.publication() instanceof Publication.Schedule)) {
               accepted.put(message.id(), message);
             }
-            if (!message.timing().name().isEmpty()) {
-              names.put(new NameOf(publish.queue(), message.timing().name()), message.id());
-              published.add(new NameOf(publish.queue(), message.timing().name()));
+            if (!message.publication().name().isEmpty()) {
+              names.put(new NameOf(publish.queue(), message.publication().name()), message.id());
+              published.add(new NameOf(publish.queue(), message.publication().name()));
             }
           }
         }
@@ -88,7 +89,7 @@ final class PublishReading {
 
   /** Whether the entry has replaced or cancelled a message that it has accepted. */
   boolean isOver(NewMessage message) {
-    return !message.timing().name().isEmpty() && !names.containsValue(message.id());
+    return !message.publication().name().isEmpty() && !names.containsValue(message.id());
   }
 
   /** Whether the entry has accepted a message or a schedule. */

@@ -342,10 +342,10 @@ final class Recount {
   }
 
   private void name(QueueId queue, MessageMetadata message, @Nullable Waiting place) {
-    if (place != null && message.lifetime().counts() != null) {
+    if (place != null && message.traits().counts() != null) {
       releasedMillis.merge(queue, message.publishedAtMillis(), Math::max);
     }
-    String name = message.lifetime().name();
+    String name = message.traits().name();
     if (!name.isEmpty()
         && named.put(new RecordKey.OfName(queue, name), new Named(message.id(), place)) != null) {
       misplaced.add("two messages of queue " + queue + " have the name " + name);

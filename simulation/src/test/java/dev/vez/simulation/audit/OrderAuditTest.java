@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ class OrderAuditTest {
     MessageStory message =
         new MessageStory(
             new Event.PublishCalled(
-                call, 1, QUEUE, 7, "key", 1, List.of(), null, false, "", Timing.NONE),
+                call, 1, QUEUE, 7, "key", 1, List.of(), null, false, "", Publication.Message.PLAIN),
             call,
             0);
     message.position = new MessagePosition(index, 0);

@@ -10,7 +10,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,7 +102,7 @@ class DueAtOnceTest {
       MessageId id = new MessageId(1, ++messages);
       batch.add(
           new NewMessage(id, tenant, 1, List.of(), nowMillis, Bytes.EMPTY)
-              .with(new Timing(delayMillis, 0, "", 0)));
+              .with(new Publication.Message(delayMillis, 0, "", 0)));
     }
     return new PublishMessages(ScheduledQueue.QUEUE, batch);
   }

@@ -79,7 +79,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
           .setTimed(delivery.isTimed())
           .setLastAttempt(delivery.isLastAttempt())
           .setName(delivery.name())
-          .setKeepsResult(delivery.message().lifetime().keepMillis() > 0)
+          .setKeepsResult(delivery.message().traits().keepMillis() > 0)
           .setProgress(WireTypes.shared(delivery.progress()))
           .setTimeoutMs(delivery.settings().number(Setting.TIMEOUT))
           .build();

@@ -37,7 +37,7 @@ public final class BatchTypes {
     if (batch != null) {
       encoded.setBatch(ref(batch));
     }
-    var counts = delivery.message().lifetime().counts();
+    var counts = delivery.message().traits().counts();
     return counts == null ? encoded : encoded.setCounts(counts(counts));
   }
 }

@@ -41,7 +41,7 @@ public final class LookupCodec {
     MessageMetadata message = status.message();
     if (message != null) {
       response.setMessageId(message.id().toString()).setAttempts(message.attempts());
-      BatchCounts counts = message.lifetime().counts();
+      BatchCounts counts = message.traits().counts();
       if (counts != null) {
         response.setCounts(BatchTypes.counts(counts));
       }

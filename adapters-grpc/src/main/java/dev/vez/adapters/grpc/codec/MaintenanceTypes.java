@@ -101,7 +101,7 @@ public final class MaintenanceTypes {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     addDetails(peeked.details(), encoded);
-    encoded.setName(message.lifetime().name()).setPlace(peeked.place());
+    encoded.setName(message.traits().name()).setPlace(peeked.place());
     FailedAttempt failure = peeked.failure();
     if (failure != null) {
       encoded

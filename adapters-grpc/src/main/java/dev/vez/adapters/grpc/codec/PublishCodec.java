@@ -10,7 +10,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.delivery.MessageContent;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.Failure;
@@ -48,7 +48,7 @@ public final class PublishCodec {
           new PublishInput.Message(
               MessageContent.ofRequest(encoded.next()),
               message.getIdempotencyKey(),
-              timing(message)));
+              options(message)));
     }
     PublishInput input = new PublishInput(request.getQueue(), messages, origin, stream);
     var retry = request.getRetry();
@@ -59,18 +59,18 @@ public final class PublishCodec {
         : input;
   }
 
-  static RequestedTiming timing(NewMessage message) {
-    RequestedTiming timing =
-        new RequestedTiming(
-            message.hasDelayMs() ? WireTypes.count(message.getDelayMs()) : RequestedTiming.UNSET,
-            message.hasTtlMs() ? WireTypes.count(message.getTtlMs()) : RequestedTiming.UNSET,
+  static PublishOptions options(NewMessage message) {
+    PublishOptions options =
+        new PublishOptions(
+            message.hasDelayMs() ? WireTypes.count(message.getDelayMs()) : PublishOptions.UNSET,
+            message.hasTtlMs() ? WireTypes.count(message.getTtlMs()) : PublishOptions.UNSET,
             message.getName(),
             WireTypes.count(message.getMaxDelayMs()),
             WireTypes.count(message.getKeepMs()),
             message.hasRepeat() ? recurrence(message.getRepeat()) : null,
             message.hasBatch() ? BatchTypes.name(message.getBatch()) : null,
             WireTypes.count(message.getBatchTimeoutMs()));
-    return timing.equals(RequestedTiming.NONE) ? RequestedTiming.NONE : timing;
+    return options.equals(PublishOptions.NONE) ? PublishOptions.NONE : options;
   }
 
   private static Recurrence recurrence(Repeat repeat) {

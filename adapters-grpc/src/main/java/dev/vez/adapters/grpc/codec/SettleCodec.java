@@ -103,7 +103,7 @@ public final class SettleCodec {
                   each.getQueue(),
                   MessageContent.ofRequest(published.next()),
                   next.getIdempotencyKey(),
-                  PublishCodec.timing(next)));
+                  PublishCodec.options(next)));
         }
       }
       settlements.add(

@@ -292,7 +292,7 @@ public final class StoreSalvage {
       Place place,
       MessagePosition position,
       MessageMetadata message) {
-    String name = message.lifetime().name();
+    String name = message.traits().name();
     if (!name.isEmpty()) {
       NameState state = stateOf(reader, queue, place, message);
       write(new NameRecord(queue, name, message.id(), tenant, place, position, state));
@@ -302,7 +302,7 @@ public final class StoreSalvage {
   private NameState stateOf(
       DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
     try {
-      byte[] key = KeyCodec.ofText(RecordKey.Type.NAME, queue, message.lifetime().name());
+      byte[] key = KeyCodec.ofText(RecordKey.Type.NAME, queue, message.traits().name());
       if (reader.read(RecordKey.Type.NAME, key).orElse(null) instanceof NameRecord name
           && name.message().equals(message.id())) {
         return name.state();

@@ -6,7 +6,7 @@ import dev.vez.app.cli.support.TerminalText;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.FailedAttempt;
-import dev.vez.ports.delivery.RequestedTiming;
+import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHook;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.hooks.FailureHook;
@@ -175,18 +175,18 @@ final class ScriptRunCommand extends ScriptSubcommand {
     if (!output.amounts().isEmpty()) {
       members.put("amounts", output.amounts());
     }
-    RequestedTiming timing = output.timing();
-    if (timing.delayMillis() != RequestedTiming.UNSET) {
-      members.put("delay_ms", timing.delayMillis());
+    PublishOptions options = output.options();
+    if (options.delayMillis() != PublishOptions.UNSET) {
+      members.put("delay_ms", options.delayMillis());
     }
-    if (timing.ttlMillis() != RequestedTiming.UNSET) {
-      members.put("ttl_ms", timing.ttlMillis());
+    if (options.ttlMillis() != PublishOptions.UNSET) {
+      members.put("ttl_ms", options.ttlMillis());
     }
-    if (!timing.name().isEmpty()) {
-      members.put("name", timing.name());
+    if (!options.name().isEmpty()) {
+      members.put("name", options.name());
     }
-    if (timing.maxDelayMillis() != 0) {
-      members.put("max_delay_ms", timing.maxDelayMillis());
+    if (options.maxDelayMillis() != 0) {
+      members.put("max_delay_ms", options.maxDelayMillis());
     }
     return members;
   }

@@ -40,8 +40,8 @@ public final class Backlog {
   private CachedMessage write(Flow flow, MessagePosition position, MessageMetadata message) {
     MessageRecord record = new MessageRecord(flow.queue.id, flow.tenant, position, message);
     int slot = group.changes.put(flow.queue.sum, record);
-    if (message.lifetime().expiresMicros() > 0) {
-      group.wakes.note(flow, message.lifetime().expiresMicros());
+    if (message.traits().expiresMicros() > 0) {
+      group.wakes.note(flow, message.traits().expiresMicros());
     }
     return new CachedMessage(position, message, group.entry.index(), slot);
   }
@@ -90,12 +90,12 @@ public final class Backlog {
   /** Whether the first pending message has expired. */
   public boolean hasExpired(Flow flow) {
     return flow.pending() > 0
-        && messageCache.peekFirst(flow).lifetime().isOver(group.logTimeMicros());
+        && messageCache.peekFirst(flow).traits().hasExpired(group.logTimeMicros());
   }
 
   /** Returns when the first pending message expires, 0 for never or if there is none. */
   public long firstExpiryMicros(Flow flow) {
-    return flow.pending() == 0 ? 0 : messageCache.peekFirst(flow).lifetime().expiresMicros();
+    return flow.pending() == 0 ? 0 : messageCache.peekFirst(flow).traits().expiresMicros();
   }
 
   /** Removes a pending message, wherever it is in its flow. */

@@ -61,7 +61,7 @@ public final class BatchMembers {
   }
 
   private void count(MessageMetadata message, BatchCounts change) {
-    BatchRef ref = message.lifetime().batch();
+    BatchRef ref = message.traits().batch();
     NameState.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
       set(ref, new NameState.Batch(batch.counts().plus(change), batch.isClosed()));

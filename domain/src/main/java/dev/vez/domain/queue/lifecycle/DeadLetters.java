@@ -8,8 +8,8 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
@@ -101,10 +101,10 @@ public final class DeadLetters {
         new FailureHistoryRecord(target.id, message.published(), history),
         message.failuresHash());
     long ttlMicros = target.settings().number(Setting.TTL) * 1_000;
-    Lifetime lifetime =
-        Lifetime.ofDeadLetter(
+    MessageTraits traits =
+        MessageTraits.ofDeadLetter(
             sourceOf(flow.queue, target), ttlMicros == 0 ? 0 : group.logTimeMicros() + ttlMicros);
-    copy(flow, target, moved(message, lifetime).inLaneAt(MessagePosition.NONE));
+    copy(flow, target, moved(message, traits).inLaneAt(MessagePosition.NONE));
   }
 
   private String sourceOf(MessageQueue queue, MessageQueue target) {
@@ -117,7 +117,7 @@ public final class DeadLetters {
     giveUpName(flow, message, history);
     ended.leaveBatch(message);
     Place place = new Place.Delayed(group.logTimeMicros(), RowKind.DEAD_LETTER);
-    waiting.put(flow, place, position, withoutLifetime(message));
+    waiting.put(flow, place, position, withoutTraits(message));
   }
 
   /** Releases the name of a dead letter. If its outcome is kept, that includes the last error. */
@@ -131,7 +131,7 @@ public final class DeadLetters {
    * queue that requires tenants takes a message without one only if the message has failed there.
    */
   public @Nullable MessageQueue destinationOf(MessageView letter, SweepTask.Redrive redrive) {
-    String source = redrive.isForAll() ? "" : letter.message().lifetime().source();
+    String source = redrive.isForAll() ? "" : letter.message().traits().source();
     MessageQueue destination =
         source.isEmpty() ? group.queue(redrive.parent()) : group.queueNamed(source);
     boolean isRefused =
@@ -148,7 +148,7 @@ public final class DeadLetters {
    */
   public void redrive(WaitingMessage letter, MessageQueue parent) {
     waiting.end(letter, Ending.REDRIVEN);
-    MessageMetadata message = withoutLifetime(letter.message()).withoutAttempts();
+    MessageMetadata message = withoutTraits(letter.message()).withoutAttempts();
     SharedLimitsSetting required = SharedLimitsSetting.of(parent.settings());
     if (!required.entries().isEmpty()) {
       SortedMap<String, Integer> limits =
@@ -161,15 +161,15 @@ public final class DeadLetters {
   }
 
   /** A message leaves its name, expiry and batch behind when it moves to another queue. */
-  private static MessageMetadata withoutLifetime(MessageMetadata message) {
-    return moved(message, Lifetime.NONE);
+  private static MessageMetadata withoutTraits(MessageMetadata message) {
+    return moved(message, MessageTraits.NONE);
   }
 
-  /** Returns a message with its lifetime in another queue. A follow-up keeps its counts. */
-  private static MessageMetadata moved(MessageMetadata message, Lifetime lifetime) {
-    BatchCounts counts = message.lifetime().counts();
+  /** Returns a message with its traits in another queue. A follow-up keeps its counts. */
+  private static MessageMetadata moved(MessageMetadata message, MessageTraits traits) {
+    BatchCounts counts = message.traits().counts();
     return message.with(
-        counts == null ? lifetime : lifetime.withCounts(counts), message.publishedAtMillis());
+        counts == null ? traits : traits.withCounts(counts), message.publishedAtMillis());
   }
 
   /**

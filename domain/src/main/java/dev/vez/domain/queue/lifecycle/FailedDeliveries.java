@@ -263,7 +263,7 @@ public final class FailedDeliveries {
   /** Pauses the lane or flow of a message until its retry, unless the message has expired. */
   private void holdBack(Lease lease, long dueMicros) {
     long now = group.logTimeMicros();
-    if (dueMicros > now && !lease.message.lifetime().isOver(now)) {
+    if (dueMicros > now && !lease.message.traits().hasExpired(now)) {
       waiting.lanes.pauseLaneOrFlow(lease, dueMicros);
     }
   }

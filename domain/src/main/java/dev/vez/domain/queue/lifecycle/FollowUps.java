@@ -61,7 +61,7 @@ public final class FollowUps {
   /** Handles a follow-up whose timeout has ended, and whose row was already removed. */
   void timeOut(WaitingMessage row) {
     MessageQueue queue = row.flow().queue;
-    BatchRef ref = new BatchRef(queue.id, row.message().lifetime().name(), row.message().id());
+    BatchRef ref = new BatchRef(queue.id, row.message().traits().name(), row.message().id());
     NameState.Batch batch = Objects.requireNonNull(members.find(ref));
     MessageQueue target = queue.deadLetterQueue();
     if (batch.isComplete()) {
@@ -101,13 +101,13 @@ public final class FollowUps {
   private void release(WaitingMessage row, NameState.Batch batch) {
     MessageQueue queue = row.flow().queue;
     waiting.makePending(row, withCounts(row, batch));
-    names.setState(queue, row.message().lifetime().name(), NameState.NONE);
+    names.setState(queue, row.message().traits().name(), NameState.NONE);
     group.entry.effect(new BatchEnded(queue.id, /* isTimedOut= */ false));
   }
 
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
   private MessageMetadata withCounts(WaitingMessage row, NameState.Batch batch) {
     MessageMetadata message = row.message();
-    return message.with(message.lifetime().withCounts(batch.counts()), group.wallMillis());
+    return message.with(message.traits().withCounts(batch.counts()), group.wallMillis());
   }
 }

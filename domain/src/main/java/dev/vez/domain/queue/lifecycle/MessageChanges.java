@@ -50,7 +50,7 @@ public final class MessageChanges {
     // The wait of a scheduled message counts from its due time, which is now.
     long dueMillis = Math.min(message.publishedAtMillis(), group.wallMillis());
     waiting.remove(found);
-    waiting.makePending(found, message.with(message.lifetime(), dueMillis));
+    waiting.makePending(found, message.with(message.traits(), dueMillis));
     return new ChangeMessage.Changed();
   }
 

@@ -50,7 +50,7 @@ public final class MessageNames {
 
   /** Notes where a message waits from now on. If it has a name, the name belongs to it. */
   void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
-    String name = message.lifetime().name();
+    String name = message.traits().name();
     if (name.isEmpty()) {
       return;
     }
@@ -72,7 +72,7 @@ public final class MessageNames {
 
   /** Removes the name of a message that has ended, unless a newer message has the name. */
   void remove(MessageQueue queue, MessageMetadata message) {
-    String name = message.lifetime().name();
+    String name = message.traits().name();
     Named named = name.isEmpty() ? null : find(queue, name);
     if (named != null && named.record().message().equals(message.id())) {
       names.replace(new RecordKey.OfName(queue.id, name), named, null);

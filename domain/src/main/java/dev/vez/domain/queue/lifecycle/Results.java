@@ -3,8 +3,8 @@ package dev.vez.domain.queue.lifecycle;
 import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.Flow;
@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress and the outcome of messages that have a {@link Lifetime#keepMillis}. When such a
- * message ends, its name passes to a delayed row whose payload is the result or the error. The
+ * The progress and the outcome of messages that have a {@link MessageTraits#keepMillis}. When such
+ * a message ends, its name passes to a delayed row whose payload is the result or the error. The
  * row's timer removes both, so results need no heap.
  */
 public final class Results {
@@ -76,12 +76,12 @@ public final class Results {
                 XxHash64.of(report),
                 /* failuresHash= */ 0)
             .with(
-                new Lifetime(name.name(), 0, 0).withCounts(message.lifetime().counts()),
+                new MessageTraits(name.name(), 0, 0).withCounts(message.traits().counts()),
                 message.publishedAtMillis());
     Flow flow = queue.flowFor(name.tenant());
     Place place =
         new Place.Delayed(
-            group.logTimeMicros() + message.lifetime().keepMillis() * 1_000, RowKind.RESULT);
+            group.logTimeMicros() + message.traits().keepMillis() * 1_000, RowKind.RESULT);
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, report), row.payloadHash());
     WaitingMessages.writeDelayed(group, new WaitingMessage(flow, place, position, row));
@@ -92,9 +92,8 @@ public final class Results {
 
   /** Returns null if the message keeps nothing, or a newer message has its name. */
   private @Nullable NameRecord nameOf(MessageQueue queue, MessageMetadata message) {
-    Lifetime lifetime = message.lifetime();
-    MessageNames.Named named =
-        lifetime.keepMillis() == 0 ? null : names.find(queue, lifetime.name());
+    MessageTraits traits = message.traits();
+    MessageNames.Named named = traits.keepMillis() == 0 ? null : names.find(queue, traits.name());
     return named != null && isNewest(named.record(), message) ? named.record() : null;
   }
 

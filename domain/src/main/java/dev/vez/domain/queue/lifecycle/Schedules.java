@@ -5,13 +5,13 @@ import dev.vez.domain.command.RunSchedules;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
@@ -37,43 +37,43 @@ public final class Schedules {
   private final WaitingMessages waiting;
   private final MessageNames names;
   private final EndedMessages ended;
-  private final TimedMessages timed;
+  private final Publications publications;
 
   public Schedules(
       GroupState group,
       WaitingMessages waiting,
       MessageNames names,
       EndedMessages ended,
-      TimedMessages timed) {
+      Publications publications) {
     this.group = group;
     this.waiting = waiting;
     this.names = names;
     this.ended = ended;
-    this.timed = timed;
+    this.publications = publications;
   }
 
   /**
    * Creates or replaces a schedule whose payload is already written. If the rule is unchanged, the
    * schedule keeps its next run time.
    */
-  public void publish(Flow flow, MessageMetadata message, Timing timing, Recurrence rule) {
+  public void publish(Flow flow, MessageMetadata message, Publication.Schedule publication) {
     Schedule schedule =
         new Schedule(
-            rule,
-            timing.ttlMillis(),
-            group.logTimeMicros() + timing.delayMillis() * 1_000,
-            message.publishedAtMillis() + timing.delayMillis(),
+            publication.rule(),
+            publication.ttlMillis(),
+            group.logTimeMicros() + publication.firstDelayMillis() * 1_000,
+            message.publishedAtMillis() + publication.firstDelayMillis(),
             Schedule.Runs.NONE);
-    Schedule earlier = scheduleOf(flow.queue, timing.name());
+    Schedule earlier = scheduleOf(flow.queue, publication.name());
     if (earlier != null) {
       schedule = schedule.with(runsOf(earlier));
-      if (hasSameRule(earlier, rule)) {
+      if (hasSameRule(earlier, publication.rule())) {
         schedule = schedule.dueAt(earlier.dueMicros(), earlier.plannedMillis());
       }
     }
-    timed.replace(flow.queue, timing.name());
-    Lifetime lifetime = new Lifetime(timing.name(), 0, 0);
-    put(flow, message.published(), message.with(lifetime, message.publishedAtMillis()), schedule);
+    publications.replace(flow.queue, publication.name());
+    MessageTraits traits = new MessageTraits(publication.name(), 0, 0);
+    put(flow, message.published(), message.with(traits, message.publishedAtMillis()), schedule);
   }
 
   /** A replacement inherits the run history, so its first run cannot overlap the previous run. */
@@ -88,7 +88,7 @@ public final class Schedules {
   /** Asks the leader to start a run. The row is due, and was already removed. */
   void ask(WaitingMessage row) {
     Flow flow = row.flow();
-    Schedule schedule = scheduleOf(flow.queue, row.message().lifetime().name());
+    Schedule schedule = scheduleOf(flow.queue, row.message().traits().name());
     if (schedule == null) {
       // The salvage of a damaged store has lost the rule.
       ended.end(flow.queue, row.message(), Ending.CANCELLED);
@@ -166,7 +166,9 @@ public final class Schedules {
     MessagePosition position = group.entry.nextPosition();
     group.changes.putPayload(
         queue.sum, new PayloadRecord(queue.id, position, payload), schedule.payloadHash());
-    timed.publish(flow, run.metadata().publishedAt(position, schedule.payloadHash()), run.timing());
+    var options = (Publication.Message) run.publication(); // A run is always an ordinary message.
+    publications.publish(
+        flow, run.metadata().publishedAt(position, schedule.payloadHash()), options);
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
     return position;
   }
@@ -187,7 +189,7 @@ public final class Schedules {
       Flow flow, MessagePosition position, MessageMetadata message, Schedule schedule) {
     long dueMicros = Math.max(group.logTimeMicros(), schedule.dueMicros());
     waiting.put(flow, new Place.Delayed(dueMicros, RowKind.SCHEDULE), position, message);
-    names.setState(flow.queue, message.lifetime().name(), schedule);
+    names.setState(flow.queue, message.traits().name(), schedule);
   }
 
   private @Nullable Schedule scheduleOf(MessageQueue queue, String name) {

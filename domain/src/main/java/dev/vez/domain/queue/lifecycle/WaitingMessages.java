@@ -205,7 +205,7 @@ public final class WaitingMessages {
    */
   void putBack(
       Flow flow, long sinceIndex, @Nullable MessagePosition position, MessageMetadata message) {
-    if (message.lifetime().isOver(group.logTimeMicros())) {
+    if (message.traits().hasExpired(group.logTimeMicros())) {
       ended.end(flow.queue, message, Ending.EXPIRED);
     } else {
       put(

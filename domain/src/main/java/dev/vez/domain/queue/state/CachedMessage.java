@@ -3,8 +3,8 @@ package dev.vez.domain.queue.state;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.LaneRef;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.record.MessageRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class CachedMessage {
   private final int attempts;
   private final List<String> sharedLimits;
   private final List<Integer> amounts;
-  private final Lifetime lifetime;
+  private final MessageTraits traits;
   private final LaneRef lane;
 
   public CachedMessage(MessagePosition position, MessageMetadata message, long putIndex, int slot) {
@@ -62,7 +62,7 @@ public final class CachedMessage {
     attempts = message.attempts();
     sharedLimits = message.sharedLimits();
     amounts = message.amounts();
-    lifetime = message.lifetime();
+    traits = message.traits();
     lane = message.lane();
   }
 
@@ -84,8 +84,8 @@ public final class CachedMessage {
   }
 
   /** Returns its name and when it expires. */
-  public Lifetime lifetime() {
-    return lifetime;
+  public MessageTraits traits() {
+    return traits;
   }
 
   /** Returns the names of the limits that apply to it. */
@@ -111,13 +111,13 @@ public final class CachedMessage {
             publishedAtMillis,
             payloadHash,
             failuresHash,
-            lifetime,
+            traits,
             lane);
     return new MessageRecord(flow.queue.id, flow.tenant, position(), message);
   }
 
   long bytes() {
-    long bytes = (long) BYTES + lifetime.bytes() + lane.bytes();
+    long bytes = (long) BYTES + traits.bytes() + lane.bytes();
     for (String name : sharedLimits) {
       bytes += 40 + name.length();
     }

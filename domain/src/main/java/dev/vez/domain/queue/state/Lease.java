@@ -77,7 +77,7 @@ public final class Lease {
     this.position = position;
     this.message = message;
     this.consumer = consumer;
-    int keyBytes = message.lifetime().bytes() + message.lane().bytes();
+    int keyBytes = message.traits().bytes() + message.lane().bytes();
     for (String name : message.sharedLimits()) {
       keyBytes += KEY_OVERHEAD_BYTES + 2 * name.length();
     }

@@ -40,7 +40,7 @@ import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.message.Timing;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.GroupFixture;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
@@ -285,9 +285,9 @@ class FailedDeliveriesTest {
   @MethodSource("verdicts")
   void shouldDropAReplacedMessageWhateverTheVerdict(NackVerdict verdict) {
     group.attach(1);
-    group.apply(timed(new Timing(0, 0, "name", 0)));
+    group.apply(timed(new Publication.Message(0, 0, "name", 0)));
     Deliver job = group.takeDelivered().getFirst();
-    group.apply(timed(new Timing(0, 0, "name", 0)));
+    group.apply(timed(new Publication.Message(0, 0, "name", 0)));
 
     assertThat(group.outcome(nack(job, verdict))).isInstanceOf(NackMessage.Dropped.class);
 
@@ -334,7 +334,7 @@ class FailedDeliveriesTest {
   void shouldNotPauseATenantForAMessageThatHasExpired() {
     group.set(QUEUE, Setting.KEEP_ORDER, true);
     group.attach(10);
-    group.apply(timed(new Timing(0, 1_000, "", 0)));
+    group.apply(timed(new Publication.Message(0, 1_000, "", 0)));
     Deliver job = group.takeDelivered().getFirst();
     group.advance(2 * SECOND);
 
@@ -358,8 +358,8 @@ class FailedDeliveriesTest {
     return group.takeDelivered().getFirst();
   }
 
-  private PublishMessages timed(Timing timing) {
-    return new PublishMessages(QUEUE, List.of(group.message("a", 1).with(timing)));
+  private PublishMessages timed(Publication publication) {
+    return new PublishMessages(QUEUE, List.of(group.message("a", 1).with(publication)));
   }
 
   private List<Deliver> deliveredAfter(long micros) {

@@ -2,8 +2,8 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
@@ -37,7 +37,7 @@ public final class WrongBatches {
 
   /** Does not count a new member if its batch was complete for a moment. */
   public static MessageMetadata unlessComplete(Object members, MessageMetadata member) {
-    BatchRef ref = member.lifetime().batch();
+    BatchRef ref = member.traits().batch();
     NameState.Batch batch = ref == null ? null : ((BatchMembers) members).find(ref);
     return batch != null && batch.isComplete() ? in(member, null) : member;
   }
@@ -60,22 +60,22 @@ public final class WrongBatches {
 
   /** Moves a member to the newest batch with the same name. */
   public static MessageMetadata inNewest(Object members, MessageMetadata member) {
-    BatchRef ref = member.lifetime().batch();
+    BatchRef ref = member.traits().batch();
     return ref == null ? member : in(member, newest(members, ref));
   }
 
   /** Lets a message keep its batch in another queue. */
-  public static Lifetime withBatchOf(MessageMetadata message, Lifetime lifetime) {
-    return lifetime.withBatch(message.lifetime().batch());
+  public static MessageTraits withBatchOf(MessageMetadata message, MessageTraits traits) {
+    return traits.withBatch(message.traits().batch());
   }
 
   /** Counts a member as dropped while it still runs. */
   public static void countRunning(
-      Object timedMessages, MessageQueue queue, String name, boolean isCancelled) {
-    MessageNames.Named named = ((MessageNames) field(timedMessages, "names")).find(queue, name);
+      Object publications, MessageQueue queue, String name, boolean isCancelled) {
+    MessageNames.Named named = ((MessageNames) field(publications, "names")).find(queue, name);
     Lease lease = named == null ? null : queue.lease(named.record().message());
     if (isCancelled && lease != null) {
-      ((BatchMembers) field(timedMessages, "members")).ended(lease.message, Ending.CANCELLED);
+      ((BatchMembers) field(publications, "members")).ended(lease.message, Ending.CANCELLED);
     }
   }
 
@@ -90,6 +90,6 @@ public final class WrongBatches {
   }
 
   private static MessageMetadata in(MessageMetadata message, @Nullable BatchRef batch) {
-    return message.with(message.lifetime().withBatch(batch), message.publishedAtMillis());
+    return message.with(message.traits().withBatch(batch), message.publishedAtMillis());
   }
 }

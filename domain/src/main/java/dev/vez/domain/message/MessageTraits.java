@@ -3,7 +3,8 @@ package dev.vez.domain.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What remains of the {@link Timing} of an accepted message. Times are log times in microseconds.
+ * The optional properties that are stored with a message. Most messages have {@link #NONE}. Times
+ * are log times in microseconds.
  *
  * @param name its name; empty for none
  * @param sinceMicros with a name: when the first of the messages was accepted that have replaced
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param source name of the queue in which a dead letter has failed; empty for other messages, and
  *     in the source's own {@code NAME.dlq}
  */
-public record Lifetime(
+public record MessageTraits(
     String name,
     long sinceMicros,
     long expiresMicros,
@@ -25,30 +26,28 @@ public record Lifetime(
     String source) {
 
   /** The message has no name and never expires. */
-  public static final Lifetime NONE = new Lifetime("", 0, 0);
+  public static final MessageTraits NONE = new MessageTraits("", 0, 0);
 
-  /** Creates the lifetime of a message that has nothing to do with a batch. */
-  public Lifetime(String name, long sinceMicros, long expiresMicros) {
+  /** Creates the traits of a message that belongs to no batch and keeps no outcome. */
+  public MessageTraits(String name, long sinceMicros, long expiresMicros) {
     this(name, sinceMicros, expiresMicros, null, null, 0, "");
   }
 
-  /** Returns the lifetime of a dead letter, which has no name. */
-  public static Lifetime ofDeadLetter(String source, long expiresMicros) {
+  /** Returns the traits of a dead letter, which has no name. */
+  public static MessageTraits ofDeadLetter(String source, long expiresMicros) {
     return source.isEmpty() && expiresMicros == 0
         ? NONE
-        : new Lifetime("", 0, expiresMicros, null, null, 0, source);
+        : new MessageTraits("", 0, expiresMicros, null, null, 0, source);
   }
 
-  public Lifetime withBatch(@Nullable BatchRef newBatch) {
-    return new Lifetime(name, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source);
+  public MessageTraits withBatch(@Nullable BatchRef newBatch) {
+    return new MessageTraits(
+        name, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source);
   }
 
-  public Lifetime withCounts(@Nullable BatchCounts newCounts) {
-    return new Lifetime(name, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source);
-  }
-
-  public Lifetime withKeep(long newKeepMillis) {
-    return new Lifetime(name, sinceMicros, expiresMicros, batch, counts, newKeepMillis, source);
+  public MessageTraits withCounts(@Nullable BatchCounts newCounts) {
+    return new MessageTraits(
+        name, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source);
   }
 
   /** Returns the approximate heap size in bytes, 0 for {@link #NONE}. */
@@ -59,7 +58,7 @@ public record Lifetime(
   }
 
   /** Whether a message has expired at this log time. */
-  public boolean isOver(long nowMicros) {
+  public boolean hasExpired(long nowMicros) {
     return expiresMicros != 0 && expiresMicros <= nowMicros;
   }
 }

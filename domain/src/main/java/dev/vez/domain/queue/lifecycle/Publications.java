@@ -2,11 +2,11 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CommandOutcome;
-import dev.vez.domain.message.Lifetime;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
+import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
-import dev.vez.domain.message.Timing;
 import dev.vez.domain.queue.lease.LeaseRegistry;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
@@ -17,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enqueues messages that have a {@link Timing}, and cancels messages by name. A new message
- * replaces the one that has its name, as long as that waits in the queue.
+ * Stores follow-ups and messages with options, and cancels messages by name. A new message replaces
+ * the holder of its name, unless the holder is running.
  */
-public final class TimedMessages {
+public final class Publications {
 
   private final GroupState group;
   private final EndedMessages ended;
@@ -29,7 +29,7 @@ public final class TimedMessages {
   private final LeaseRegistry leases;
   private final BatchMembers members;
 
-  public TimedMessages(
+  public Publications(
       GroupState group,
       WaitingMessages waiting,
       MessageNames names,
@@ -45,39 +45,58 @@ public final class TimedMessages {
   }
 
   /** Enqueues a message whose payload is already written. */
-  public void publish(Flow flow, MessageMetadata message, Timing timing) {
+  public void publish(Flow flow, MessageMetadata message, Publication.Message options) {
+    put(flow, message, options, /* heldAt= */ null);
+  }
+
+  /** Stores a follow-up whose payload is already written, and holds it until its timeout. */
+  public void publish(Flow flow, MessageMetadata message, Publication.FollowUp followUp) {
+    var options =
+        new Publication.Message(0, 0, followUp.name(), 0, followUp.keepMillis(), followUp.batch());
+    long timeoutMicros = group.logTimeMicros() + followUp.timeoutMillis() * 1_000;
+    put(flow, message, options, new Place.Delayed(timeoutMicros, RowKind.FOLLOW_UP));
+  }
+
+  private void put(
+      Flow flow, MessageMetadata message, Publication.Message options, @Nullable Place heldAt) {
     MessageQueue queue = flow.queue;
     WaitingMessage earlier =
-        timing.name().isEmpty() ? null : supersede(queue, timing.name(), /* isCancelled= */ false);
+        options.name().isEmpty()
+            ? null
+            : supersede(queue, options.name(), /* isCancelled= */ false);
     if (earlier != null && !earlier.place().kind().isJob()) {
       endReplaced(earlier);
       earlier = null;
     }
     long now = group.logTimeMicros();
-    boolean isUpdate = earlier != null && !earlier.message().lifetime().isOver(now);
+    boolean isUpdate = earlier != null && !earlier.message().traits().hasExpired(now);
     long sinceMicros =
         earlier != null && isUpdate && earlier.message().attempts() == 0
-            ? earlier.message().lifetime().sinceMicros()
+            ? earlier.message().traits().sinceMicros()
             : now;
-    long dueMicros = now + timing.delayMillis() * 1_000;
-    if (timing.maxDelayMillis() > 0) {
-      long latestMicros = sinceMicros + timing.maxDelayMillis() * 1_000;
+    long dueMicros = now + options.delayMillis() * 1_000;
+    if (options.maxDelayMillis() > 0) {
+      long latestMicros = sinceMicros + options.maxDelayMillis() * 1_000;
       dueMicros = Math.max(now, Math.min(dueMicros, latestMicros));
     }
     MessageMetadata scheduled =
         message.with(
-            new Lifetime(
-                    timing.name(),
-                    timing.name().isEmpty() ? 0 : sinceMicros,
-                    timing.ttlMillis() == 0 ? 0 : dueMicros + timing.ttlMillis() * 1_000)
-                .withKeep(timing.keepMillis())
-                .withBatch(timing.batch()),
+            new MessageTraits(
+                options.name(),
+                options.name().isEmpty() ? 0 : sinceMicros,
+                options.ttlMillis() == 0 ? 0 : dueMicros + options.ttlMillis() * 1_000,
+                options.batch(),
+                /* counts= */ null,
+                options.keepMillis(),
+                /* source= */ ""),
             message.publishedAtMillis() + (dueMicros - now) / 1_000);
 
-    Place place =
-        dueMicros > now ? new Place.Delayed(dueMicros, RowKind.MESSAGE) : Place.pendingOf(message);
-    if (timing.opensBatch()) {
-      place = new Place.Delayed(now + timing.batchTimeoutMillis() * 1_000, RowKind.FOLLOW_UP);
+    Place place = heldAt;
+    if (place == null) {
+      place =
+          dueMicros > now
+              ? new Place.Delayed(dueMicros, RowKind.MESSAGE)
+              : Place.pendingOf(message);
     }
     members.joined(scheduled);
 
@@ -145,7 +164,7 @@ public final class TimedMessages {
     if (found == null) {
       return CancelMessages.Result.RUNNING;
     }
-    boolean isExpired = found.message().lifetime().isOver(group.logTimeMicros());
+    boolean isExpired = found.message().traits().hasExpired(group.logTimeMicros());
     waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);
     return isExpired ? CancelMessages.Result.NOT_FOUND : CancelMessages.Result.CANCELLED;
   }
@@ -169,7 +188,7 @@ public final class TimedMessages {
         lease.supersede();
       }
       // A cancelled job whose outcome is kept needs its name until its lease ends.
-      if (!isCancelled || lease.message.lifetime().keepMillis() == 0) {
+      if (!isCancelled || lease.message.traits().keepMillis() == 0) {
         names.remove(queue, lease.message);
       }
       return null;

@@ -1,0 +1,75 @@
+package dev.vez.domain.message;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a publish creates, with validated options and the queue's defaults applied. */
+public sealed interface Publication {
+
+  /** Maximum of all durations in milliseconds: ten years. */
+  long MILLIS_MAX = 315_360_000_000L;
+
+  /** Longest time for which an outcome is kept, in milliseconds: seven days. */
+  long KEEP_MILLIS_MAX = 604_800_000;
+
+  /** Returns the name for replacing and cancelling, unique in the queue; empty for none. */
+  String name();
+
+  /** Returns the batch to join, or null. */
+  default @Nullable BatchRef batch() {
+    return null;
+  }
+
+  /**
+   * An ordinary message.
+   *
+   * @param delayMillis time until the message can be delivered
+   * @param ttlMillis time to live, counted from the end of the delay; 0 for no limit
+   * @param maxDelayMillis with a name: caps the total delay of messages that replace each other. At
+   *     least {@code delayMillis}, or 0 for no limit
+   * @param keepMillis with a name: how long the outcome is kept
+   */
+  record Message(
+      long delayMillis,
+      long ttlMillis,
+      String name,
+      long maxDelayMillis,
+      long keepMillis,
+      @Nullable BatchRef batch)
+      implements Publication {
+
+    /** A message without any options. */
+    public static final Message PLAIN = new Message(0, 0, "", 0);
+
+    /** Creates a message that keeps no outcome and joins no batch. */
+    public Message(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
+      this(delayMillis, ttlMillis, name, maxDelayMillis, 0, null);
+    }
+
+    public Message withBatch(@Nullable BatchRef joined) {
+      return new Message(delayMillis, ttlMillis, name, maxDelayMillis, keepMillis, joined);
+    }
+
+    public boolean isPlain() {
+      return equals(PLAIN);
+    }
+  }
+
+  /**
+   * The follow-up of a new batch.
+   *
+   * @param timeoutMillis how long the follow-up waits for its members; positive
+   * @param keepMillis how long the outcome is kept
+   * @param batch the enclosing batch, or null
+   */
+  record FollowUp(String name, long timeoutMillis, long keepMillis, @Nullable BatchRef batch)
+      implements Publication {}
+
+  /**
+   * A recurring schedule.
+   *
+   * @param firstDelayMillis time until the first run
+   * @param ttlMillis time to live of each run; -1 leaves it to the script and the queue
+   */
+  record Schedule(String name, Recurrence rule, long firstDelayMillis, long ttlMillis)
+      implements Publication {}
+}

@@ -1,0 +1,68 @@
+package dev.vez.ports.delivery;
+
+import dev.vez.domain.message.Publication;
+import dev.vez.domain.message.Recurrence;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options that a producer or a script requests, not yet validated. The engine resolves them to
+ * a {@link Publication}. An unset delay or time to live takes the default; an explicit 0 does not.
+ *
+ * @param delayMillis as in {@link Publication.Message}, or {@link #UNSET}
+ * @param ttlMillis as in {@link Publication.Message}, or {@link #UNSET}
+ * @param name at most {@link #NAME_BYTES_MAX} bytes; empty for none
+ * @param maxDelayMillis as in {@link Publication.Message}
+ * @param keepMillis as in {@link Publication.Message}
+ * @param recurrence makes the message a schedule, or null
+ * @param batch the batch of jobs that the message joins, or null
+ * @param batchTimeoutMillis if positive, makes the message a {@link Publication.FollowUp}
+ */
+public record PublishOptions(
+    long delayMillis,
+    long ttlMillis,
+    String name,
+    long maxDelayMillis,
+    long keepMillis,
+    @Nullable Recurrence recurrence,
+    @Nullable BatchName batch,
+    long batchTimeoutMillis) {
+
+  /** Leaves a duration to the script or the queue. */
+  public static final long UNSET = -1;
+
+  /** Maximum length of a name in bytes of UTF-8. */
+  public static final int NAME_BYTES_MAX = 128;
+
+  /** No option is set. */
+  public static final PublishOptions NONE = new PublishOptions(UNSET, UNSET, "", 0);
+
+  /** Creates the options of a message that has no batch, keeps no outcome and does not repeat. */
+  public PublishOptions(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
+    this(delayMillis, ttlMillis, name, maxDelayMillis, 0, null, null, 0);
+  }
+
+  public PublishOptions withBatch(@Nullable BatchName joined, long timeout) {
+    return new PublishOptions(
+        delayMillis, ttlMillis, name, maxDelayMillis, keepMillis, recurrence, joined, timeout);
+  }
+
+  /** Returns a copy that takes the unset options from {@code other}. */
+  public PublishOptions orElse(PublishOptions other) {
+    return other.equals(NONE)
+        ? this
+        : new PublishOptions(
+            delayMillis == UNSET ? other.delayMillis : delayMillis,
+            ttlMillis == UNSET ? other.ttlMillis : ttlMillis,
+            name.isEmpty() ? other.name : name,
+            maxDelayMillis == 0 ? other.maxDelayMillis : maxDelayMillis,
+            keepMillis,
+            recurrence,
+            batch,
+            batchTimeoutMillis);
+  }
+
+  public PublishOptions with(long keep, @Nullable Recurrence rule) {
+    return new PublishOptions(
+        delayMillis, ttlMillis, name, maxDelayMillis, keep, rule, batch, batchTimeoutMillis);
+  }
+}
