@@ -14,13 +14,12 @@ import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
-import dev.vez.domain.record.Sweep;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The part of {@link RecordCodec} and {@link CommandCodec} for the catalogue. */
+/** Encodes the catalogue, for both records and commands. */
 final class CatalogueCodec {
 
   private CatalogueCodec() {}
@@ -38,10 +37,7 @@ final class CatalogueCodec {
     writeNumbers(4, r.declared().restricted(), out);
     write(6, r.overridden().values(), out);
     writeNumbers(8, r.overridden().restricted(), out);
-    for (ConfigRecord text : r.texts()) {
-      int start = out.begin(10);
-      out.text(1, text.name()).text(2, text.value()).endElement(start);
-    }
+    out.messages(10, r.texts(), (text, to) -> to.text(1, text.name()).text(2, text.value()));
     out.text(12, r.clientId());
   }
 
@@ -74,10 +70,7 @@ final class CatalogueCodec {
   }
 
   private static void writeNumbers(int field, List<Setting> settings, FieldWriter out) {
-    for (Setting setting : settings) {
-      int start = out.begin(field);
-      out.number(1, setting.number()).endElement(start);
-    }
+    out.messages(field, settings, (setting, to) -> to.number(1, setting.number()));
   }
 
   private static List<Setting> readNumbers(int field, FieldReader in) {
@@ -111,7 +104,7 @@ final class CatalogueCodec {
     for (Settings one : in.messages(field, CatalogueCodec::readSetting)) {
       int number = one.present().getFirst().number();
       if (number <= last) {
-        throw new RecordFormatException("settings are not in order");
+        throw new RecordFormatException("settings are out of order");
       }
       last = number;
       settings = settings.withAll(one);
@@ -136,7 +129,7 @@ final class CatalogueCodec {
     TreeMap<String, String> entries = new TreeMap<>();
     for (var entry : in.messages(4, each -> Map.entry(each.text(1), each.text(2)))) {
       if (entries.ceilingKey(entry.getKey()) != null) {
-        throw new RecordFormatException("keys are not in order");
+        throw new RecordFormatException("keys are out of order");
       }
       entries.put(entry.getKey(), entry.getValue());
     }
@@ -195,10 +188,8 @@ final class CatalogueCodec {
   }
 
   static void write(int field, List<Grant> grants, FieldWriter out) {
-    for (Grant grant : grants) {
-      int start = out.begin(field);
-      out.number(1, grant.kind().number()).text(2, grant.pattern()).endElement(start);
-    }
+    out.messages(
+        field, grants, (grant, to) -> to.number(1, grant.kind().number()).text(2, grant.pattern()));
   }
 
   static List<Grant> readGrants(int field, FieldReader in) {
@@ -210,11 +201,7 @@ final class CatalogueCodec {
     write(3, r.settings(), out);
     out.position(4, r.deadLetters().index(), r.deadLetters().ordinal());
     out.text(7, r.clientId());
-    for (Sweep sweep : r.sweeps()) {
-      int start = out.begin(8);
-      SweepCodec.write(sweep, out);
-      out.endElement(start);
-    }
+    out.messages(8, r.sweeps(), SweepCodec::write);
   }
 
   static QueueRecord readQueue(QueueId id, FieldReader in) {

@@ -66,13 +66,71 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Defines what commands look like in the log. Their fields are encoded like those of records (see
- * {@link RecordCodec}), and the same rules apply to changes. Field 1 of a command is the number of
- * its type. If it belongs to a queue, fields 2 and 3 are the queue's ID.
+ * Encodes the commands in the log. Fields follow the same encoding and compatibility rules as in
+ * {@link RecordCodec}. Field 1 holds the command's type, and fields 2 and 3 its queue, if any.
  *
  * <p>The payloads of new messages follow the commands, so that each payload is copied only once.
  */
 public final class CommandCodec {
+
+  // Types of commands. Never reuse a number.
+  private static final int BECOME_LEADER = 1;
+  private static final int RAISE_MACHINE_VERSION = 2;
+  private static final int TICK = 3;
+  private static final int PUBLISH_MESSAGES = 4;
+  private static final int ACK_MESSAGES = 5;
+  private static final int NACK_MESSAGE = 6;
+  private static final int EXTEND_LEASE = 7;
+  private static final int RELEASE_LEASES = 8;
+  private static final int FAIL_LEASES = 9;
+  private static final int KEEP_LEASES = 10;
+  private static final int ACK_RETURNED_MESSAGE = 11;
+  private static final int ATTACH_CONSUMER = 12;
+  private static final int DETACH_CONSUMER = 13;
+  private static final int GRANT_CREDIT = 14;
+  private static final int START_SWEEP = 15;
+  private static final int PAUSE_REDRIVE = 16;
+  private static final int REKEY_MESSAGES = 17;
+  private static final int CANCEL_MESSAGES = 18;
+  private static final int STOP_JOB = 19;
+  private static final int DELETE_QUEUE = 21;
+  private static final int CHANGE_SETTINGS = 22;
+  private static final int SET_CONFIG = 23;
+  private static final int ADD_MEMBER = 24;
+  private static final int REMOVE_MEMBER = 25;
+  private static final int CREATE_API_KEY = 26;
+  private static final int REVOKE_API_KEY = 27;
+  private static final int SET_API_KEY_GRANTS = 28;
+  private static final int REQUIRE_AUTHENTICATION = 29;
+  private static final int CHANGE_MESSAGE = 38;
+  private static final int ACK_AND_PUBLISH = 40;
+  private static final int CLOSE_BATCH = 41;
+  private static final int RUN_SCHEDULES = 42;
+  private static final int SET_CLOCK_OFFSET = 43;
+  private static final int PAUSE_LANE = 50;
+
+  // Types of verdicts.
+  private static final int BACKOFF = 1;
+  private static final int RETRY = 2;
+  private static final int DEAD_LETTER = 3;
+  private static final int PAUSE = 4;
+  private static final int SNOOZE = 5;
+
+  // Fields of commands.
+  private static final int TYPE = 1;
+  private static final int PROGRESS = 30;
+  private static final int RESULT = 30;
+  private static final int LANE = 40;
+
+  // Fields of a new message that hold its Publication.
+  private static final int DELAY = 6;
+  private static final int TTL = 8;
+  private static final int NAME = 10;
+  private static final int MAX_DELAY = 12;
+  private static final int BATCH = 20;
+  private static final int TIMEOUT = 22;
+  private static final int KEEP = 30;
+  private static final int RULE = 32;
 
   private CommandCodec() {}
 
@@ -113,7 +171,7 @@ public final class CommandCodec {
   public static List<Command> decode(Bytes encoded) {
     int size = encoded.size() < Integer.BYTES ? -1 : encoded.asByteBuffer().getInt();
     if (size < 0 || size > encoded.size() - Integer.BYTES) {
-      throw new RecordFormatException("it is cut off");
+      throw new RecordFormatException("the data is truncated");
     }
     int start = encoded.offset() + Integer.BYTES;
     int end = encoded.offset() + encoded.size();
@@ -126,13 +184,12 @@ public final class CommandCodec {
   private static void write(Command command, FieldWriter out) {
     switch (command) {
       case BecomeLeader(var settings, var machineVersion) -> {
-        int content = out.number(1, 1).begin(2);
-        RecordCodec.write(settings, out);
-        out.end(content);
+        out.number(TYPE, BECOME_LEADER).message(2, settings, RecordCodec::write);
         out.number(3, machineVersion);
       }
-      case RaiseMachineVersion(var version) -> out.number(1, 2).number(2, version);
-      case SetClockOffset(var millis) -> out.number(1, 43).number(2, millis);
+      case RaiseMachineVersion(var version) ->
+          out.number(TYPE, RAISE_MACHINE_VERSION).number(2, version);
+      case SetClockOffset(var millis) -> out.number(TYPE, SET_CLOCK_OFFSET).number(2, millis);
       case MessageCommand c -> write(c, out);
       case CatalogueCommand c -> write(c, out);
     }
@@ -140,69 +197,47 @@ public final class CommandCodec {
 
   private static void write(MessageCommand command, FieldWriter out) {
     switch (command) {
-      case Tick() -> out.number(1, 3);
+      case Tick() -> out.number(TYPE, TICK);
       case PublishMessages c -> {
-        start(4, c.queue(), out);
-        for (NewMessage message : c.messages()) {
-          int element = out.begin(4);
-          write(message, out);
-          out.endElement(element);
-        }
+        start(PUBLISH_MESSAGES, c.queue(), out).messages(4, c.messages(), CommandCodec::write);
         out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
         if (c.retry() != null) {
-          write(c.retry(), out);
+          out.message(6, c.retry(), CommandCodec::write);
         }
       }
       case AckMessages c -> {
-        start(5, c.queue(), out);
-        write(c.messages(), out);
-        for (WorkReport report : c.reports()) {
-          int element = out.begin(5);
-          write(report, out);
-          out.endElement(element);
-        }
+        write(c.messages(), start(ACK_MESSAGES, c.queue(), out));
+        out.messages(5, c.reports(), CommandCodec::write);
       }
       case AckAndPublish(var queue, var message, var report, var publish) -> {
-        start(40, queue, message.id(), out);
-        int content = out.position(6, message.lease().index(), message.lease().ordinal()).begin(8);
-        write(report, out);
-        out.end(content);
-        for (PublishMessages each : publish) {
-          int element = out.begin(10);
-          write(each, out);
-          out.endElement(element);
-        }
+        start(ACK_AND_PUBLISH, queue, message.id(), out);
+        out.position(6, message.lease().index(), message.lease().ordinal());
+        out.message(8, report, CommandCodec::write).messages(10, publish, CommandCodec::write);
       }
-      case CloseBatch(var batch) -> MessageCodec.writeBatch(2, batch, out.number(1, 41));
+      case CloseBatch(var batch) ->
+          MessageCodec.writeBatch(2, batch, out.number(TYPE, CLOSE_BATCH));
       case NackMessage c -> {
-        start(6, c.queue(), c.message(), out);
+        start(NACK_MESSAGE, c.queue(), c.message(), out);
         out.position(6, c.lease().index(), c.lease().ordinal());
-        int verdict = out.begin(8);
-        write(c.verdict(), out);
-        out.end(verdict);
-        out.text(9, c.error()).number(10, c.failedAtMillis());
-        int report = out.number(11, RecordCodec.numberOf(c.kind())).begin(12);
-        write(c.report(), out);
-        out.end(report);
-        out.text(13, c.stackTrace());
+        out.message(8, c.verdict(), CommandCodec::write).text(9, c.error());
+        out.number(10, c.failedAtMillis()).number(11, RecordCodec.numberOf(c.kind()));
+        out.message(12, c.report(), CommandCodec::write).text(13, c.stackTrace());
       }
       case ExtendLease c -> {
-        start(7, c.queue(), c.message(), out).position(6, c.lease().index(), c.lease().ordinal());
-        out.number(8, c.durationMillis()).flag(9, c.isExact()).bytes(30, c.progress());
+        start(EXTEND_LEASE, c.queue(), c.message(), out)
+            .position(6, c.lease().index(), c.lease().ordinal());
+        out.number(8, c.durationMillis()).flag(9, c.isExact()).bytes(PROGRESS, c.progress());
       }
       case ReleaseLeases(var queue, var messages, var areExpired) -> {
-        start(8, queue, out);
-        write(messages, out);
+        write(messages, start(RELEASE_LEASES, queue, out));
         out.flag(5, areExpired);
       }
       case FailLeases(var queue, var messages, var kind, var awaitsVerdict) -> {
-        start(9, queue, out);
-        write(messages, out);
+        write(messages, start(FAIL_LEASES, queue, out));
         out.number(5, RecordCodec.numberOf(kind)).flag(6, awaitsVerdict);
       }
       case KeepLeases(var queue, var messages, var durationMillis, var isDisconnected) -> {
-        start(10, queue, out);
-        write(messages, out);
+        write(messages, start(KEEP_LEASES, queue, out));
         out.number(5, durationMillis).flag(6, isDisconnected);
       }
       case AckReturnedMessage(
@@ -212,51 +247,44 @@ public final class CommandCodec {
               var position,
               var place,
               var result) -> {
-        start(11, queue, message, out).text(6, key);
+        start(ACK_RETURNED_MESSAGE, queue, message, out).text(6, key);
         out.position(7, position.index(), position.ordinal()).number(9, place.micros());
-        out.bytes(30, result.size() == 0 ? null : result).text(40, Place.laneOf(place));
+        out.bytes(RESULT, result.size() == 0 ? null : result).text(LANE, Place.laneOf(place));
       }
       case AttachConsumer(var queue, var consumer, var creditUpTo) ->
-          start(12, queue, consumer, out).number(6, creditUpTo);
+          start(ATTACH_CONSUMER, queue, consumer, out).number(6, creditUpTo);
       case DetachConsumer(var queue, var consumer, var sent) ->
-          start(13, queue, consumer, out).position(6, sent.index(), sent.ordinal());
+          start(DETACH_CONSUMER, queue, consumer, out).position(6, sent.index(), sent.ordinal());
       case GrantCredit(var queue, var consumer, var creditUpTo, var sent) ->
-          start(14, queue, consumer, out)
+          start(GRANT_CREDIT, queue, consumer, out)
               .number(6, creditUpTo)
               .position(7, sent.index(), sent.ordinal());
-      case StartSweep(var queue, var task) -> {
-        int content = start(15, queue, out).begin(4);
-        SweepCodec.write(task, out);
-        out.end(content);
-      }
-      case PauseRedrive(var queue, var millis) -> start(16, queue, out).number(4, millis);
+      case StartSweep(var queue, var task) ->
+          start(START_SWEEP, queue, out).message(4, task, SweepCodec::write);
+      case PauseRedrive(var queue, var millis) ->
+          start(PAUSE_REDRIVE, queue, out).number(4, millis);
       case CancelMessages(var queue, var names) -> {
-        start(18, queue, out);
+        start(CANCEL_MESSAGES, queue, out);
         names.forEach(name -> out.element(4, name));
       }
       case StopJob(var queue, var message, var isDropped) ->
-          start(19, queue, message, out).flag(6, isDropped);
+          start(STOP_JOB, queue, message, out).flag(6, isDropped);
       case ChangeMessage(var queue, var message, var key, var position, var place, var action) -> {
-        start(38, queue, message, out).text(6, key);
+        start(CHANGE_MESSAGE, queue, message, out).text(6, key);
         out.position(7, position.index(), position.ordinal()).number(9, place.micros());
-        out.number(10, numberOf(action)).text(40, Place.laneOf(place));
+        out.number(10, numberOf(action)).text(LANE, Place.laneOf(place));
       }
       case PauseLane c -> {
-        start(50, c.queue(), out).text(4, c.tenant()).text(5, c.lane()).number(6, c.millis());
-        out.number(7, c.tenantBytesMax(), PublishMessages.UNLIMITED);
+        start(PAUSE_LANE, c.queue(), out).text(4, c.tenant()).text(5, c.lane());
+        out.number(6, c.millis()).number(7, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
       case RunSchedules c -> {
-        start(42, c.queue(), out);
-        c.answers().forEach(answer -> write(answer, out));
+        start(RUN_SCHEDULES, c.queue(), out).messages(4, c.answers(), CommandCodec::write);
         out.number(5, c.tenantBytesMax(), PublishMessages.UNLIMITED);
       }
       case RekeyMessages c -> {
-        start(17, c.queue(), out).position(4, c.sweep().index(), c.sweep().ordinal());
-        for (Rekeyed message : c.messages()) {
-          int element = out.begin(6);
-          write(message, out);
-          out.endElement(element);
-        }
+        start(REKEY_MESSAGES, c.queue(), out).position(4, c.sweep().index(), c.sweep().ordinal());
+        out.messages(6, c.messages(), CommandCodec::write);
         SweepCodec.write(7, c.next(), out);
         out.flag(11, c.isLast()).number(12, c.failed());
         out.number(13, c.tenantBytesMax(), PublishMessages.UNLIMITED);
@@ -266,57 +294,54 @@ public final class CommandCodec {
 
   private static void write(CatalogueCommand command, FieldWriter out) {
     switch (command) {
-      case DeleteQueue(var name) -> out.number(1, 21).text(2, name);
+      case DeleteQueue(var name) -> out.number(TYPE, DELETE_QUEUE).text(2, name);
       case ChangeSettings(var change, var limits) -> {
-        int content = out.number(1, 22).begin(2);
-        CatalogueCodec.write(change, out);
-        out.end(content);
+        out.number(TYPE, CHANGE_SETTINGS).message(2, change, CatalogueCodec::write);
         out.number(4, limits.entriesMax()).number(5, limits.bytesMax());
       }
       case SetConfig(var key, var value, var limits) -> {
-        out.number(1, 23).text(2, key).text(3, value);
+        out.number(TYPE, SET_CONFIG).text(2, key).text(3, value);
         out.number(4, limits.entriesMax()).number(5, limits.bytesMax());
       }
-      case AddMember(var member) -> {
-        int content = out.number(1, 24).number(2, member.nodeId()).begin(3);
-        CatalogueCodec.write(member, out);
-        out.end(content);
-      }
+      case AddMember(var member) ->
+          out.number(TYPE, ADD_MEMBER)
+              .number(2, member.nodeId())
+              .message(3, member, CatalogueCodec::write);
       case RemoveMember(var nodeId, var returns) ->
-          out.number(1, 25).number(2, nodeId).flag(3, returns);
+          out.number(TYPE, REMOVE_MEMBER).number(2, nodeId).flag(3, returns);
       case CreateApiKey(var key, var keysMax) -> {
-        int content = out.number(1, 26).text(2, key.id()).begin(3);
-        CatalogueCodec.write(key, out);
-        out.end(content);
+        out.number(TYPE, CREATE_API_KEY).text(2, key.id()).message(3, key, CatalogueCodec::write);
         out.number(4, keysMax);
       }
       case RevokeApiKey(var keyId, var bySuperadmin, var callerId) ->
-          out.number(1, 27).text(2, keyId).flag(3, bySuperadmin).text(4, callerId);
+          out.number(TYPE, REVOKE_API_KEY).text(2, keyId).flag(3, bySuperadmin).text(4, callerId);
       case SetApiKeyGrants c -> {
-        out.number(1, 28).text(2, c.keyId());
+        out.number(TYPE, SET_API_KEY_GRANTS).text(2, c.keyId());
         CatalogueCodec.write(3, c.grants(), out);
         c.callerPatterns().forEach(pattern -> out.element(4, pattern));
         out.text(5, c.callerId()).number(6, c.keysMax());
       }
       case RequireAuthentication(var isRequired, var callerId) ->
-          out.number(1, 29).flag(2, isRequired).text(3, callerId);
+          out.number(TYPE, REQUIRE_AUTHENTICATION).flag(2, isRequired).text(3, callerId);
     }
   }
 
   private static Command read(FieldReader in, PayloadReader payloads) {
-    return switch (in.integer(1)) {
-      case 1 -> new BecomeLeader(in.message(2, RecordCodec::readSettings), in.integer(3));
-      case 2 -> new RaiseMachineVersion(in.integer(2));
-      case 43 -> new SetClockOffset(in.number(2));
-      case 3 -> new Tick();
-      case 4 ->
+    return switch (in.integer(TYPE)) {
+      case BECOME_LEADER ->
+          new BecomeLeader(in.message(2, RecordCodec::readSettings), in.integer(3));
+      case RAISE_MACHINE_VERSION -> new RaiseMachineVersion(in.integer(2));
+      case SET_CLOCK_OFFSET -> new SetClockOffset(in.number(2));
+      case TICK -> new Tick();
+      case PUBLISH_MESSAGES ->
           new PublishMessages(
               queue(in),
               in.messages(4, message -> readMessage(message, payloads)),
               in.number(5, PublishMessages.UNLIMITED),
               in.optionalMessage(6, CommandCodec::readRetry));
-      case 5 -> new AckMessages(queue(in), leased(in), in.messages(5, CommandCodec::readReport));
-      case 6 ->
+      case ACK_MESSAGES ->
+          new AckMessages(queue(in), leased(in), in.messages(5, CommandCodec::readReport));
+      case NACK_MESSAGE ->
           new NackMessage(
               queue(in),
               message(in),
@@ -327,30 +352,31 @@ public final class CommandCodec {
               in.constant(11, FailedAttempt.Kind.values(), RecordCodec::numberOf),
               in.message(12, CommandCodec::readReport),
               in.text(13));
-      case 7 ->
+      case EXTEND_LEASE ->
           new ExtendLease(
               queue(in),
               message(in),
               in.position(6, LeaseId::new),
               in.number(8),
               in.flag(9),
-              in.bytes(30));
-      case 8 -> new ReleaseLeases(queue(in), leased(in), in.flag(5));
-      case 9 ->
+              in.bytes(PROGRESS));
+      case RELEASE_LEASES -> new ReleaseLeases(queue(in), leased(in), in.flag(5));
+      case FAIL_LEASES ->
           new FailLeases(
               queue(in),
               leased(in),
               in.constant(5, FailedAttempt.Kind.values(), RecordCodec::numberOf),
               in.flag(6));
-      case 10 -> new KeepLeases(queue(in), leased(in), in.number(5), in.flag(6));
-      case 11 -> readLateAck(in);
-      case 12 -> new AttachConsumer(queue(in), consumer(in), in.number(6));
-      case 13 -> new DetachConsumer(queue(in), consumer(in), in.position(6, LeaseId::new));
-      case 14 ->
+      case KEEP_LEASES -> new KeepLeases(queue(in), leased(in), in.number(5), in.flag(6));
+      case ACK_RETURNED_MESSAGE -> readLateAck(in);
+      case ATTACH_CONSUMER -> new AttachConsumer(queue(in), consumer(in), in.number(6));
+      case DETACH_CONSUMER ->
+          new DetachConsumer(queue(in), consumer(in), in.position(6, LeaseId::new));
+      case GRANT_CREDIT ->
           new GrantCredit(queue(in), consumer(in), in.number(6), in.position(7, LeaseId::new));
-      case 15 -> new StartSweep(queue(in), in.message(4, SweepCodec::readTask));
-      case 16 -> new PauseRedrive(queue(in), in.integer(4));
-      case 17 ->
+      case START_SWEEP -> new StartSweep(queue(in), in.message(4, SweepCodec::readTask));
+      case PAUSE_REDRIVE -> new PauseRedrive(queue(in), in.integer(4));
+      case REKEY_MESSAGES ->
           new RekeyMessages(
               queue(in),
               in.position(4, SweepId::new),
@@ -359,49 +385,50 @@ public final class CommandCodec {
               in.flag(11),
               in.integer(12),
               in.number(13, PublishMessages.UNLIMITED));
-      case 40 ->
+      case ACK_AND_PUBLISH ->
           new AckAndPublish(
               queue(in),
               new LeasedMessage(message(in), in.position(6, LeaseId::new)),
               in.message(8, CommandCodec::readReport),
               in.messages(10, each -> readPublish(each, payloads)));
-      case 41 ->
+      case CLOSE_BATCH ->
           new CloseBatch(
               Optional.ofNullable(MessageCodec.readBatch(2, in))
                   .orElseThrow(CommandCodec::unknown));
-      case 18 -> new CancelMessages(queue(in), in.texts(4));
-      case 19 -> new StopJob(queue(in), message(in), in.flag(6));
-      case 38 -> readChange(in);
-      case 50 ->
+      case CANCEL_MESSAGES -> new CancelMessages(queue(in), in.texts(4));
+      case STOP_JOB -> new StopJob(queue(in), message(in), in.flag(6));
+      case CHANGE_MESSAGE -> readChange(in);
+      case PAUSE_LANE ->
           new PauseLane(
               queue(in),
               in.text(4),
               in.text(5),
               in.number(6),
               in.number(7, PublishMessages.UNLIMITED));
-      case 42 ->
+      case RUN_SCHEDULES ->
           new RunSchedules(
               queue(in),
               in.messages(4, answer -> readAnswer(answer, payloads)),
               in.number(5, PublishMessages.UNLIMITED));
-      case 21 -> new DeleteQueue(in.text(2));
-      case 22 -> new ChangeSettings(in.message(2, CatalogueCodec::readChange), readLimits(in));
-      case 23 -> new SetConfig(in.text(2), in.text(3), readLimits(in));
-      case 24 -> {
+      case DELETE_QUEUE -> new DeleteQueue(in.text(2));
+      case CHANGE_SETTINGS ->
+          new ChangeSettings(in.message(2, CatalogueCodec::readChange), readLimits(in));
+      case SET_CONFIG -> new SetConfig(in.text(2), in.text(3), readLimits(in));
+      case ADD_MEMBER -> {
         long nodeId = in.number(2);
         yield new AddMember(in.message(3, member -> CatalogueCodec.readMember(nodeId, member)));
       }
-      case 25 -> new RemoveMember(in.number(2), in.flag(3));
-      case 26 -> {
+      case REMOVE_MEMBER -> new RemoveMember(in.number(2), in.flag(3));
+      case CREATE_API_KEY -> {
         String id = in.text(2);
         yield new CreateApiKey(
             in.message(3, key -> CatalogueCodec.readApiKey(id, key)), in.integer(4));
       }
-      case 27 -> new RevokeApiKey(in.text(2), in.flag(3), in.text(4));
-      case 28 ->
+      case REVOKE_API_KEY -> new RevokeApiKey(in.text(2), in.flag(3), in.text(4));
+      case SET_API_KEY_GRANTS ->
           new SetApiKeyGrants(
               in.text(2), CatalogueCodec.readGrants(3, in), in.texts(4), in.text(5), in.integer(6));
-      case 29 -> new RequireAuthentication(in.flag(2), in.text(3));
+      case REQUIRE_AUTHENTICATION -> new RequireAuthentication(in.flag(2), in.text(3));
       default -> throw unknown();
     };
   }
@@ -415,7 +442,7 @@ public final class CommandCodec {
 
   /** Writes the type and the queue of a command. */
   private static FieldWriter start(int type, QueueId queue, FieldWriter out) {
-    return out.number(1, type).position(2, queue.index(), queue.ordinal());
+    return out.number(TYPE, type).position(2, queue.index(), queue.ordinal());
   }
 
   private static QueueId queue(FieldReader in) {
@@ -456,13 +483,8 @@ public final class CommandCodec {
   }
 
   private static void write(RetryKey retry, FieldWriter out) {
-    int content = out.begin(6);
     out.text(1, retry.key()).number(2, retry.windowMillis());
-    for (int position : retry.positions()) {
-      int element = out.begin(3);
-      out.number(1, position).endElement(element);
-    }
-    out.end(content);
+    out.messages(3, retry.positions(), (position, to) -> to.number(1, position));
   }
 
   private static RetryKey readRetry(FieldReader in) {
@@ -476,17 +498,17 @@ public final class CommandCodec {
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
     switch (message.publication()) {
       case Publication.Message p -> {
-        out.number(6, p.delayMillis()).number(8, p.ttlMillis()).text(10, p.name());
-        MessageCodec.writeBatch(20, p.batch(), out.number(12, p.maxDelayMillis()));
-        out.number(30, p.keepMillis());
+        out.number(DELAY, p.delayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.name());
+        MessageCodec.writeBatch(BATCH, p.batch(), out.number(MAX_DELAY, p.maxDelayMillis()));
+        out.number(KEEP, p.keepMillis());
       }
       case Publication.FollowUp p -> {
-        MessageCodec.writeBatch(20, p.batch(), out.text(10, p.name()));
-        out.number(22, p.timeoutMillis()).number(30, p.keepMillis());
+        MessageCodec.writeBatch(BATCH, p.batch(), out.text(NAME, p.name()));
+        out.number(TIMEOUT, p.timeoutMillis()).number(KEEP, p.keepMillis());
       }
       case Publication.Schedule p -> {
-        out.number(6, p.firstDelayMillis()).number(8, p.ttlMillis()).text(10, p.name());
-        ScheduleCodec.writeRule(32, p.rule(), out);
+        out.number(DELAY, p.firstDelayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.name());
+        ScheduleCodec.writeRule(RULE, p.rule(), out);
       }
     }
   }
@@ -501,14 +523,14 @@ public final class CommandCodec {
   }
 
   private static Publication readPublication(FieldReader in) {
-    long delay = in.number(6);
-    long ttl = in.number(8);
-    String name = in.text(10);
-    long maxDelay = in.number(12);
-    BatchRef batch = MessageCodec.readBatch(20, in);
-    long timeout = in.number(22);
-    long keep = in.number(30);
-    Recurrence rule = ScheduleCodec.readRule(32, in);
+    long delay = in.number(DELAY);
+    long ttl = in.number(TTL);
+    String name = in.text(NAME);
+    long maxDelay = in.number(MAX_DELAY);
+    BatchRef batch = MessageCodec.readBatch(BATCH, in);
+    long timeout = in.number(TIMEOUT);
+    long keep = in.number(KEEP);
+    Recurrence rule = ScheduleCodec.readRule(RULE, in);
     if (rule == null && timeout == 0) {
       return new Publication.Message(delay, ttl, name, maxDelay, keep, batch);
     } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0) {
@@ -520,14 +542,12 @@ public final class CommandCodec {
   }
 
   private static void write(RunSchedules.Answer answer, FieldWriter out) {
-    int element = out.begin(4);
     out.text(1, answer.name()).fixed(2, answer.schedule().high()).fixed(3, answer.schedule().low());
-    int run = out.number(4, answer.dueMicros()).begin(5);
+    out.number(4, answer.dueMicros());
     if (answer.run() != null) {
-      write(answer.run(), out);
+      out.message(5, answer.run(), CommandCodec::write);
     }
-    out.end(run);
-    out.number(6, answer.nextMillis()).number(7, answer.delayMillis()).endElement(element);
+    out.number(6, answer.nextMillis()).number(7, answer.delayMillis());
   }
 
   private static RunSchedules.Answer readAnswer(FieldReader in, PayloadReader payloads) {
@@ -542,41 +562,39 @@ public final class CommandCodec {
 
   private static void write(WorkReport report, FieldWriter out) {
     out.number(1, report.workedMillis(), WorkReport.UNKNOWN);
-    for (LimitAmount used : report.used()) {
-      int element = out.begin(2);
-      out.text(1, used.sharedLimit()).number(2, used.amount()).endElement(element);
-    }
-    out.bytes(30, report.result().size() == 0 ? null : report.result());
+    out.messages(
+        2, report.used(), (used, to) -> to.text(1, used.sharedLimit()).number(2, used.amount()));
+    out.bytes(RESULT, report.result().size() == 0 ? null : report.result());
   }
 
   private static WorkReport readReport(FieldReader in) {
     return new WorkReport(
         in.number(1, WorkReport.UNKNOWN),
         in.messages(2, used -> new LimitAmount(used.text(1), used.number(2))),
-        Objects.requireNonNullElse(in.bytes(30), Bytes.EMPTY));
+        Objects.requireNonNullElse(in.bytes(RESULT), Bytes.EMPTY));
   }
 
   private static void write(NackVerdict verdict, FieldWriter out) {
     switch (verdict) {
-      case NackVerdict.Backoff() -> out.number(1, 1);
+      case NackVerdict.Backoff() -> out.number(TYPE, BACKOFF);
       case NackVerdict.Retry(var delayMillis, var isMinimum) ->
-          out.number(1, 2).number(2, delayMillis).flag(6, isMinimum);
-      case NackVerdict.DeadLetter() -> out.number(1, 3);
+          out.number(TYPE, RETRY).number(2, delayMillis).flag(6, isMinimum);
+      case NackVerdict.DeadLetter() -> out.number(TYPE, DEAD_LETTER);
       case NackVerdict.Pause(var delayMillis, var sharedLimit, var isFromWorker, var isMinimum) -> {
-        out.number(1, 4).number(2, delayMillis).optional(3, sharedLimit);
+        out.number(TYPE, PAUSE).number(2, delayMillis).optional(3, sharedLimit);
         out.flag(4, isFromWorker).flag(6, isMinimum);
       }
-      case NackVerdict.Snooze(var delayMillis) -> out.number(1, 5).number(2, delayMillis);
+      case NackVerdict.Snooze(var delayMillis) -> out.number(TYPE, SNOOZE).number(2, delayMillis);
     }
   }
 
   private static NackVerdict readVerdict(FieldReader in) {
-    return switch (in.integer(1)) {
-      case 1 -> new NackVerdict.Backoff();
-      case 2 -> new NackVerdict.Retry(in.number(2), in.flag(6));
-      case 3 -> new NackVerdict.DeadLetter();
-      case 4 -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4), in.flag(6));
-      case 5 -> new NackVerdict.Snooze(in.number(2));
+    return switch (in.integer(TYPE)) {
+      case BACKOFF -> new NackVerdict.Backoff();
+      case RETRY -> new NackVerdict.Retry(in.number(2), in.flag(6));
+      case DEAD_LETTER -> new NackVerdict.DeadLetter();
+      case PAUSE -> new NackVerdict.Pause(in.number(2), in.optional(3), in.flag(4), in.flag(6));
+      case SNOOZE -> new NackVerdict.Snooze(in.number(2));
       default -> throw unknown();
     };
   }
@@ -596,9 +614,9 @@ public final class CommandCodec {
     String key = in.text(6);
     MessagePosition position = in.position(7, MessagePosition::new);
     long micros = in.number(9);
-    Bytes result = Objects.requireNonNullElse(in.bytes(30), Bytes.EMPTY);
+    Bytes result = Objects.requireNonNullElse(in.bytes(RESULT), Bytes.EMPTY);
     return new AckReturnedMessage(
-        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(40)), result);
+        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(LANE)), result);
   }
 
   private static ChangeMessage readChange(FieldReader in) {
@@ -610,7 +628,7 @@ public final class CommandCodec {
     ChangeMessage.Action action =
         in.constant(10, ChangeMessage.Action.values(), CommandCodec::numberOf);
     return new ChangeMessage(
-        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(40)), action);
+        queue, message, key, position, Place.of(micros, RowKind.MESSAGE, in.text(LANE)), action);
   }
 
   private static Rekeyed readRekeyed(FieldReader in) {
@@ -637,8 +655,7 @@ public final class CommandCodec {
   }
 
   private static RecordFormatException unknown() {
-    return new RecordFormatException(
-        "it was written by a newer version and contains a command that this version does not know");
+    return new RecordFormatException("unknown command, probably written by a newer version");
   }
 
   /** Reads the payloads after the commands, one after the other. They share the array. */
@@ -655,7 +672,7 @@ public final class CommandCodec {
 
     Bytes next(int size) {
       if (size < 0 || size > end - at) {
-        throw new RecordFormatException("it is cut off");
+        throw new RecordFormatException("the data is truncated");
       }
       at += size;
       return Bytes.wrap(array, at - size, size);

@@ -13,12 +13,10 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link FieldWriter} wrote. Callers read fields in ascending order of their numbers. A
- * missing field has its default value. A field that no caller reads comes from a newer version: it
- * is skipped if its number is odd, and makes the record unreadable if its number is even.
+ * Reads the output of {@link FieldWriter}, in ascending order of field numbers. Missing fields have
+ * their default values. Unknown fields are skipped if their number is odd, and rejected if even.
  *
- * <p>Only the exact bytes that a {@link FieldWriter} writes for a value are accepted. Anything else
- * causes a {@link RecordFormatException}.
+ * <p>Each value has one canonical encoding. Any other causes a {@link RecordFormatException}.
  */
 final class FieldReader {
 
@@ -65,7 +63,7 @@ final class FieldReader {
       return defaultValue;
     }
     long value = varint();
-    require(value != defaultValue, "a field has its default value");
+    require(value != defaultValue, "a default value is encoded explicitly");
     advance();
     return value;
   }
@@ -106,9 +104,9 @@ final class FieldReader {
     if (!isAt(number, FieldWriter.FIXED)) {
       return 0;
     }
-    require(end - at >= Long.BYTES, "it is cut off");
+    require(end - at >= Long.BYTES, "the data is truncated");
     long value = (long) LONGS.get(array, at);
-    require(value != 0, "a field has its default value");
+    require(value != 0, "a default value is encoded explicitly");
     at += Long.BYTES;
     advance();
     return value;
@@ -116,7 +114,7 @@ final class FieldReader {
 
   String text(int number) {
     String text = optional(number);
-    require(text == null || !text.isEmpty(), "a field has its default value");
+    require(text == null || !text.isEmpty(), "a default value is encoded explicitly");
     return text == null ? "" : text;
   }
 
@@ -141,7 +139,7 @@ final class FieldReader {
     if (!isAt(number, FieldWriter.LENGTH_PREFIXED)) {
       return content.apply(new FieldReader(array, at, at));
     }
-    require(at < end && array[at] != 0, "a field has its default value");
+    require(at < end && array[at] != 0, "a default value is encoded explicitly");
     return message(content);
   }
 
@@ -188,7 +186,8 @@ final class FieldReader {
     if (text.indexOf('\uFFFD') >= 0) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
       require(
-          Arrays.equals(utf8, 0, utf8.length, array, at, at + length), "a text is not in UTF-8");
+          Arrays.equals(utf8, 0, utf8.length, array, at, at + length),
+          "a string is not valid UTF-8");
     }
     at += length;
     advance();
@@ -204,7 +203,7 @@ final class FieldReader {
     if (field != number) {
       return false;
     }
-    require(wireType == expectedType, "a field has another type");
+    require(wireType == expectedType, "a field has the wrong wire type");
     return true;
   }
 
@@ -212,19 +211,19 @@ final class FieldReader {
     require(field > asked, "a field occurs twice");
     if (field % 2 == 0) {
       throw new RecordFormatException(
-          "it was written by a newer version and contains the unknown field " + field);
+          "unknown field " + field + ", probably written by a newer version");
     }
     switch (wireType) {
       case FieldWriter.VARINT -> varint();
       case FieldWriter.FIXED -> {
-        require(end - at >= Long.BYTES, "it is cut off");
+        require(end - at >= Long.BYTES, "the data is truncated");
         at += Long.BYTES;
       }
       case FieldWriter.LENGTH_PREFIXED -> {
         int length = length();
         at += length;
       }
-      default -> throw new RecordFormatException("a field has an unknown type");
+      default -> throw new RecordFormatException("a field has an unknown wire type");
     }
     advance();
   }
@@ -236,26 +235,26 @@ final class FieldReader {
     }
     long tag = varint();
     long number = tag >>> 3;
-    require(number > 0 && number < NONE, "a field has no valid number");
-    require(number >= field, "fields are not in order");
+    require(number > 0 && number < NONE, "a field number is invalid");
+    require(number >= field, "fields are out of order");
     field = (int) number;
     wireType = (int) tag & 7;
   }
 
   private int length() {
     long length = varint();
-    require(length >= 0 && length <= end - at, "it is cut off");
+    require(length >= 0 && length <= end - at, "the data is truncated");
     return (int) length;
   }
 
   private long varint() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
-      require(at < end, "it is cut off");
+      require(at < end, "the data is truncated");
       byte next = array[at++];
       value |= (next & 0x7FL) << shift;
       if (next >= 0) {
-        require(next != 0 || shift == 0, "a number has a longer form than needed");
+        require(next != 0 || shift == 0, "a varint has redundant bytes");
         require(next == 1 || shift != 63, "a number is out of range");
         return value;
       }

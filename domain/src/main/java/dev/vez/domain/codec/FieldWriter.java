@@ -9,12 +9,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes numbered fields in the encoding of protobuf. Callers write fields in ascending order of
- * their numbers. A field with its default value is omitted, so equal values always have equal
- * bytes.
+ * Writes fields in protobuf's wire format, in ascending order of their numbers. Default values are
+ * omitted, so equal values always have the same encoding.
  */
 final class FieldWriter {
 
@@ -107,6 +107,24 @@ final class FieldWriter {
   /** Writes bytes that may be null. Null and empty are different values. */
   FieldWriter bytes(int field, @Nullable Bytes value) {
     return value == null ? this : lengthPrefixed(field, value.toByteArray());
+  }
+
+  /** Writes a nested message, or nothing if it is empty. */
+  <T> FieldWriter message(int field, T value, BiConsumer<T, FieldWriter> content) {
+    int start = begin(field);
+    content.accept(value, this);
+    end(start);
+    return this;
+  }
+
+  /** Writes a repeated field of nested messages. */
+  <T> FieldWriter messages(int field, Iterable<T> values, BiConsumer<T, FieldWriter> content) {
+    for (T value : values) {
+      int start = begin(field);
+      content.accept(value, this);
+      endElement(start);
+    }
+    return this;
   }
 
   /** Writes one text of a repeated field. It may be empty. */

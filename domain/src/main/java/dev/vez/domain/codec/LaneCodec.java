@@ -7,7 +7,7 @@ import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.RecordKey;
 
-/** The part of {@link RecordCodec} for lanes. */
+/** Encodes lanes and their messages. */
 final class LaneCodec {
   private LaneCodec() {}
 

@@ -11,8 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a message without its payload: in a log command, and in records. */
+/** Encodes a message's metadata, for both records and commands. */
 final class MessageCodec {
+
+  private static final int NAME = 14;
+  private static final int SINCE = 16;
+  private static final int EXPIRES = 18;
+  private static final int BATCH = 20;
+  private static final int COUNTS = 22;
+  private static final int KEEP = 30;
+  private static final int SOURCE = 50;
+  private static final int LANE = 70;
 
   private MessageCodec() {}
 
@@ -33,13 +42,13 @@ final class MessageCodec {
     out.fixed(9, message.payloadHash()).fixed(10, message.failuresHash());
     writeAmounts(12, message.amounts(), out);
     MessageTraits traits = message.traits();
-    out.text(14, traits.name()).number(16, traits.sinceMicros());
-    out.number(18, traits.expiresMicros());
-    writeBatch(20, traits.batch(), out);
-    writeCounts(22, traits.counts(), out);
-    out.number(30, traits.keepMillis());
-    out.text(50, traits.source());
-    LaneCodec.write(70, message.lane(), position, out);
+    out.text(NAME, traits.name()).number(SINCE, traits.sinceMicros());
+    out.number(EXPIRES, traits.expiresMicros());
+    writeBatch(BATCH, traits.batch(), out);
+    writeCounts(COUNTS, traits.counts(), out);
+    out.number(KEEP, traits.keepMillis());
+    out.text(SOURCE, traits.source());
+    LaneCodec.write(LANE, message.lane(), position, out);
   }
 
   static MessageMetadata read(MessagePosition position, FieldReader in) {
@@ -63,19 +72,19 @@ final class MessageCodec {
         payloadHash,
         failuresHash,
         readTraits(in),
-        LaneCodec.readRef(70, position, in));
+        LaneCodec.readRef(LANE, position, in));
   }
 
   private static MessageTraits readTraits(FieldReader in) {
     MessageTraits traits =
         new MessageTraits(
-            in.text(14),
-            in.number(16),
-            in.number(18),
-            readBatch(20, in),
-            readCounts(22, in),
-            in.number(30),
-            in.text(50));
+            in.text(NAME),
+            in.number(SINCE),
+            in.number(EXPIRES),
+            readBatch(BATCH, in),
+            readCounts(COUNTS, in),
+            in.number(KEEP),
+            in.text(SOURCE));
     // Most messages share one object, which saves memory.
     return traits.equals(MessageTraits.NONE) ? MessageTraits.NONE : traits;
   }

@@ -5,18 +5,23 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.record.NameState;
 import java.util.Objects;
 
-/** Encodes a {@link NameState}. Field 1 is the number of its type. */
+/** Encodes a {@link NameState}. Field 1 holds its type. */
 final class NameStateCodec {
+  private static final int BATCH = 1;
+  private static final int SCHEDULE = 2;
+  private static final int PROGRESS = 3;
+  private static final int OUTCOME = 4;
+
   private NameStateCodec() {}
 
   static void write(NameState state, FieldWriter out) {
     switch (state) {
       case NameState.None _ -> {}
-      case NameState.Schedule schedule -> ScheduleCodec.write(schedule, out.number(1, 2));
-      case NameState.Progress(var bytes) -> out.number(1, 3).bytes(2, bytes);
-      case NameState.Outcome outcome -> out.number(1, 4).number(2, numberOf(outcome));
+      case NameState.Schedule schedule -> ScheduleCodec.write(schedule, out.number(1, SCHEDULE));
+      case NameState.Progress(var bytes) -> out.number(1, PROGRESS).bytes(2, bytes);
+      case NameState.Outcome outcome -> out.number(1, OUTCOME).number(2, numberOf(outcome));
       case NameState.Batch(var counts, var isClosed) -> {
-        MessageCodec.writeCounts(2, counts, out.number(1, 1));
+        MessageCodec.writeCounts(2, counts, out.number(1, BATCH));
         out.flag(3, isClosed);
       }
     }
@@ -25,14 +30,15 @@ final class NameStateCodec {
   static NameState read(FieldReader in) {
     return switch (in.integer(1)) {
       case 0 -> NameState.NONE;
-      case 1 ->
+      case BATCH ->
           new NameState.Batch(
               Objects.requireNonNullElse(MessageCodec.readCounts(2, in), BatchCounts.ZERO),
               in.flag(3));
-      case 2 -> ScheduleCodec.read(in);
-      case 3 -> new NameState.Progress(Objects.requireNonNullElse(in.bytes(2), Bytes.EMPTY));
-      case 4 -> in.constant(2, NameState.Outcome.values(), NameStateCodec::numberOf);
-      default -> throw new RecordFormatException("it was written by a newer version");
+      case SCHEDULE -> ScheduleCodec.read(in);
+      case PROGRESS -> new NameState.Progress(Objects.requireNonNullElse(in.bytes(2), Bytes.EMPTY));
+      case OUTCOME -> in.constant(2, NameState.Outcome.values(), NameStateCodec::numberOf);
+      default ->
+          throw new RecordFormatException("unknown name state, probably from a newer version");
     };
   }
 

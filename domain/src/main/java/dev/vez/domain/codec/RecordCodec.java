@@ -52,9 +52,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Defines what a record looks like on disk, and its hash for the state digest. The body of a record
- * contains everything that is not in its key. docs/store.md describes the format and how to change
- * it.
+ * Encodes records for the store, and hashes them for the state digest. A record's body holds
+ * whatever its key does not. See docs/store.md for the format and the rules for changing it.
  *
  * <p>Equal records have equal bodies, on every node and in every version that knows their fields.
  * Not thread-safe, except for {@link #decode}.
@@ -63,6 +62,10 @@ public final class RecordCodec {
 
   /** Marks the end of the body in the input of a hash. No field starts with this byte. */
   private static final int END_OF_BODY = 0;
+
+  private static final int KEY_PAGE = 10;
+  private static final int FLOW_LANES = 40;
+  private static final int NAME_LANE = 40;
 
   private final FieldWriter out = new FieldWriter();
 
@@ -213,15 +216,13 @@ public final class RecordCodec {
         out.number(8, r.weight(), 1).number(9, r.deficit());
         out.position(10, r.ringPosition().index(), r.ringPosition().ordinal());
         out.flag(12, r.visiting()).text(13, r.waitsAt()).flag(14, r.isParked());
-        int limits = out.begin(16);
-        write(r.limits(), out);
-        out.end(limits);
+        out.message(16, r.limits(), RecordCodec::write);
         out.number(18, r.round()).number(20, r.meanMicros());
         out.number(22, r.wakeMicros()).number(24, r.delayedFromMicros());
         int kinds = out.begin(26);
         out.number(1, r.kinds().retrying()).number(2, r.kinds().followUps());
         out.number(3, r.kinds().schedules()).number(4, r.kinds().results()).end(kinds);
-        LaneCodec.write(40, r.lanes(), out);
+        LaneCodec.write(FLOW_LANES, r.lanes(), out);
       }
       case MessageRecord r -> MessageCodec.write(r.message(), r.position(), out);
       case PayloadRecord _ -> throw new IllegalArgumentException("A payload has no fields");
@@ -249,10 +250,8 @@ public final class RecordCodec {
       case NameRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
         out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
-        int state = out.number(20, numberOf(r.place().kind())).begin(22);
-        NameStateCodec.write(r.state(), out);
-        out.end(state);
-        out.text(40, Place.laneOf(r.place()));
+        out.number(20, numberOf(r.place().kind())).message(22, r.state(), NameStateCodec::write);
+        out.text(NAME_LANE, Place.laneOf(r.place()));
       }
       case LaneRecord r -> LaneCodec.write(r, out);
       case LaneMessageRecord r -> LaneCodec.write(r, out);
@@ -304,10 +303,7 @@ public final class RecordCodec {
       case GroupRecord r -> {
         out.number(1, r.machineVersion()).number(2, r.logTimeMicros());
         out.position(5, r.turn().index(), r.turn().ordinal());
-        int settings = out.begin(7);
-        write(r.settings(), out);
-        out.end(settings);
-        out.number(8, r.clockOffsetMillis());
+        out.message(7, r.settings(), RecordCodec::write).number(8, r.clockOffsetMillis());
       }
       case QueueRecord r -> CatalogueCodec.write(r, out);
       case CatalogueRecord r -> CatalogueCodec.write(r, out);
@@ -342,7 +338,7 @@ public final class RecordCodec {
               in.number(22),
               in.number(24),
               in.message(26, RecordCodec::readKinds),
-              in.message(40, LaneCodec::readCounts));
+              in.message(FLOW_LANES, LaneCodec::readCounts));
       case RecordKey.OfMessage(var queue, var tenant, var position) ->
           new MessageRecord(queue, tenant, position, MessageCodec.read(position, in));
       case RecordKey.OfPayload _ -> throw new IllegalArgumentException("A payload has no fields");
@@ -464,7 +460,7 @@ public final class RecordCodec {
     RowKind kind = in.constant(20, RowKind.values(), RecordCodec::numberOf);
     NameState state = in.message(22, NameStateCodec::read);
     return new NameRecord(
-        queue, name, message, tenant, Place.of(micros, kind, in.text(40)), position, state);
+        queue, name, message, tenant, Place.of(micros, kind, in.text(NAME_LANE)), position, state);
   }
 
   private static DelayedCounts readKinds(FieldReader in) {
@@ -569,14 +565,11 @@ public final class RecordCodec {
   }
 
   private static void writePage(List<MessageId> ids, FieldWriter out) {
-    for (MessageId id : ids) {
-      int element = out.begin(10);
-      out.fixed(1, id.high()).fixed(2, id.low()).endElement(element);
-    }
+    out.messages(KEY_PAGE, ids, (id, to) -> to.fixed(1, id.high()).fixed(2, id.low()));
   }
 
   private static List<MessageId> readPage(FieldReader in) {
-    return in.messages(10, id -> new MessageId(id.fixed(1), id.fixed(2)));
+    return in.messages(KEY_PAGE, id -> new MessageId(id.fixed(1), id.fixed(2)));
   }
 
   static void write(GroupSettings settings, FieldWriter out) {

@@ -1,9 +1,6 @@
 package dev.vez.domain.codec;
 
-/**
- * The body of a record is damaged, or was written by a newer version. The exception's text never
- * contains data of the record.
- */
+/** The data is corrupt or from a newer version. The error text never includes stored data. */
 public final class RecordFormatException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

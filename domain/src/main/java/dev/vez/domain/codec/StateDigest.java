@@ -4,10 +4,7 @@ import dev.vez.domain.hash.Digest;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateReader;
 
-/**
- * Recalculates the digest of a whole store. The result must equal the digest that is maintained
- * incrementally.
- */
+/** Recomputes the digest of a whole store, to verify the incrementally maintained one. */
 public final class StateDigest {
 
   private StateDigest() {}

@@ -8,15 +8,18 @@ import dev.vez.domain.message.MessageState;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 
-/** The part of {@link RecordCodec} for sweeps over the messages of a queue. */
+/** Encodes sweeps, their tasks and their cursors. */
 final class SweepCodec {
+
+  private static final int PURGE = 1;
+  private static final int REDRIVE = 2;
+  private static final int REKEY = 3;
+  private static final int LANE_FIELD = 40;
 
   private SweepCodec() {}
 
   static void write(Sweep sweep, FieldWriter out) {
-    int task = out.begin(1);
-    write(sweep.task(), out);
-    out.end(task);
+    out.message(1, sweep.task(), SweepCodec::write);
     out.position(2, sweep.id().index(), sweep.id().ordinal());
     out.number(4, numberOf(sweep.state()));
     write(5, sweep.next(), out);
@@ -40,11 +43,11 @@ final class SweepCodec {
   static void write(SweepTask task, FieldWriter out) {
     switch (task) {
       case SweepTask.Purge(var tenant, var publishedBeforeMillis, var isCancellation, var lane) ->
-          out.number(1, 1)
+          out.number(1, PURGE)
               .optional(2, tenant)
               .number(3, publishedBeforeMillis, Long.MAX_VALUE)
               .flag(4, isCancellation)
-              .text(40, lane);
+              .text(LANE_FIELD, lane);
       case SweepTask.Redrive(
               var parent,
               var count,
@@ -52,23 +55,23 @@ final class SweepCodec {
               var error,
               var ratePerSecond,
               var isForAll) ->
-          out.number(1, 2)
+          out.number(1, REDRIVE)
               .optional(2, tenant)
               .position(3, parent.index(), parent.ordinal())
               .number(5, count)
               .number(6, ratePerSecond)
               .optional(7, error)
               .flag(20, isForAll);
-      case SweepTask.Rekey() -> out.number(1, 3);
+      case SweepTask.Rekey() -> out.number(1, REKEY);
     }
   }
 
   static SweepTask readTask(FieldReader in) {
     return switch (in.integer(1)) {
-      case 1 ->
+      case PURGE ->
           new SweepTask.Purge(
-              in.optional(2), in.number(3, Long.MAX_VALUE), in.flag(4), in.text(40));
-      case 2 -> {
+              in.optional(2), in.number(3, Long.MAX_VALUE), in.flag(4), in.text(LANE_FIELD));
+      case REDRIVE -> {
         String tenant = in.optional(2);
         QueueId parent = in.position(3, QueueId::new);
         long count = in.number(5);
@@ -76,8 +79,8 @@ final class SweepCodec {
         yield new SweepTask.Redrive(
             parent, count, tenant, in.optional(7), ratePerSecond, in.flag(20));
       }
-      case 3 -> new SweepTask.Rekey();
-      default -> throw new RecordFormatException("this version does not know the type of a sweep");
+      case REKEY -> new SweepTask.Rekey();
+      default -> throw new RecordFormatException("unknown sweep type");
     };
   }
 
