@@ -5,6 +5,7 @@ import static dev.vez.domain.queue.GroupFixture.QUEUE;
 import static dev.vez.domain.queue.GroupFixture.SECOND;
 import static dev.vez.domain.queue.GroupFixture.ack;
 import static dev.vez.domain.queue.GroupFixture.nack;
+import static dev.vez.domain.queue.QueueCountsAssert.assertThatQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.catalogue.CatalogueChange;
@@ -24,13 +25,11 @@ import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
-import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.WorkReport;
-import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -81,8 +80,7 @@ class BatchesTest {
         nack(jobs.get(1), new NackVerdict.DeadLetter()),
         nack(jobs.get(2)),
         new CloseBatch(batch));
-    assertThat(group.counts())
-        .isEqualTo(new QueueCounts(QUEUE, 0, 0, 0, 0, 0, new DelayedCounts(0, 1, 0, 0)));
+    assertThatQueue(group, QUEUE).hasOnlyFollowUps(1);
 
     group.advance(SECOND);
     ApplyResult last = group.apply(ack(take(ROWS, 1).getFirst()));

@@ -5,6 +5,7 @@ import static dev.vez.domain.queue.GroupFixture.SECOND;
 import static dev.vez.domain.queue.GroupFixture.ack;
 import static dev.vez.domain.queue.GroupFixture.each;
 import static dev.vez.domain.queue.GroupFixture.nack;
+import static dev.vez.domain.queue.QueueCountsAssert.assertThatQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +32,8 @@ import dev.vez.domain.id.ConsumerId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.queue.stats.FlowCounts;
-import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.queue.stats.TokenBucketLevel;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -209,7 +208,7 @@ class QueueStateMachineTest {
     assertThat(group.outcome(ack(deliver))).isEqualTo(each(new CommandOutcome.LeaseNotFound()));
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
     assertThat(group.store.all(FlowRecord.class)).isEmpty();
-    assertThat(group.counts()).isEqualTo(new QueueCounts(QUEUE, 0, 0, 0, 1, 0, DelayedCounts.NONE));
+    assertThatQueue(group, QUEUE).hasOnlyConsumers(1);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static dev.vez.domain.queue.GroupFixture.SECOND;
 import static dev.vez.domain.queue.GroupFixture.ack;
 import static dev.vez.domain.queue.GroupFixture.each;
 import static dev.vez.domain.queue.GroupFixture.nack;
+import static dev.vez.domain.queue.QueueCountsAssert.assertThatQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
@@ -34,7 +35,6 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
-import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.LeasedMessage;
@@ -42,7 +42,6 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.GroupFixture;
-import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.MessageRecord;
@@ -100,8 +99,7 @@ class FailedDeliveriesTest {
 
     assertThat(nacked.outcomes()).containsExactly(new NackMessage.Retried(1, false));
     assertThat(nacked.effects()).contains(new ScheduleTick(group.nowMicros + 5 * SECOND));
-    assertThat(group.counts())
-        .isEqualTo(new QueueCounts(QUEUE, 0, 1, 0, 1, 0, new DelayedCounts(1, 0, 0, 0)));
+    assertThatQueue(group, QUEUE).hasOnlyRetryingAndOneConsumer(1);
     group.advance(5 * SECOND - 1);
     group.apply(new Tick());
     assertThat(group.takeDelivered()).as("not a microsecond early").isEmpty();
@@ -456,9 +454,8 @@ class FailedDeliveriesTest {
 
     assertThat(group.outcome(nack(deliver, DEAD))).isEqualTo(new NackMessage.DeadLettered(1));
 
-    assertThat(group.counts()).isEqualTo(new QueueCounts(QUEUE, 0, 0, 0, 1, 0, DelayedCounts.NONE));
-    assertThat(group.counts(DEAD_LETTERS))
-        .isEqualTo(new QueueCounts(DEAD_LETTERS, 1, 0, 0, 0, 1, DelayedCounts.NONE));
+    assertThatQueue(group, QUEUE).hasOnlyConsumers(1);
+    assertThatQueue(group, DEAD_LETTERS).hasOnlyPendingOfOneTenant(1);
     MessageRecord dead = group.waiting(DEAD_LETTERS).getFirst();
     assertThat(dead.tenant()).isEqualTo("a");
     assertThat(dead.message().id()).isEqualTo(deliver.message().id());
