@@ -10,9 +10,7 @@ public sealed interface Place {
   long micros();
 
   /** Returns the kind of a delayed row; {@link RowKind#MESSAGE} for the other places. */
-  default RowKind kind() {
-    return RowKind.MESSAGE;
-  }
+  RowKind kind();
 
   /** Decodes {@link #micros} of an ordinary message. */
   static Place of(long micros) {
@@ -52,6 +50,11 @@ public sealed interface Place {
    */
   record InLane(String lane) implements Place {
     @Override
+    public RowKind kind() {
+      return RowKind.MESSAGE;
+    }
+
+    @Override
     public long micros() {
       return 0;
     }
@@ -59,6 +62,11 @@ public sealed interface Place {
 
   /** In its flow, until it is delivered. */
   record Pending() implements Place {
+    @Override
+    public RowKind kind() {
+      return RowKind.MESSAGE;
+    }
+
     @Override
     public long micros() {
       return 0;
@@ -75,6 +83,11 @@ public sealed interface Place {
 
   /** Outside its flow, until the leader has run the new script of its queue. Counts as delayed. */
   record Unkeyed() implements Place {
+    @Override
+    public RowKind kind() {
+      return RowKind.MESSAGE;
+    }
+
     @Override
     public long micros() {
       return Long.MAX_VALUE;
