@@ -45,6 +45,8 @@
     <module>clients/spring-boot</module>
     <module>simulation</module>
     <module>app</module>
+    <module>cli</module>
+    <module>system-tests</module>
     <module>benchmarks</module>
     <module>tools</module>
   </modules>
@@ -265,6 +267,11 @@
       <dependency>
         <groupId>dev.vez</groupId>
         <artifactId>vez-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.vez</groupId>
+        <artifactId>vez-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -822,6 +829,8 @@
                   <!-- The command line sets levels. -->
                   <exclusions>
                     <exclusion>dev.vez.app.**</exclusion>
+                    <exclusion>dev.vez.cli.support.BrokerSession</exclusion>
+                    <exclusion>dev.vez.systemtests.**</exclusion>
                     <exclusion>dev.vez.benchmarks.suite.Suite</exclusion>
                   </exclusions>
                 </RestrictImports>

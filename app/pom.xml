@@ -12,10 +12,10 @@
 
   <artifactId>vez-app</artifactId>
   <name>Vez app</name>
-  <description>Configuration, wiring, the server and the command line.</description>
+  <description>The configuration and wiring of a server.</description>
 
   <properties>
-    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing</vez.banned>
+    <vez.banned>dev.vez:vez-simulation, dev.vez:vez-ports-testing, info.picocli:*, software.amazon.awssdk:*</vez.banned>
   </properties>
 
   <dependencies>
@@ -64,10 +64,6 @@
       <artifactId>vez-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.dagger</groupId>
       <artifactId>dagger</artifactId>
     </dependency>
@@ -108,10 +104,6 @@
       <artifactId>prometheus-metrics-model</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.cronutils</groupId>
       <artifactId>cron-utils</artifactId>
     </dependency>
@@ -131,30 +123,9 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- For backups in S3 buckets. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <!-- Credentials of roles, for example in Kubernetes. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>dev.vez</groupId>
       <artifactId>vez-ports-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- ArchitectureTest checks its classes too. -->
-    <dependency>
-      <groupId>dev.vez</groupId>
-      <artifactId>vez-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -162,100 +133,26 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sqs</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Contains axe-core, which checks the accessibility of the web console. -->
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>playwright</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- An S3 server, and the libraries that it needs. -->
-    <dependency>
-      <groupId>org.gaul</groupId>
-      <artifactId>s3proxy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-xml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.servlet</groupId>
-      <artifactId>jakarta.servlet-api</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The application as it runs: target/vez/lib, all jars; vez-app.jar names the others, in order. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- The system tests use TestConfig too. -->
           <execution>
-            <id>default-jar</id>
-            <configuration>
-              <outputDirectory>${project.build.directory}/vez/lib</outputDirectory>
-              <archive>
-                <manifest>
-                  <mainClass>dev.vez.app.Vez</mainClass>
-                  <addClasspath>true</addClasspath>
-                  <useUniqueVersions>false</useUniqueVersions>
-                </manifest>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>package</phase>
+            <id>test-helpers</id>
             <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/vez/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>integration-tests</id>
-            <configuration>
-              <excludes>
-                <exclude>dev/vez/app/isolation/*</exclude>
-              </excludes>
-              <!-- They wait for processes, elections and leases. -->
-              <forkCount>3</forkCount>
-            </configuration>
-          </execution>
-          <!-- These measure how long others wait during an attack, so fewer run at a time. -->
-          <execution>
-            <id>isolation-tests</id>
-            <goals>
-              <goal>integration-test</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
               <includes>
-                <include>dev/vez/app/isolation/*IT.java</include>
+                <include>dev/vez/app/server/TestConfig*.class</include>
               </includes>
-              <runOrder>reversealphabetical</runOrder>
+              <!-- Maven resolves the jar also with -Dquickly, which leaves it empty. -->
+              <skip>false</skip>
+              <forceCreation>true</forceCreation>
             </configuration>
           </execution>
         </executions>
@@ -274,29 +171,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- -Dit.test replaces the includes and excludes of both executions, so both would run the test. -->
-    <profile>
-      <id>selected-tests</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>isolation-tests</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -64,6 +64,10 @@
       <artifactId>vez-app</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.vez</groupId>
+      <artifactId>vez-cli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -28,7 +28,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.vez</groupId>
-      <artifactId>vez-app</artifactId>
+      <artifactId>vez-cli</artifactId>
     </dependency>
 
     <!-- Only so that it is built first. -->
@@ -124,7 +124,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <excludeArtifactIds>vez-app</excludeArtifactIds>
+              <excludeArtifactIds>vez-cli</excludeArtifactIds>
               <outputDirectory>${vez.dist.folder}/lib</outputDirectory>
               <!-- tools/Distribution.java changes the copies. -->
               <overWriteReleases>true</overWriteReleases>
@@ -161,7 +161,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>vez-app</includeArtifactIds>
+              <includeArtifactIds>vez-cli</includeArtifactIds>
               <stripVersion>true</stripVersion>
               <outputDirectory>${vez.dist.folder}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -436,8 +436,8 @@
               <arg>-XX:+UseG1GC</arg>
               <arg>-XX:AOTCache=/opt/vez/lib/server.aot</arg>
               <arg>-cp</arg>
-              <arg>/opt/vez/lib/vez-app.jar</arg>
-              <arg>dev.vez.app.Vez</arg>
+              <arg>/opt/vez/lib/vez-cli.jar</arg>
+              <arg>dev.vez.cli.Vez</arg>
             </entrypoint>
             <args>
               <arg>server</arg>

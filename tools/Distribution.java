@@ -164,8 +164,8 @@ final class Distribution {
   private void train() throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("vez-training");
     // Fails, since nobody listens on port 1, but only after it has loaded what commands need.
-    train("client", "-XX:+UseSerialGC", "dev.vez.app.Vez", "queue", "list", "--addr=127.0.0.1:1");
-    train("server", "-XX:+UseG1GC", "dev.vez.app.StartUpTraining", folder.toString());
+    train("client", "-XX:+UseSerialGC", "dev.vez.cli.Vez", "queue", "list", "--addr=127.0.0.1:1");
+    train("server", "-XX:+UseG1GC", "dev.vez.cli.StartUpTraining", folder.toString());
     delete(folder);
   }
 
@@ -180,7 +180,7 @@ final class Distribution {
     command.add(collector);
     command.add("-XX:AOTCacheOutput=" + cache);
     command.add("-cp");
-    command.add(lib.resolve("vez-app.jar").toString());
+    command.add(lib.resolve("vez-cli.jar").toString());
     command.addAll(List.of(main));
     ProcessBuilder builder = new ProcessBuilder(command);
     // The settings of the user do not concern the training.

@@ -1,4 +1,4 @@
-/** The program: command line, configuration, wiring, and life cycle of the server. */
+/** The configuration, wiring and life cycle of a server. */
 @NullMarked
 package dev.vez.app;
 

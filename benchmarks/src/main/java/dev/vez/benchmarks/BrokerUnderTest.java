@@ -1,6 +1,6 @@
 package dev.vez.benchmarks;
 
-import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.VezClient;
@@ -99,7 +99,7 @@ public final class BrokerUnderTest implements AutoCloseable {
     command.addAll(jvmOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
-    command.add("dev.vez.app.Vez");
+    command.add("dev.vez.cli.Vez");
     command.add("server");
     command.add("--config");
     command.add(folder.resolve("vez.toml").toString());

@@ -1,7 +1,7 @@
 package dev.vez.benchmarks;
 
-import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.VezClient;

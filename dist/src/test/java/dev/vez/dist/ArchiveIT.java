@@ -60,7 +60,7 @@ class ArchiveIT {
     assertThat(run(strict, vez(), "queue", "--help")).contains("create");
     assertThat(run(strict, vez(), "server", "--help")).contains("--data-dir");
 
-    Path jar = home().resolve("lib/vez-app.jar");
+    Path jar = home().resolve("lib/vez-cli.jar");
     FileTime time = Files.getLastModifiedTime(jar);
     Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
     assertThatThrownBy(() -> run(strict, vez(), "queue", "--help"))

@@ -57,7 +57,7 @@ class ImageIT {
 
   @Test
   void shouldContainEachJarOnce() {
-    assertThat(root().resolve("opt/vez/lib/vez-app.jar")).exists();
+    assertThat(root().resolve("opt/vez/lib/vez-cli.jar")).exists();
     assertThat(root().resolve("app")).doesNotExist();
   }
 

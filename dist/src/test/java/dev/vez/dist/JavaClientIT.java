@@ -202,7 +202,7 @@ class JavaClientIT {
 
   private static ProcessBuilder vez(String... arguments) {
     ProcessBuilder vez =
-        tool("java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-cp", LIB + "/*", "dev.vez.app.Vez");
+        tool("java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-cp", LIB + "/*", "dev.vez.cli.Vez");
     vez.command().addAll(List.of(arguments));
     vez.environment().put("VEZ_ADDR", address);
     return vez;

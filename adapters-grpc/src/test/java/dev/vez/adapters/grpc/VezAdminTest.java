@@ -183,8 +183,7 @@ class VezAdminTest {
             Failure.of(() -> client.purgeMessages(purge)),
             Failure.of(() -> client.declare(declare.build())))) {
       assertThat(failure.code()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-      assertThat(failure.text())
-          .contains("unknown field 99 in vez.v1.", "upgrade the broker");
+      assertThat(failure.text()).contains("unknown field 99 in vez.v1.", "upgrade the broker");
     }
   }
 

@@ -101,7 +101,7 @@ final class EscapeAttempts {
         NIL,
         "_G.require('org.luaj.vm2.lib.jse.LuajavaLib')",
         NIL,
-        "pcall(require, 'dev.vez.app.Vez') return type(require)",
+        "pcall(require, 'dev.vez.cli.Vez') return type(require)",
         "=nil",
         "package.loaders[1]('java.lang.System')",
         NIL,

@@ -6,18 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vez.adapters.grpc.peers.GrpcPeerTransport;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
-import dev.vez.app.cli.Invocation;
 import dev.vez.app.config.Config;
-import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.app.runtime.ThisProgram;
 import dev.vez.app.tls.GeneratedSecret;
 import dev.vez.app.tls.NodeCertificate;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.ClientOptions;
+import dev.vez.client.VezClient;
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.cluster.peer.ClusterSetup;
+import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.ProgramVersion;
 import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.ClusterAdminGrpc;
+import dev.vez.protos.vez.v1.GetStatusRequest;
+import io.grpc.Channel;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -127,7 +132,7 @@ final class ClusterBootstrapTest {
   @Timeout(60)
   void shouldNotJoinAClusterOfAnotherVersion() {
     String secret = GeneratedSecret.create();
-    String address = "127.0.0.1:" + LoopbackPorts.free();
+    String address = "127.0.0.1:" + FreePorts.free();
     Config founder =
         TestConfig.with(
             folder.resolve("1"),
@@ -137,6 +142,9 @@ final class ClusterBootstrapTest {
             "cluster.advertise_client_addr=127.0.0.1:5555");
     ProgramVersion other = new ProgramVersion("vez 9.9.9", "other", ThisProgram.VERSION.protocol());
     try (VezServer server = VezServer.start(founder);
+        VezClient client =
+            VezClient.of(
+                List.of(BrokerAddress.parse("127.0.0.1:" + server.port())), ClientOptions.DEFAULT);
         DataFolder opened = DataFolder.open(folder.resolve("2"));
         var peers =
             new GrpcPeerTransport(
@@ -149,8 +157,9 @@ final class ClusterBootstrapTest {
           .isInstanceOf(StartFailure.class)
           .hasMessageContainingAll(
               "rejected this node", "vez 9.9.9", ThisProgram.VERSION.describe());
+      var admin = ClusterAdminGrpc.newBlockingStub(client.unwrap(Channel.class));
       Supplier<String> status =
-          () -> Invocation.of("--addr", "127.0.0.1:" + server.port(), "cluster", "status").out();
+          () -> admin.getStatus(GetStatusRequest.getDefaultInstance()).toString();
       // The founder adds itself to the members only after its start.
       Conditions.await(() -> status.get().contains(address));
       assertThat(status.get()).doesNotContain("n1:5556");

@@ -24,11 +24,11 @@ public final class TestConfig {
   private TestConfig() {}
 
   /** A server on a free loopback port. */
-  static Config in(Path folder) {
+  public static Config in(Path folder) {
     return in(folder, "127.0.0.1:0");
   }
 
-  static Config in(Path folder, String address) {
+  public static Config in(Path folder, String address) {
     return with(folder, "server.listen_addr=" + address);
   }
 

@@ -1,7 +1,7 @@
 package dev.vez.benchmarks.compared;
 
 import com.google.protobuf.ByteString;
-import dev.vez.app.demo.LoopbackPorts;
+import dev.vez.cli.demo.LoopbackPorts;
 import io.lettuce.core.Consumer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.StreamMessage;

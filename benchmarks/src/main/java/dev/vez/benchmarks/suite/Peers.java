@@ -1,9 +1,9 @@
 package dev.vez.benchmarks.suite;
 
-import dev.vez.app.demo.LoopbackPorts;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.compared.OtherBroker;
 import dev.vez.benchmarks.suite.report.Figures;
+import dev.vez.cli.demo.LoopbackPorts;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Message;

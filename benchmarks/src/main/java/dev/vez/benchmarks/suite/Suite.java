@@ -1,7 +1,5 @@
 package dev.vez.benchmarks.suite;
 
-import dev.vez.app.cli.UsageErrors;
-import dev.vez.app.cli.support.BaseCommand;
 import dev.vez.app.runtime.NettySettings;
 import dev.vez.benchmarks.BrokerUnderTest;
 import dev.vez.benchmarks.suite.report.Figures;
@@ -9,6 +7,8 @@ import dev.vez.benchmarks.suite.report.Measurement;
 import dev.vez.benchmarks.suite.report.Progress;
 import dev.vez.benchmarks.suite.report.ResultFile;
 import dev.vez.benchmarks.suite.report.Table;
+import dev.vez.cli.UsageErrors;
+import dev.vez.cli.support.BaseCommand;
 import dev.vez.engine.BuildVersion;
 import java.io.IOException;
 import java.io.PrintWriter;

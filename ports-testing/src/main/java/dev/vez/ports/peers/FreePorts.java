@@ -11,7 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * Loopback ports for nodes that will be started later. The ports are outside the ephemeral range.
  * Otherwise one of the many connections in a cluster might take the port in the meantime.
  *
- * <p>{@code LoopbackPorts} of the app does the same, since production code may not use this module.
+ * <p>{@code LoopbackPorts} of the demo does the same, since production code may not use this
+ * module.
  */
 public final class FreePorts {
 

@@ -1,5 +1,0 @@
-/** Commands for the members of a cluster. */
-@NullMarked
-package dev.vez.app.cli.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Commands that write the definitions of a broker to a file, and apply them. */
-@NullMarked
-package dev.vez.app.cli.definitions;
-
-import org.jspecify.annotations.NullMarked;

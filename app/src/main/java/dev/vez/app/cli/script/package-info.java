@@ -1,5 +1,0 @@
-/** Commands that check and try a queue's scripts without a broker. */
-@NullMarked
-package dev.vez.app.cli.script;
-
-import org.jspecify.annotations.NullMarked;

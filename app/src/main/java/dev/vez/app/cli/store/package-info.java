@@ -1,5 +1,0 @@
-/** {@code vez store}: checks and salvages the data folder of a node. Needs no broker. */
-@NullMarked
-package dev.vez.app.cli.store;
-
-import org.jspecify.annotations.NullMarked;

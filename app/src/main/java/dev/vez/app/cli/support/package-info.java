@@ -1,5 +1,0 @@
-/** Shared by all commands: connection options, output formats and errors. */
-@NullMarked
-package dev.vez.app.cli.support;
-
-import org.jspecify.annotations.NullMarked;

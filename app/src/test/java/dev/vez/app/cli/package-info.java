@@ -1,5 +1,0 @@
-/** Tests of the command line with a fake broker. */
-@NullMarked
-package dev.vez.app.cli;
-
-import org.jspecify.annotations.NullMarked;

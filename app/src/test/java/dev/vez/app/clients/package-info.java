@@ -1,5 +1,0 @@
-/** The same scenarios for the clients of all languages, see {@code clients/conformance}. */
-@NullMarked
-package dev.vez.app.clients;
-
-import org.jspecify.annotations.NullMarked;

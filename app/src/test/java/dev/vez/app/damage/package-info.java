@@ -1,5 +1,0 @@
-/** Missing and damaged files in the data folder of a stopped node. */
-@NullMarked
-package dev.vez.app.damage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.vez.app.harness;
-
-/** Generates load until it is interrupted. */
-@FunctionalInterface
-interface Worker {
-
-  /** Works until interrupted, or until the {@link Directory} is closed. */
-  void run() throws InterruptedException;
-}

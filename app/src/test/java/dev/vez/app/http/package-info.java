@@ -1,5 +1,0 @@
-/** Tests of the HTTP server with real brokers and clients. */
-@NullMarked
-package dev.vez.app.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Attacks on a running broker by a single tenant, message, script or client. A {@link
- * dev.vez.app.harness.Bystander} checks that other clients are not affected.
- */
-@NullMarked
-package dev.vez.app.isolation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** {@code vez cert}: certificates for TLS. */
+@NullMarked
+package dev.vez.cli.cert;
+
+import org.jspecify.annotations.NullMarked;

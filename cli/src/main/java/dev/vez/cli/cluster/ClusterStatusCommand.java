@@ -1,0 +1,178 @@
+package dev.vez.cli.cluster;
+
+import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.Columns;
+import dev.vez.cli.support.CommandFailure;
+import dev.vez.cli.support.Polling;
+import dev.vez.cli.support.Route;
+import dev.vez.protos.vez.v1.ClusterGroup;
+import dev.vez.protos.vez.v1.ClusterNode;
+import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.GroupReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code vez cluster status}. */
+@Command(
+    name = "status",
+    description = {
+      "Shows the nodes of a cluster, and how far each has replicated the log.",
+      "Fails if replicas have diverged."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  vez cluster status",
+      "  vez cluster status --wait-in-sync 60 && ssh n2 systemctl restart vez"
+    })
+final class ClusterStatusCommand extends ClusterSubcommand {
+
+  @Option(
+      names = "--wait-in-sync",
+      paramLabel = "SECONDS",
+      description = {
+        "Wait until all nodes are up, and all replicas exist and have caught up.",
+        "Fail after SECONDS (default: 0, do not wait)."
+      })
+  private int waitSeconds;
+
+  private long startNanos;
+
+  @Override
+  protected void check() {
+    if (waitSeconds < 0) {
+      throw usageError("--wait-in-sync must not be negative");
+    }
+    startNanos = System.nanoTime();
+  }
+
+  @Override
+  protected int connectSeconds() {
+    return waitSeconds;
+  }
+
+  @Override
+  protected Route route() {
+    return Route.Scope.ALL;
+  }
+
+  @Override
+  protected void run(BrokerSession session) {
+    GetStatusResponse status = waitSeconds > 0 ? awaitSync(session) : status(session);
+    print(status, this::printForPeople);
+    if (hasDiverged(status)) {
+      throw new CommandFailure(
+          "the replicas have diverged: nodes %s differ from the others at the same log index; see docs/operations.md#vezreplicasdiverged"
+              .formatted(status.getGroup().getDivergedNodesList()));
+    }
+  }
+
+  private static boolean hasDiverged(GetStatusResponse status) {
+    return status.getGroup().getDivergedNodesCount() > 0;
+  }
+
+  /** Waits until all replicas have caught up or some have diverged, and returns the last status. */
+  private GetStatusResponse awaitSync(BrokerSession session) {
+    CatchUp catchUp = new CatchUp();
+    List<GetStatusResponse> synced = new ArrayList<>();
+    long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+    boolean isInSync =
+        Polling.until(
+            (int) Math.max(0, waitSeconds - passed),
+            () -> {
+              try {
+                GetStatusResponse status = status(session);
+                return (hasDiverged(status) || catchUp.isComplete(status)) && synced.add(status);
+              } catch (CommandFailure failure) {
+                if (!BrokerSession.isTemporary(failure)) {
+                  throw failure;
+                }
+                catchUp.failed(String.valueOf(failure.getMessage())); // Nodes may be restarting.
+                return false;
+              }
+            });
+    if (!isInSync) {
+      throw new CommandFailure(
+          "the cluster is not in sync after " + waitSeconds + " s: " + catchUp.missing());
+    }
+    return synced.getFirst();
+  }
+
+  private void printForPeople(GetStatusResponse status) {
+    out().println("Cluster: " + status.getClusterId());
+    out().println();
+    Columns nodes =
+        new Columns("  ", List.of("NODE", "STATE", "ROLE", "CLIENT", "NODES", "MACHINE"));
+    for (ClusterNode node : status.getNodesList()) {
+      nodes.row(
+          node.getNodeId(),
+          state(node),
+          node.getVoter() ? "voter" : "learner",
+          node.getClientAddress(),
+          node.getAddress(),
+          version(node.getNewestMachineVersion()));
+    }
+    nodes.print(out());
+    out().println();
+    ClusterGroup group = status.getGroup();
+    Columns log =
+        new Columns(
+            "  ",
+            List.of("LEADER", "TERM", "VOTERS", "LEARNERS", "COMMITTED", "APPLIED", "MACHINE"));
+    log.row(
+        group.getLeaderNodeId() == 0 ? "none" : group.getLeaderNodeId(),
+        group.getTerm(),
+        shown(group.getVotersList()),
+        shown(group.getLearnersList()),
+        group.getCommittedIndex(),
+        applied(group.getReplicasList()),
+        version(group.getReplicasList()));
+    log.print(out());
+    for (ClusterNode node : status.getNodesList()) {
+      if (node.hasSnapshotCopy()) {
+        out().println();
+        out()
+            .println(
+                "Node " + node.getNodeId() + " is " + CatchUp.describe(node.getSnapshotCopy()));
+      }
+    }
+  }
+
+  private static String state(ClusterNode node) {
+    if (!node.getReachable()) {
+      return "down";
+    }
+    if (node.hasSnapshotCopy()) {
+      return "copying";
+    }
+    return node.getJoining() ? "joining" : "up";
+  }
+
+  /** Replicas that lag behind may still use an older version. */
+  private static String version(List<GroupReplica> replicas) {
+    return version(replicas.stream().mapToInt(GroupReplica::getMachineVersion).max().orElse(0));
+  }
+
+  private static String version(int machineVersion) {
+    return machineVersion == 0 ? "-" : String.valueOf(machineVersion);
+  }
+
+  /** Applied index per node, for example {@code 1:90,2:90,3:87}. */
+  private static String applied(List<GroupReplica> replicas) {
+    return replicas.isEmpty()
+        ? "-"
+        : replicas.stream()
+            .map(each -> each.getNodeId() + ":" + each.getAppliedIndex())
+            .collect(Collectors.joining(","));
+  }
+
+  private static String shown(List<Long> nodes) {
+    return nodes.isEmpty()
+        ? "-"
+        : nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,5 @@
+/** Commands that write the definitions of a broker to a file, and apply them. */
+@NullMarked
+package dev.vez.cli.definitions;
+
+import org.jspecify.annotations.NullMarked;

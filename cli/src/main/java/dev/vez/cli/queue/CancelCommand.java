@@ -1,0 +1,122 @@
+package dev.vez.cli.queue;
+
+import dev.vez.cli.support.BrokerCommand;
+import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.Confirmation;
+import dev.vez.cli.support.Route;
+import dev.vez.cli.support.TerminalText;
+import dev.vez.protos.vez.v1.CancelAllRequest;
+import dev.vez.protos.vez.v1.CancelAllResponse;
+import dev.vez.protos.vez.v1.CancelRequest;
+import dev.vez.protos.vez.v1.CancelResponse;
+import dev.vez.protos.vez.v1.VezServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code vez cancel}. */
+@Command(
+    name = "cancel",
+    description = {
+      "Cancels messages by name, or all messages of a tenant.",
+      "Cancelled messages are no longer delivered, and running jobs are told to stop."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  vez cancel mail invoice-42 --tenant acme",
+      "  vez cancel mail --tenant acme --all"
+    })
+public final class CancelCommand extends BrokerCommand {
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
+  private String queue = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "0..*",
+      paramLabel = "NAME",
+      description = "Up to 1,000 names, as given to `vez publish --name`.")
+  private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Tenant the messages were published for.")
+  private String tenant = "";
+
+  @Option(
+      names = "--all",
+      description = "Cancel all messages of --tenant. Messages without a tenant belong to default.")
+  private boolean all;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected void check() {
+    if (all != names.isEmpty()) {
+      throw usageError("specify either NAME or --all");
+    }
+    if (all && tenant.isEmpty()) {
+      throw usageError("--all requires --tenant");
+    }
+    if (all) {
+      confirmation.require("Cancel all messages of " + whose() + ", and stop its running jobs?");
+    }
+  }
+
+  private String whose() {
+    return "tenant \"%s\" in queue \"%s\"".formatted(TerminalText.of(tenant), queue);
+  }
+
+  @Override
+  protected Route route() {
+    return all ? Route.filteredBy(tenant) : new Route.Home(queue, tenant);
+  }
+
+  @Override
+  protected void run(BrokerSession session) {
+    if (all) {
+      cancelAll(session);
+    } else {
+      cancelByName(session);
+    }
+  }
+
+  private void cancelAll(BrokerSession session) {
+    CancelAllResponse response =
+        session.callForLong(
+            VezServiceGrpc.getCancelAllMethod(),
+            CancelAllRequest.newBuilder().setQueue(queue).setTenant(tenant).build());
+    long count = response.getCancelled();
+    print(
+        response,
+        "Cancelled %d %s of %s".formatted(count, count == 1 ? "message" : "messages", whose()));
+  }
+
+  private void cancelByName(BrokerSession session) {
+    CancelResponse response =
+        session.call(
+            VezServiceGrpc.getCancelMethod(),
+            CancelRequest.newBuilder()
+                .setQueue(queue)
+                .setTenant(tenant)
+                .addAllNames(names)
+                .build());
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      String name = "\"" + TerminalText.of(names.get(i)) + "\"";
+      lines.add(
+          switch (response.getResults(i)) {
+            case CANCEL_RESULT_CANCELLED -> "Cancelled: " + name;
+            case CANCEL_RESULT_RUNNING -> "Running: " + name + " is told to stop";
+            case CANCEL_RESULT_NOT_FOUND -> "Not found: " + name;
+            case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + name;
+          });
+    }
+    print(response, String.join("\n", lines));
+  }
+}

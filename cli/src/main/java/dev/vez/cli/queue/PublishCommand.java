@@ -1,0 +1,298 @@
+package dev.vez.cli.queue;
+
+import com.google.protobuf.ByteString;
+import dev.vez.cli.support.BrokerCommand;
+import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.DurationConverter;
+import dev.vez.cli.support.FileReadFailure;
+import dev.vez.cli.support.Route;
+import dev.vez.client.Message;
+import dev.vez.client.Producer;
+import dev.vez.client.Published;
+import dev.vez.ports.delivery.BrokerHeaders;
+import dev.vez.protos.vez.v1.PublishResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code vez publish}. */
+@Command(
+    name = "publish",
+    description = "Publishes a message and prints its ID once the message is durable.",
+    footer = {
+      "",
+      "Examples:",
+      "  vez publish orders 'hello' --tenant acme",
+      "  vez publish llm 'summarize 42' --tenant acme --limit llm:tokens=950",
+      "  vez publish mail 'invoice 42 is due' --delay 2h --tenant acme --name invoice-42",
+      "  vez publish mail 'your code is 1234' --ttl 5m",
+      "  vez publish reports '{}' --name nightly --cron '0 2 * * *' --zone Europe/Berlin",
+      "  vez publish reports 'nightly report' --idempotency-key report-2026-12-24"
+    })
+public final class PublishCommand extends BrokerCommand {
+
+  /** Maximum number of concurrent calls with {@code --count}. */
+  private static final int PIPELINE = 256;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
+  private String queue = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "PAYLOAD",
+      description = "Payload, as text.")
+  private @Nullable String text;
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read the payload from a file instead; - for standard input.")
+  private @Nullable Path file;
+
+  @Option(names = "--tenant", paramLabel = "TENANT", description = "Tenant the message belongs to.")
+  private @Nullable String tenant;
+
+  @Option(names = "--lane", paramLabel = "LANE", description = "Lane within the tenant.")
+  private String lane = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "NAME=AMOUNT",
+      description = "Amount the message takes from one of the queue's shared limits; repeatable.")
+  private Map<String, Long> limits = new LinkedHashMap<>();
+
+  @Option(names = "--header", paramLabel = "NAME=VALUE", description = "Header; repeatable.")
+  private Map<String, String> headers = new LinkedHashMap<>();
+
+  @Option(
+      names = "--delay",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Delay delivery by this long, such as 2h.")
+  private @Nullable Duration delay;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Delay delivery until this time, such as 2026-12-24T09:00 (local time) or"
+              + " 2026-12-24T09:00:00Z.")
+  private @Nullable String at;
+
+  private @Nullable Instant deliverAt;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description =
+          "Time to live, such as 5m: drop the message if it is still undelivered this long"
+              + " after its delay; 0 for never.")
+  private @Nullable Duration ttl;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "Name for `vez cancel`. Replaces any message waiting under this name.")
+  private String name = "";
+
+  @Option(
+      names = "--max-delay",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Maximum total delay, however often the message is replaced.")
+  private Duration maxDelay = Duration.ZERO;
+
+  @Option(
+      names = "--every",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Create a recurring schedule with this interval, such as 15m. Requires --name.")
+  private @Nullable Duration every;
+
+  @Option(
+      names = "--cron",
+      paramLabel = "EXPRESSION",
+      description =
+          "Create a recurring schedule from a five-field cron expression. Requires --name.")
+  private @Nullable String cron;
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "Time zone of --cron, such as Europe/Berlin (default: UTC).")
+  private @Nullable String zone;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Keep the outcome and result this long for `vez lookup`. Requires --name.")
+  private @Nullable Duration keep;
+
+  @Option(
+      names = "--idempotency-key",
+      paramLabel = "KEY",
+      description = "Skip publishing if a message with this key was already accepted.")
+  private String idempotencyKey = "";
+
+  @Option(names = "--count", paramLabel = "N", description = "Number of copies (default: 1).")
+  private int count = 1;
+
+  @Override
+  protected void check() {
+    if ((text == null) == (file == null)) {
+      throw usageError("specify either PAYLOAD or --file FILE (- for standard input)");
+    }
+    if ("".equals(tenant)) {
+      throw usageError("--tenant must not be empty");
+    }
+    for (String header : headers.keySet()) {
+      if (BrokerHeaders.contains(header)) {
+        throw usageError("--header: only the broker can set " + header + "; choose another name");
+      }
+    }
+    if (count < 1) {
+      throw usageError("--count must be at least 1");
+    }
+    if (delay != null && at != null) {
+      throw usageError("--delay cannot be combined with --at");
+    }
+    if (every != null && cron != null) {
+      throw usageError("--every cannot be combined with --cron");
+    }
+    if (zone != null && cron == null) {
+      throw usageError("--zone requires --cron");
+    }
+    if (name.isEmpty() && (every != null || cron != null || keep != null)) {
+      throw usageError("--every, --cron and --keep require --name");
+    }
+    deliverAt = at == null ? null : time(at);
+    try {
+      Message _ = message(ByteString.EMPTY);
+    } catch (IllegalArgumentException outOfRange) {
+      throw usageError(String.valueOf(outOfRange.getMessage()));
+    }
+  }
+
+  private Message message(ByteString payload) {
+    Message message =
+        Message.of(payload)
+            .headers(headers)
+            .idempotencyKey(idempotencyKey)
+            .name(name)
+            .maxDelay(maxDelay);
+    if (!lane.isEmpty()) {
+      message = message.lane(lane);
+    }
+    if (tenant != null) {
+      message = message.tenant(tenant);
+    }
+    for (Map.Entry<String, Long> limit : limits.entrySet()) {
+      try {
+        message = message.limit(limit.getKey(), limit.getValue());
+      } catch (IllegalArgumentException invalid) {
+        throw usageError("--limit: " + invalid.getMessage());
+      }
+    }
+    if (every != null) {
+      message = message.every(every);
+    }
+    if (cron != null) {
+      message = message.cron(cron, zoneId());
+    }
+    if (keep != null) {
+      message = message.keep(keep);
+    }
+    if (ttl != null) {
+      message = message.ttl(ttl);
+    }
+    if (delay != null) {
+      return message.delay(delay);
+    }
+    return deliverAt == null ? message : message.at(deliverAt);
+  }
+
+  private ZoneId zoneId() {
+    try {
+      return ZoneId.of(zone == null ? "UTC" : zone);
+    } catch (DateTimeException unknown) {
+      throw usageError("--zone must be a time zone such as Europe/Berlin, but is " + zone);
+    }
+  }
+
+  private Instant time(String text) {
+    try {
+      Instant time =
+          text.endsWith("Z")
+              ? Instant.parse(text)
+              : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
+      if (time.isBefore(Instant.now())) {
+        throw usageError("--at must be in the future, but is " + text);
+      }
+      return time;
+    } catch (DateTimeParseException e) {
+      throw usageError(
+          "--at must be a time such as 2026-12-24T09:00 or 2026-12-24T09:00:00Z, but is " + text);
+    }
+  }
+
+  @Override
+  protected Route route() {
+    return new Route.Home(queue, tenant == null ? "" : tenant);
+  }
+
+  @Override
+  protected void run(BrokerSession session) {
+    Message message = message(payload());
+    Queue<CompletionStage<Published>> underWay = new ArrayDeque<>();
+    try (Producer producer = session.producer()) {
+      for (int sent = 0; sent < count; sent++) {
+        if (underWay.size() == PIPELINE) {
+          printNext(session, underWay);
+        }
+        underWay.add(producer.send(queue, message));
+      }
+      while (!underWay.isEmpty()) {
+        printNext(session, underWay);
+      }
+    }
+  }
+
+  private void printNext(BrokerSession session, Queue<CompletionStage<Published>> underWay) {
+    Published sent = session.await(underWay.remove());
+    print(
+        PublishResult.newBuilder().setMessageId(sent.id()).setDuplicate(sent.isDuplicate()).build(),
+        sent.id() + (sent.isDuplicate() ? "  duplicate: nothing was published" : ""));
+  }
+
+  private ByteString payload() {
+    Path from = file;
+    if (from == null) {
+      return ByteString.copyFromUtf8(text == null ? "" : text);
+    }
+    boolean standardInput = from.toString().equals("-");
+    try (InputStream in = standardInput ? System.in : Files.newInputStream(from)) {
+      return ByteString.readFrom(in);
+    } catch (IOException e) {
+      throw FileReadFailure.failure("the payload from " + from, e);
+    }
+  }
+}

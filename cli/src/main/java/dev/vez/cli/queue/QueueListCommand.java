@@ -1,0 +1,47 @@
+package dev.vez.cli.queue;
+
+import dev.vez.cli.support.BrokerCommand;
+import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.Columns;
+import dev.vez.cli.support.Route;
+import dev.vez.protos.vez.v1.ListQueuesRequest;
+import dev.vez.protos.vez.v1.ListQueuesResponse;
+import dev.vez.protos.vez.v1.QueueInfo;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code vez queue list}. */
+@Command(
+    name = "list",
+    description = "Lists all queues, including dead-letter queues.",
+    footer = {"", "Example:", "  vez queue list --output json"})
+final class QueueListCommand extends BrokerCommand {
+
+  @Override
+  protected Route route() {
+    return Route.Scope.ALL;
+  }
+
+  @Override
+  protected void run(BrokerSession session) {
+    print(
+        session.call(VezAdminGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance()),
+        this::printForPeople);
+  }
+
+  private void printForPeople(ListQueuesResponse list) {
+    Columns columns =
+        new Columns("", List.of("NAME", "PENDING", "RUNNING", "RETRYING", "SCHEDULED", "WORKERS"));
+    for (QueueInfo queue : list.getQueuesList()) {
+      columns.row(
+          queue.getName(),
+          queue.getPending(),
+          queue.getRunning(),
+          queue.getRetrying(),
+          queue.getScheduled(),
+          queue.getWorkers());
+    }
+    columns.print(out(), "No queues found.");
+  }
+}

@@ -1,0 +1,98 @@
+package dev.vez.cli.queue;
+
+import dev.vez.cli.support.BrokerCommand;
+import dev.vez.cli.support.BrokerSession;
+import dev.vez.cli.support.Confirmation;
+import dev.vez.cli.support.DurationConverter;
+import dev.vez.cli.support.Route;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
+import dev.vez.protos.vez.v1.PurgeMessagesResponse;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code vez queue purge}. */
+@Command(
+    name = "purge",
+    description = {
+      "Permanently deletes messages of a queue, including scheduled ones.",
+      "Running jobs are not affected. The broker finishes the purge even if this command is"
+          + " interrupted."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  vez queue purge orders --tenant acme",
+      "  vez queue purge orders --older-than 7d --yes"
+    })
+final class QueuePurgeCommand extends BrokerCommand {
+
+  @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
+  private String queue = "";
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "TENANT",
+      description = "Delete only this tenant's messages.")
+  private @Nullable String tenant;
+
+  @Option(
+      names = "--older-than",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Delete only messages older than this, such as 90s, 15m, 2h or 7d.")
+  private Duration olderThan = Duration.ZERO;
+
+  @Option(
+      names = "--lane",
+      paramLabel = "LANE",
+      description = "Delete only messages in this lane of --tenant.")
+  private @Nullable String lane;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected void check() {
+    if (lane != null && (lane.isEmpty() || tenant == null)) {
+      throw usageError("--lane requires a lane name and --tenant");
+    }
+    confirmation.require(
+        "Delete %s of queue \"%s\"%s%s?"
+            .formatted(
+                olderThan.isZero()
+                    ? "all messages"
+                    : "messages older than " + DurationConverter.text(olderThan),
+                queue,
+                (tenant == null ? "" : " and tenant \"" + tenant + "\"")
+                    + (lane == null ? "" : " in lane \"" + lane + "\""),
+                olderThan.isZero() ? ", including those that are scheduled or retrying" : ""));
+  }
+
+  @Override
+  protected Route route() {
+    return Route.filteredBy(tenant);
+  }
+
+  @Override
+  protected void run(BrokerSession session) {
+    PurgeMessagesRequest.Builder request =
+        PurgeMessagesRequest.newBuilder().setQueue(queue).setOlderThanMs(olderThan.toMillis());
+    if (tenant != null) {
+      request.setTenant(tenant);
+    }
+    if (lane != null) {
+      request.setLane(lane);
+    }
+    PurgeMessagesResponse response =
+        session.callForLong(VezAdminGrpc.getPurgeMessagesMethod(), request.build());
+    print(
+        response,
+        "Deleted %d %s of queue \"%s\""
+            .formatted(
+                response.getPurged(), response.getPurged() == 1 ? "message" : "messages", queue));
+  }
+}

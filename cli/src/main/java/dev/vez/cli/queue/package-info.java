@@ -1,0 +1,5 @@
+/** Commands for queues and messages. */
+@NullMarked
+package dev.vez.cli.queue;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package dev.vez.cli.store;
+
+import dev.vez.app.server.OfflineStores;
+import picocli.CommandLine.Command;
+
+/** {@code vez store check}. */
+@Command(
+    name = "check",
+    description = {
+      "Checks the store of a stopped node for damage; does not read the Raft log. A node"
+          + " with a damaged",
+      "store refuses to start; in a cluster, the node is rebuilt from its peers."
+    },
+    footer = {"", "Example: vez store check --data-dir data"})
+final class StoreCheckCommand extends StoreSubcommand {
+
+  @Override
+  public Integer call() {
+    offline(OfflineStores::check);
+    out().println("The store is intact");
+    return 0;
+  }
+}

@@ -1,0 +1,249 @@
+package dev.vez.systemtests.campaign;
+
+import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Clients;
+import dev.vez.systemtests.harness.ClusterMember;
+import dev.vez.systemtests.harness.Directory;
+import dev.vez.systemtests.harness.Drain;
+import dev.vez.systemtests.harness.Elapse;
+import dev.vez.systemtests.harness.Endpoint;
+import dev.vez.systemtests.harness.Event;
+import dev.vez.systemtests.harness.Habits;
+import dev.vez.systemtests.harness.History;
+import dev.vez.systemtests.harness.JobWorkload;
+import dev.vez.systemtests.harness.Payloads;
+import dev.vez.systemtests.harness.ProducerSpec;
+import dev.vez.systemtests.harness.ProducerSpec.Sizes;
+import dev.vez.systemtests.harness.Queues;
+import dev.vez.systemtests.harness.Recorder;
+import dev.vez.systemtests.harness.TestCluster;
+import dev.vez.systemtests.harness.Verdict;
+import dev.vez.systemtests.harness.Workload;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * Runs load and faults against a cluster, in rounds. Each round creates two queues, injects faults
+ * for a while, drains the queues and checks the history. The nodes and their data are kept between
+ * rounds.
+ *
+ * <p>The Java client runs the {@link JobWorkload}. With {@code fila.v1}, one queue has consumers of
+ * all kinds all the time, as in the crash test of a standalone broker. The other has none until the
+ * end of the round, so that the order of its messages can be checked.
+ */
+final class Campaign implements AutoCloseable {
+
+  private static final Duration START_LIMIT = Duration.ofMinutes(2);
+  private static final Duration WHOLE_LIMIT = Duration.ofMinutes(2);
+  private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
+  private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+  private static final Duration CALM = Duration.ofMillis(500);
+  private static final int KEYS = 8;
+  private static final int TICKS_PER_SECOND = 10;
+
+  /** With more messages, most of the time would be spent on draining. */
+  private static final int MESSAGES_PER_ROUND_MAX = 80_000;
+
+  private final Path folder;
+  private final SplittableRandom random;
+  private final CampaignFigures figures = new CampaignFigures();
+  private final List<Fault> left = new ArrayList<>();
+  private final Pace pace;
+  private final TestCluster cluster;
+  private int round;
+
+  /**
+   * @param first faults to inject before all others
+   */
+  Campaign(Path folder, String consensus, Pace pace, long seed, List<Fault> first) {
+    this.left.addAll(first);
+    this.folder = folder;
+    this.pace = pace;
+    this.random = new SplittableRandom(seed);
+    BrokerSpec spec =
+        BrokerSpec.in(folder)
+            .withJvmFlags("-Xmx320m", "-XX:+UseSerialGC")
+            .withSettings(
+                Map.ofEntries(
+                    Map.entry("cluster.consensus", '"' + consensus + '"'),
+                    Map.entry("cluster.snapshot_log_bytes", "1048576"),
+                    Map.entry("memory.store_bytes", "33554432"),
+                    Map.entry("memory.message_cache_bytes", "8388608"),
+                    Map.entry("memory.request_bytes", "16777216")));
+    this.cluster = new TestCluster(spec);
+  }
+
+  /** Statistics so far. */
+  CampaignFigures figures() {
+    return figures;
+  }
+
+  /** Starts the nodes and forms the cluster. */
+  void begin() {
+    for (ClusterMember member : cluster.members()) {
+      member.start();
+    }
+    for (ClusterMember member : cluster.members()) {
+      member.awaitServing(START_LIMIT);
+    }
+    cluster.awaitWhole(WHOLE_LIMIT);
+  }
+
+  /** Runs one round with this number of faults. All faults are used once before any is repeated. */
+  void run(Clients clients, int faults) {
+    round++;
+    switch (clients) {
+      case JAVA -> runJava(faults);
+      case FILA -> runFila(faults);
+    }
+  }
+
+  private void runJava(int faults) {
+    Recorder recorder = new Recorder(new History(), new Payloads(0));
+    try (JobWorkload workload =
+        new JobWorkload(
+            recorder.history(), cluster.network().stableAddresses(), "round-" + round)) {
+      Verdict verdict =
+          workload.check(historyFile(), () -> strikeAndDrain(recorder, workload, faults));
+      figures.judged(recorder.history(), verdict);
+    }
+  }
+
+  private void strikeAndDrain(Recorder recorder, JobWorkload workload, int faults) {
+    SplittableRandom choices = random.split();
+    Nemesis nemesis = new Nemesis(cluster, pace, Directory.ofCluster(), recorder, choices.split());
+    workload.start();
+    workload.awaitProgress();
+    for (int i = 0; i < faults; i++) {
+      strikeOnce(nemesis, choices);
+      workload.awaitProgress();
+      workload.hold(true);
+      cluster.awaitAgreement(WHOLE_LIMIT);
+      workload.hold(false);
+    }
+    workload.drain(anyProcess().address());
+    restartAll(recorder);
+    workload.drainAgain(anyProcess().address());
+    cluster.awaitAgreement(WHOLE_LIMIT);
+  }
+
+  private void runFila(int faults) {
+    String competing = "competing-" + round;
+    String ordered = "ordered-" + round;
+    Recorder recorder = new Recorder(new History(), new Payloads(random.nextLong()), CALL_LIMIT);
+    recorder.history().add(Event.Replicated::new);
+    for (String queue : List.of(competing, ordered)) {
+      Queues.create(cluster.member(1).process(), queue, pace.visibility());
+      Queues.note(recorder, queue, pace.visibility());
+    }
+    Directory directory = Directory.ofCluster();
+    try {
+      strike(recorder, directory, competing, ordered, faults);
+      drain(recorder, List.of(competing, ordered));
+    } catch (AssertionError | RuntimeException failure) {
+      recorder.history().writeTo(historyFile());
+      throw failure;
+    }
+    Verdict verdict = Verdict.on(recorder.history());
+    figures.judged(recorder.history(), verdict);
+    verdict.assertNothingFound(historyFile());
+  }
+
+  private Path historyFile() {
+    return folder.resolve("history-" + round + ".txt");
+  }
+
+  private void strike(
+      Recorder recorder, Directory directory, String competing, String ordered, int faults) {
+    SplittableRandom choices = random.split();
+    Nemesis nemesis = new Nemesis(cluster, pace, directory, recorder, choices.split());
+    for (ClusterMember member : cluster.members()) {
+      directory.publish(member.process().endpoint());
+    }
+    try (Workload workload = new Workload(recorder, directory, choices.nextLong())) {
+      workload.produce(new ProducerSpec(competing, KEYS, 1, Sizes.MIXED));
+      workload.produce(new ProducerSpec(competing, KEYS, 1, Sizes.MIXED));
+      workload.produce(new ProducerSpec(competing, KEYS, 16, Sizes.MIXED));
+      workload.produce(new ProducerSpec(ordered, KEYS, 1, Sizes.MIXED));
+      workload.produce(new ProducerSpec(ordered, KEYS, 4, Sizes.SMALL));
+      workload.consume(competing, Habits.MIXED);
+      workload.consume(competing, Habits.RESTLESS);
+      workload.consume(competing, Habits.RESTLESS);
+      workload.consume(competing, Habits.SLOW);
+      workload.allowEach(
+          Duration.ofSeconds(1).dividedBy(TICKS_PER_SECOND),
+          pace.messagesPerSecond() / TICKS_PER_SECOND,
+          MESSAGES_PER_ROUND_MAX);
+      for (int i = 0; i < faults; i++) {
+        strikeOnce(nemesis, choices);
+        awaitProgress(recorder, competing, ordered);
+        workload.hold();
+        cluster.awaitAgreement(WHOLE_LIMIT);
+        workload.goOn();
+      }
+    }
+  }
+
+  private void strikeOnce(Nemesis nemesis, SplittableRandom choices) {
+    Elapse.of(CALM);
+    Fault fault = nextFault(choices);
+    long begun = System.nanoTime();
+    nemesis.strike(fault);
+    figures.struck(fault, Duration.ofNanos(System.nanoTime() - begun));
+  }
+
+  private Fault nextFault(SplittableRandom choices) {
+    if (left.isEmpty()) {
+      left.addAll(List.of(Fault.values()));
+    }
+    return left.remove(choices.nextInt(left.size()));
+  }
+
+  /** Waits until both queues accept messages through all nodes. */
+  private void awaitProgress(Recorder recorder, String... queues) {
+    for (ClusterMember member : cluster.members()) {
+      for (String queue : queues) {
+        Attempts.until(
+            "node " + member.node() + " to take a message for " + queue,
+            PROGRESS_LIMIT,
+            () -> Queues.sendOne(recorder, member.process().endpoint(), queue));
+      }
+    }
+  }
+
+  /** Drains the queues, restarts all nodes, and checks that the queues are still empty. */
+  private void drain(Recorder recorder, List<String> queues) {
+    Endpoint endpoint = anyProcess().endpoint();
+    Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
+    restartAll(recorder);
+    endpoint = anyProcess().endpoint();
+    for (String queue : queues) {
+      Queues.sendOneOfEach(recorder, endpoint, queue, KEYS);
+    }
+    Drain.emptyOfCluster(recorder, endpoint, queues, DRAIN_LIMIT);
+    cluster.awaitAgreement(WHOLE_LIMIT);
+    recorder.history().add(Event.Drained::new);
+  }
+
+  private void restartAll(Recorder recorder) {
+    cluster.awaitAgreement(WHOLE_LIMIT);
+    recorder.fault("kill -9 of all nodes after the drain");
+    cluster.members().forEach(ClusterMember::kill);
+    begin();
+  }
+
+  private BrokerProcess anyProcess() {
+    return cluster.member(random.nextInt(TestCluster.NODES) + 1).process();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

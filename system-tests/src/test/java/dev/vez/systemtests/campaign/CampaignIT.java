@@ -1,0 +1,122 @@
+package dev.vez.systemtests.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.ports.runtime.Rotation;
+import dev.vez.systemtests.harness.Clients;
+import dev.vez.systemtests.harness.WorkFolder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Faults in three nodes and their network never lose accepted messages, bring back settled ones or
+ * make live leases overlap, and the cluster recovers.
+ *
+ * <p>{@code -Dvez.campaign.seed=N} repeats the choices of a run, but not the timing. {@code
+ * -Dvez.campaign.minutes=N} sets the duration of the long test per consensus library. The library
+ * and the clients of the short test depend on the commit; see {@link Rotation}.
+ */
+@Tag("cluster")
+@EnabledOnOs(OS.LINUX)
+class CampaignIT {
+
+  private static final Duration LONG =
+      Duration.ofMinutes(Integer.getInteger("vez.campaign.minutes", 30));
+
+  private static final List<Fault> ALL_FAULTS = List.of(Fault.values());
+
+  private static final long SEED =
+      Long.getLong("vez.campaign.seed", ThreadLocalRandom.current().nextLong());
+
+  /** Rounds in which the order could not be checked, because leaders changed during the drain. */
+  private static final int UNJUDGED_ROUNDS_MAX = 3;
+
+  /** Faults in the short test. */
+  private static final int FAULTS = Integer.getInteger("vez.campaign.faults", 3);
+
+  private record Variant(String consensus, Clients clients) {}
+
+  /** Uses {@code fila.v1} in other rotations than {@code CrashIT}. */
+  private static final List<Variant> ROTATION =
+      List.of(
+          new Variant("jraft", Clients.FILA),
+          new Variant("ratis", Clients.JAVA),
+          new Variant("jraft", Clients.JAVA),
+          new Variant("ratis", Clients.FILA),
+          new Variant("jraft", Clients.JAVA),
+          new Variant("jraft", Clients.JAVA));
+
+  /** Injects a few faults, chosen at random. */
+  @Test
+  @Tag("long")
+  void shouldKeepItsPromisesWhateverHappens() {
+    Variant variant = Rotation.choose(ROTATION);
+    Random random = new Random(SEED);
+    List<Fault> all = new ArrayList<>(ALL_FAULTS);
+    Collections.shuffle(all, random);
+    List<Fault> faults = all.subList(0, FAULTS);
+    campaign(
+        "campaign-" + variant.consensus(),
+        variant.consensus(),
+        Pace.QUICK,
+        faults,
+        campaign -> {
+          campaign.run(variant.clients(), faults.size());
+          for (int i = 0; i < UNJUDGED_ROUNDS_MAX && !campaign.figures().isAllJudged(); i++) {
+            campaign.run(variant.clients(), 1);
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ratis,JAVA", "jraft,JAVA", "ratis,FILA", "jraft,FILA"})
+  @Tag("soak")
+  void shouldKeepItsPromisesForLong(String consensus, Clients clients) {
+    int thirds = clients == Clients.JAVA ? 2 : 1;
+    long end = System.nanoTime() + LONG.toNanos() / 3 * thirds;
+    campaign(
+        "campaign-long-" + consensus + "-" + clients.name().toLowerCase(Locale.ROOT),
+        consensus,
+        Pace.FULL,
+        ALL_FAULTS,
+        campaign -> {
+          do {
+            campaign.run(clients, ALL_FAULTS.size() / 2);
+            System.out.println(campaign.figures());
+          } while (System.nanoTime() - end < 0
+              || !campaign.figures().faults().containsAll(ALL_FAULTS));
+        });
+  }
+
+  private static void campaign(
+      String name, String consensus, Pace pace, List<Fault> faults, Consumer<Campaign> rounds) {
+    System.out.println(name + ": -Dvez.campaign.seed=" + SEED);
+    try (WorkFolder folder = WorkFolder.named(name);
+        Campaign campaign = new Campaign(folder.path(), consensus, pace, SEED, faults)) {
+      campaign.begin();
+      rounds.accept(campaign);
+      CampaignFigures figures = campaign.figures();
+      System.out.println(name + ": " + figures);
+      assertThat(figures.faults()).containsAll(faults);
+      assertThat(figures.isAllJudged()).as("judged %s", figures.judged()).isTrue();
+      folder.passed();
+    } catch (AssertionError | RuntimeException failure) {
+      throw new AssertionError(
+          "%s failed with -Dvez.campaign.seed=%d; logs and history are in %s: %s"
+              .formatted(name, SEED, WorkFolder.pathOf(name), failure.getMessage()),
+          failure);
+    }
+  }
+}

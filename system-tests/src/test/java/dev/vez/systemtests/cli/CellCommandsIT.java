@@ -1,0 +1,129 @@
+package dev.vez.systemtests.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.cli.Invocation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command line with two cells, which have different API keys. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class CellCommandsIT {
+
+  private static final String KEY_OF_A = "the-key-of-cell-a-with-more-than-32-characters";
+  private static final String KEY_OF_B = "the-key-of-cell-b-with-more-than-32-characters";
+  private static final String KEYS = "a=%s;b=%s;c=none".formatted(KEY_OF_A, KEY_OF_B);
+
+  private VezServer a;
+  private VezServer b;
+  private String address;
+
+  @BeforeAll
+  void start(@TempDir Path folder) {
+    a = VezServer.start(TestConfig.with(folder.resolve("a"), "auth.bootstrap_apikey=" + KEY_OF_A));
+    b = VezServer.start(TestConfig.with(folder.resolve("b"), "auth.bootstrap_apikey=" + KEY_OF_B));
+    address =
+        "a=127.0.0.1:%d;b=127.0.0.1:%d;pin:ann=a;pin:bob=b;pin:rows=a;pin:mail=b"
+            .formatted(a.port(), b.port());
+  }
+
+  @AfterAll
+  void stop() {
+    a.close();
+    b.close();
+  }
+
+  @Test
+  void shouldSendTheCommandsOfATenantToItsCell() {
+    assertThat(vez("queue create routed"))
+        .containsSubsequence("Cell a:", "Created", "Cell b:", "Created");
+    vez("publish routed of-ann --tenant ann");
+    vez("publish routed of-bob --tenant bob");
+    vez("publish routed later --tenant bob --name n --delay 1h");
+
+    assertThat(vez("--cell a queue peek routed")).contains("ann").doesNotContain("bob");
+    assertThat(vez("queue peek routed --tenant bob")).contains("bob").doesNotContain("Cell");
+    assertThat(vez("lookup routed n --tenant bob")).containsIgnoringCase("scheduled");
+    assertThat(vez("cancel routed n --tenant bob")).contains("Cancelled");
+    assertThat(vez("consume routed --count 2 --timeout 1m")).contains("of-ann", "of-bob");
+  }
+
+  @Test
+  void shouldFindAMessageInAnyCell() {
+    vez("queue create found");
+    String id = vez("publish found text --tenant bob").strip();
+
+    assertThat(vez("message show found " + id)).contains(id);
+  }
+
+  @Test
+  void shouldAddMembersInTheCellOfTheFollowUp() {
+    vez("queue create mail");
+    vez("queue create rows");
+    String batch = vez("batch open mail done").strip();
+    vez("batch add " + batch + " rows first");
+    vez("batch close " + batch);
+
+    assertThat(vez("consume rows --cell b --count 1 --timeout 1m")).contains("first");
+    assertThat(vez("consume mail --count 1 --timeout 1m")).contains("done");
+  }
+
+  @Test
+  void shouldImportIntoEachCell(@TempDir Path folder) throws Exception {
+    vez("--cell a queue create imported --max-attempts 7");
+    Path file = Files.writeString(folder.resolve("vez.toml"), vez("export --cell a"));
+
+    assertThat(vez("import --yes " + file))
+        .containsSubsequence("Cell a:", "already matches", "Cell b:", "Applied");
+    assertThat(vez("--cell b queue list")).contains("imported");
+  }
+
+  @Test
+  void shouldNameACellThatIsDownAndUseTheOthers() {
+    String withDown = "c=127.0.0.1:1;" + address;
+
+    Invocation create = run(withDown, "queue create partial");
+
+    assertThat(create.code()).isOne();
+    assertThat(create.err()).contains("failed in 1 of 3 cells", "c: ");
+    assertThat(run(withDown, "publish partial hello --tenant bob").code()).isZero();
+    assertThat(run(withDown, "consume partial --count 1 --timeout 1m").out()).contains("hello");
+  }
+
+  @Test
+  void shouldNotReportAnEmptyQueueWhileACellIsDown() {
+    vez("queue create empty");
+
+    Invocation consume = run("c=127.0.0.1:1;" + address, "consume empty --timeout 1s");
+
+    assertThat(consume.code()).isOne();
+    assertThat(consume.err())
+        .contains("Error: cell c was skipped")
+        .doesNotContain("no message arrived");
+    assertThat(run(address, "consume empty --timeout 1s").code()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldRequireAKnownCellForCommandsOfOneCell() {
+    assertThat(run(address, "export").err()).contains("--cell", "[a, b]");
+    assertThat(run(address, "export --cell x").err()).contains("[a, b]", "\"x\"");
+  }
+
+  private String vez(String line) {
+    Invocation result = run(address, line);
+    assertThat(result.code()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  private static Invocation run(String cells, String line) {
+    return Invocation.in(Map.of("VEZ_ADDR", cells, "VEZ_API_KEY", KEYS), line.split(" ", -1));
+  }
+}

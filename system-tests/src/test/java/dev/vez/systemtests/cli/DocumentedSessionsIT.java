@@ -1,0 +1,216 @@
+package dev.vez.systemtests.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.cli.Invocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the console examples of the documentation in the order in which a reader does, with a real
+ * broker. Lines after {@code $} are commands, followed by their output. In a block without {@code
+ * $}, each line is a command that must succeed. A Lua block that begins with {@code -- NAME.lua} is
+ * saved under this name.
+ *
+ * <p>Every block with a {@code vez} command runs, unless {@code NOT_RUN} gives a reason why not.
+ * The tutorial needs Python, so {@code clients/python/tests/test_documentation.py} runs it.
+ */
+@Timeout(120)
+final class DocumentedSessionsIT {
+
+  private static final Path ROOT = Path.of("..");
+
+  private static final String STARTED = "the broker of this test is already running";
+  private static final String CERTIFICATES =
+      "writes into the working directory, see CertCommandsTest";
+  private static final String OTHER_HOST = "needs a host with this name, see TlsIT";
+
+  private static final String BACKUP = "writes to folders of the machine, see BackupIT";
+
+  /** First commands of the blocks that do not run here, by page, with the reason. */
+  private static final Map<String, Map<String, String>> NOT_RUN =
+      Map.of(
+          "README.md",
+          Map.of("./vez demo", "DemoIT runs it", "./vez server", STARTED),
+          "docs/cli.md",
+          Map.of(
+              "vez context add staging --addr https://staging.example.com:5555 --ca ca.pem"
+                  + " --api-key-file staging.key",
+              "needs other brokers, see ContextCommandsTest",
+              "vez consume orders --timeout 5s || [ $? -eq 3 ]",
+              "needs a shell, and waits"),
+          "docs/security.md",
+          Map.of(
+              "export VEZ_API_KEY=$(vez auth token)",
+              CERTIFICATES,
+              "vez cert node 1 2 3 --dir node-certs",
+              CERTIFICATES,
+              "vez cert client billing",
+              CERTIFICATES,
+              "export VEZ_ADDR=https://broker.example:5555 VEZ_TLS_CA_CERT=certs/ca.pem",
+              OTHER_HOST,
+              "vez --addr https://broker.example:5555 --tls-ca-cert certs/ca.pem"
+                  + " --tls-cert certs/billing.pem --tls-key certs/billing.key queue list",
+              OTHER_HOST),
+          "docs/operations.md",
+          Map.of("vez export > vez.toml", "needs a shell, see DefinitionsIT"),
+          "docs/backup.md",
+          Map.of(
+              "vez backup create /backups/vez",
+              BACKUP,
+              "vez backup create s3://my-bucket/vez",
+              BACKUP,
+              "vez backup restore /backups/vez --data-dir /var/lib/vez/data",
+              BACKUP),
+          "docs/simulation.md",
+          Map.of("./vez simulate --seeds 1000", "takes minutes, see SimulateCommandTest"));
+
+  /** A fenced block with its language and content, or an indented one. */
+  private static final Pattern BLOCK =
+      Pattern.compile("(?m)^ *```(\\w*)\\n((?s:.*?))^ *```$|((?:^ {4}.+\\n)+)");
+
+  private static final Pattern SCRIPT_NAME = Pattern.compile("-- (\\S+\\.lua)\\n");
+  private static final Pattern VEZ = Pattern.compile("(?m)^(\\$ |time |for .* do )?(\\./)?vez ");
+  private static final Pattern PROMPT = Pattern.compile("(?m)^\\$ ");
+  private static final Pattern LOOP = Pattern.compile("for i in ([\\d ]+); do (.*); done");
+  private static final Pattern WORD = Pattern.compile("(?:[^\\s'\"]|'[^']*'|\"[^\"]*\")+");
+  private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"([^\"]*)\"");
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  private static final Pattern TIME = Pattern.compile("(?<=_at_ms\":)\\d+");
+
+  @TempDir private Path folder;
+
+  private VezServer server;
+
+  @BeforeEach
+  void start() {
+    server = VezServer.start(TestConfig.with(folder.resolve("data")));
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void shouldRunTheReadmeAndThenTheGuides() throws IOException {
+    run("README.md");
+    vez("queue", "create", "jobs");
+    try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
+        if (!page.endsWith("tutorial.md")) {
+          run("docs/" + page.getFileName());
+        }
+      }
+    }
+  }
+
+  private void run(String page) throws IOException {
+    Map<String, String> unseen = new HashMap<>(NOT_RUN.getOrDefault(page, Map.of()));
+    Session session = new Session(page);
+    String text = Files.readString(ROOT.resolve(page));
+    for (MatchResult block : BLOCK.matcher(text).results().toList()) {
+      String content =
+          (block.group(2) == null ? block.group() : block.group(2)).stripTrailing().stripIndent();
+      Matcher name = SCRIPT_NAME.matcher(content);
+      if (name.lookingAt()) {
+        Files.writeString(folder.resolve(name.group(1)), content);
+      } else if (VEZ.matcher(content).find()
+          && unseen.remove(content.split(" +#|\n", 2)[0]) == null) {
+        session.run(content);
+      }
+    }
+    session.differences.assertAll();
+    assertThat(unseen).as("blocks that %s no longer contains", page).isEmpty();
+  }
+
+  private Invocation vez(String... args) {
+    return Invocation.in(Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port()), args);
+  }
+
+  /** The commands of a page. */
+  private final class Session {
+
+    private final SoftAssertions differences = new SoftAssertions();
+    private final List<String> documentedIds = new ArrayList<>();
+    private final List<String> ids = new ArrayList<>();
+    private final String page;
+
+    Session(String page) {
+      this.page = page;
+    }
+
+    void run(String block) {
+      if (!block.startsWith("$ ")) {
+        block.lines().forEach(this::output);
+        return;
+      }
+      for (String step : PROMPT.split(block.substring(2), -1)) {
+        String[] parts = step.split("\n", 2);
+        String expected = parts.length == 1 ? "" : parts[1];
+        differences
+            .assertThat(normalized(output(parts[0]), ids))
+            .as("%s: %s", page, parts[0])
+            .isEqualTo(normalized(expected, documentedIds));
+      }
+    }
+
+    private String output(String line) {
+      Matcher loop = LOOP.matcher(line);
+      if (loop.matches()) {
+        StringBuilder all = new StringBuilder();
+        for (String i : loop.group(1).split(" ", -1)) {
+          all.append(output(loop.group(2).replace("$i", i)));
+        }
+        return all.toString();
+      }
+      List<String> words =
+          WORD.matcher(line)
+              .results()
+              .map(MatchResult::group)
+              .takeWhile(word -> !word.startsWith("#"))
+              .dropWhile("time"::equals)
+              .map(word -> QUOTED.matcher(word).replaceAll("$1$2"))
+              .map(word -> word.replaceFirst("^(@?)(?=[\\w-]+\\.lua$)", "$1" + folder + "/"))
+              .toList();
+      assertThat(words.getFirst()).as("%s: %s", page, line).isIn("./vez", "vez");
+      // Readers are asked at their terminal.
+      Stream<String> confirmation =
+          line.contains("queue purge") ? Stream.of("--yes") : Stream.empty();
+      Invocation run =
+          vez(Stream.concat(words.stream().skip(1), confirmation).toArray(String[]::new));
+      differences.assertThat(run.err()).as("%s: %s", page, line).isEmpty();
+      differences.assertThat(run.code()).as("%s: %s", page, line).isZero();
+      return run.out();
+    }
+
+    /** Numbers the IDs in the order in which they appear, and removes times. */
+    private static String normalized(String output, List<String> known) {
+      return ID.matcher(TIME.matcher(output.stripTrailing()).replaceAll("<time>"))
+          .replaceAll(
+              id -> {
+                if (!known.contains(id.group())) {
+                  known.add(id.group());
+                }
+                return "<ID " + known.indexOf(id.group()) + ">";
+              });
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package dev.vez.systemtests.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import dev.vez.cli.support.Json;
+import dev.vez.client.Cells;
+import dev.vez.ports.runtime.Conditions;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A program that uses a client, as {@code clients/conformance/README.md} describes. */
+final class ClientDriver implements AutoCloseable {
+
+  private static final List<String> ANSWERS =
+      List.of(
+          "published",
+          "declared",
+          "cancelled",
+          "cancelled_all",
+          "stopping",
+          "batch",
+          "state",
+          "rejected");
+
+  private final Process process;
+  private final int cells;
+  private final List<Struct> events = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<Struct> answers = new LinkedBlockingQueue<>();
+
+  /** What the client has logged, such as the errors of handlers. */
+  private final List<String> log = new CopyOnWriteArrayList<>();
+
+  /**
+   * Starts the program.
+   *
+   * @param environment names the broker
+   */
+  ClientDriver(List<String> command, Map<String, String> environment) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("PYTHONPATH", Language.CLIENTS.resolve("python").toString());
+    builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+    builder.environment().putAll(environment);
+    String address = environment.getOrDefault("VEZ_ADDR", "");
+    cells = address.contains("=") ? Cells.parse(address).consumed().size() : 1;
+    process = builder.start();
+    // A virtual thread that reads a pipe keeps its carrier, and could starve the jobs of a test.
+    Thread.ofPlatform().daemon().start(this::read);
+    Thread.ofPlatform().daemon().start(this::readLog);
+  }
+
+  private void readLog() {
+    try (BufferedReader errors = process.errorReader()) {
+      for (String line = errors.readLine(); line != null; line = errors.readLine()) {
+        log.add(line);
+        System.err.println(line.substring(0, Math.min(line.length(), 1_000)));
+      }
+    } catch (IOException closed) {
+      // The test is over.
+    }
+  }
+
+  private void read() {
+    try (BufferedReader output = process.inputReader()) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        Struct event = JavaDriver.parse(line);
+        events.add(event);
+        if (ANSWERS.stream().anyMatch(event::containsFields)) {
+          answers.add(event);
+        }
+      }
+    } catch (IOException closed) {
+      // The test is over.
+    }
+  }
+
+  /** Starts a worker that has this concurrency in each cell. */
+  void consume(String queue, int concurrency) {
+    command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency * cells));
+  }
+
+  /**
+   * Publishes messages, and waits for the answer.
+   *
+   * @param how {@code single}, {@code batch}, {@code stream}, {@code reuse} or {@code json}
+   * @return the reason why a message was not accepted, or an empty text
+   */
+  String publish(String how, String queue, Map<String, String> headers, List<String> payloads) {
+    return answer(how, queue, headers, payloads)
+        .getFieldsOrDefault("rejected", Value.getDefaultInstance())
+        .getStringValue();
+  }
+
+  /** Publishes messages, and returns the event with the answer. */
+  Struct answer(String how, String queue, Map<String, String> headers, List<String> payloads) {
+    return ask(
+        Map.of(
+            "do", "publish", "how", how, "queue", queue, "headers", headers, "payloads", payloads));
+  }
+
+  /** Sends a command, and waits for its answer. */
+  synchronized Struct ask(Map<String, ?> command) {
+    command(command);
+    try {
+      Struct answer = answers.poll(1, TimeUnit.MINUTES);
+      if (answer == null) {
+        throw new AssertionError("Waited a minute for an answer, but got " + events);
+      }
+      return answer;
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Returns the result, such as {@code NOT_FOUND}. */
+  String cancel(String queue, String tenant, String name) {
+    return ask(Map.of("do", "cancel", "queue", queue, "tenant", tenant, "name", name))
+        .getFieldsOrThrow("cancelled")
+        .getStringValue();
+  }
+
+  private synchronized void command(Map<String, ?> command) {
+    try {
+      process.outputWriter().write(Json.of(command) + "\n");
+      process.outputWriter().flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException("The program has ended, after " + events, e);
+    }
+  }
+
+  /** All events so far. */
+  List<Struct> events() {
+    return events;
+  }
+
+  /** The texts of all events of this kind, such as {@code finished}. */
+  List<String> events(String kind) {
+    return texts(events, kind);
+  }
+
+  static List<String> texts(List<Struct> events, String kind) {
+    return events.stream()
+        .filter(event -> event.containsFields(kind))
+        .map(event -> event.getFieldsOrThrow(kind).getStringValue())
+        .toList();
+  }
+
+  /** Waits for an event. */
+  void await(String kind, String text) {
+    Conditions.await(
+        kind + " " + text,
+        () -> {
+          if (!process.isAlive() && !events(kind).contains(text)) {
+            throw new AssertionError("Ended before %s %s: %s".formatted(kind, text, events));
+          }
+          return events(kind).contains(text);
+        });
+  }
+
+  /** Waits until a handler reports the stop signal, and checks its reason. */
+  void awaitStop(String payload, String reason) {
+    await("stopped", payload);
+    assertThat(texts(about(payload::equals, "stopped"), "reason")).startsWith(reason);
+  }
+
+  /** The events of these kinds whose texts match, such as the starts of some jobs. */
+  List<Struct> about(Predicate<String> text, String... kinds) {
+    return events.stream()
+        .filter(
+            event ->
+                Stream.of(kinds)
+                    .flatMap(kind -> texts(List.of(event), kind).stream())
+                    .anyMatch(text))
+        .toList();
+  }
+
+  /** Waits for a line of the log that contains all of these texts. */
+  void awaitLog(String... texts) {
+    Conditions.await(
+        "a log line with " + List.of(texts),
+        () -> log.stream().anyMatch(line -> Stream.of(texts).allMatch(line::contains)));
+  }
+
+  /** The lines of the log so far. */
+  List<String> log() {
+    return log;
+  }
+
+  /** Sends a signal, such as {@code STOP}. */
+  void signal(String name) throws IOException, InterruptedException {
+    assertThat(
+            new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor())
+        .isZero();
+  }
+
+  /** Sends SIGTERM. */
+  void terminate() {
+    process.toHandle().destroy(); // Process.destroy() would close the output.
+  }
+
+  /** Waits for the end of the program, and returns its exit code. */
+  int awaitExit() throws InterruptedException {
+    if (!process.waitFor(1, TimeUnit.MINUTES)) {
+      throw new AssertionError("The program does not end, after " + events);
+    }
+    return process.exitValue();
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly();
+  }
+}

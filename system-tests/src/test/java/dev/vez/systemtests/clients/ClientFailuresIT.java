@@ -1,0 +1,498 @@
+package dev.vez.systemtests.clients;
+
+import static dev.vez.systemtests.server.Answers.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.client.Job;
+import dev.vez.client.LaneLimits;
+import dev.vez.client.Message;
+import dev.vez.client.Settings;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.fila.v1.GetStatsResponse;
+import dev.vez.protos.vez.v1.PublishRequest;
+import dev.vez.protos.vez.v1.SettleStatus;
+import dev.vez.systemtests.harness.BrokerProcess;
+import dev.vez.systemtests.harness.BrokerSpec;
+import dev.vez.systemtests.harness.Elapse;
+import dev.vez.systemtests.harness.LinkProxy;
+import dev.vez.systemtests.harness.NewQueue;
+import dev.vez.systemtests.harness.SharedBroker;
+import dev.vez.systemtests.harness.TestClient;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * What the client of each language must do if its user makes a mistake, a handler misbehaves, or a
+ * connection breaks. Languages that are not installed are skipped.
+ */
+@Tag("long")
+@Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
+final class ClientFailuresIT extends SharedBroker {
+
+  private static final Duration SHORT_LEASE = Duration.ofSeconds(1);
+  private static final Duration LONG_LEASE = Duration.ofMinutes(5);
+
+  /** Longer than the broker keeps an expired lease for a worker whose connection broke. */
+  private static final Duration FROZEN = Duration.ofSeconds(12);
+
+  @TempDir private static Path folder;
+
+  private final Map<Language, List<String>> commands = new EnumMap<>(Language.class);
+
+  // Publishing
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLetTheCallerReuseItsBufferAndHeaders(Language language) throws Exception {
+    String queue = createQueue(language, "reused", LONG_LEASE);
+    List<String> lines = IntStream.range(0, 1_000).mapToObj(i -> "line " + i).toList();
+    try (ClientDriver driver = start(language, Map.of())) {
+      assertThat(driver.publish("reuse", queue, Map.of(), lines)).isEmpty();
+    }
+
+    List<Job> messages = client.take(queue, lines.size());
+    assertThat(messages).map(Job::text).isEqualTo(lines);
+    assertThat(messages).map(each -> "line " + each.headers().get("index")).isEqualTo(lines);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldDeliverAMessageAtOnceIfItsDelayIsNegative(Language language) throws Exception {
+    String queue = createQueue(language, "overdue", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      var _ = publish(driver, queue, Map.of("delay_ms", "-3600000"));
+    }
+
+    assertThat(client.take(queue, 1)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldTellThatAMessageIsADuplicate(Language language) throws Exception {
+    String queue = createQueue(language, "duplicate", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      Struct first = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
+      Struct second = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
+
+      assertThat(only(first, "duplicates").getBoolValue()).isFalse();
+      assertThat(only(second, "duplicates").getBoolValue()).isTrue();
+      assertThat(only(second, "published")).isEqualTo(only(first, "published"));
+    }
+  }
+
+  /** Otherwise, the broker would take the message for another one of the first attempt. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldNameThePositionOfAMessageThatIsSentAgainAlone(Language language) throws Exception {
+    try (RejectingBroker rejecting = new RejectingBroker("c");
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(rejecting.port())))) {
+      assertThat(driver.publish("batch", "q", Map.of(), List.of("a", "b", "c"))).isEmpty();
+
+      assertThat(rejecting.attempts()).hasSize(2);
+      PublishRequest first = rejecting.attempts().getFirst();
+      PublishRequest again = rejecting.attempts().getLast();
+      assertThat(again.getRetry().getKey()).isNotEmpty().isEqualTo(first.getRetry().getKey());
+      assertThat(again.getRetry().getPositionsList()).containsExactly(first.getMessagesCount() - 1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldSayWhyPublishingIsStalledAndContinueOnceTheDiskHasSpace(Language language)
+      throws Exception {
+    language.assumeAvailable();
+    long diskBytes = 4L << 30;
+    BrokerSpec spec =
+        BrokerSpec.in(folder.resolve("full-" + language))
+            .withSettings(Map.of("storage.max_bytes", Long.toString(diskBytes)));
+    try (BrokerProcess full = BrokerProcess.startServing(spec, Duration.ofMinutes(2));
+        TestClient admin = TestClient.of(full.address());
+        ClientDriver driver =
+            start(
+                language,
+                Map.of("VEZ_ADDR", full.address().toString(), "DRIVER_TIMEOUT_MS", "120000"))) {
+      admin.vez().declareQueue("probe");
+      admin.vez().declareQueue("limited");
+      Path filler = spec.dataFolder().resolve("filler");
+      try (RandomAccessFile sparse = new RandomAccessFile(filler.toFile(), "rw")) {
+        sparse.setLength(diskBytes);
+      }
+      Conditions.await(
+          () ->
+              join(
+                  admin
+                      .enqueue("probe", Map.of(), ByteString.EMPTY)
+                      .handle((id, _) -> id == null)));
+      CompletableFuture<String> answer =
+          CompletableFuture.supplyAsync(
+              () -> driver.publish("single", "limited", Map.of(), List.of("late")));
+
+      driver.awaitLog("publishing is stalled", "limited", "storage.disk_reserve_bytes");
+      Files.delete(filler);
+
+      assertThat(answer.join()).isEmpty();
+      assertThat(join(admin.queueStats("limited")).getDepth()).isEqualTo(1);
+    }
+  }
+
+  // Connections
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldIgnoreProxiesAndCertificatesOfTheEnvironmentForALocalHttpAddress(Language language)
+      throws Exception {
+    String queue = createQueue(language, "direct", LONG_LEASE);
+    int nobody = LoopbackPorts.free();
+    Map<String, String> environment = new HashMap<>();
+    for (String name : List.of("http_proxy", "https_proxy", "HTTPS_PROXY", "grpc_proxy")) {
+      environment.put(name, "http://127.0.0.1:" + nobody);
+    }
+    environment.put("no_proxy", "");
+    environment.put("NO_PROXY", "");
+    environment.put("JAVA_TOOL_OPTIONS", "-Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=" + nobody);
+    environment.put("VEZ_TLS_CA_CERT", folder.resolve("of-another-broker.pem").toString());
+    environment.put("VEZ_ADDR", "http://localhost:" + broker.address().port());
+    try (ClientDriver driver = start(language, environment)) {
+      var _ = publish(driver, queue, Map.of());
+    }
+  }
+
+  /** This address is not a loopback address, but leads to this machine. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldWarnIfItSendsAnApiKeyInClearText(Language language) throws Exception {
+    String address = "http://0.0.0.0:" + broker.address().port();
+    try (ClientDriver driver = start(language, Map.of("VEZ_ADDR", address, "VEZ_API_KEY", "key"))) {
+      var _ = publish(driver, createQueue(language, "clear", LONG_LEASE), Map.of());
+
+      driver.awaitLog("clear text");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldPublishOverANewConnectionIfTheIdleOneWasReset(Language language) throws Exception {
+    String queue = createQueue(language, "reset", LONG_LEASE);
+    int port = LoopbackPorts.free();
+    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+        ClientDriver driver =
+            start(language, Map.of("VEZ_ADDR", address(port), "DRIVER_IDEMPOTENT", "false"))) {
+      var _ = publish(driver, queue, Map.of());
+      proxy.breakConnections();
+      Elapse.of(Duration.ofSeconds(2));
+
+      var _ = publish(driver, queue, Map.of());
+    }
+    assertThat(stats(queue).getDepth()).isEqualTo(2);
+  }
+
+  /** Connecting alone may take 20 seconds in gRPC. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepItsTimeoutIfTheBrokerDoesNotAnswer(Language language) throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        ClientDriver driver =
+            start(
+                language,
+                Map.of("VEZ_ADDR", address(silent.getLocalPort()), "DRIVER_TIMEOUT_MS", "1000"))) {
+      // The first call also waits for the program to start.
+      assertThat(driver.publish("single", "q", Map.of(), List.of("a"))).isNotEmpty();
+      long begin = System.nanoTime();
+
+      String reason = driver.publish("single", "q", Map.of(), List.of("b"));
+
+      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(8));
+      assertThat(reason).isNotEmpty().isNotEqualTo("OUTCOME_UNKNOWN");
+    }
+  }
+
+  // Workers
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldFailOnlyTheJobWhateverItsHandlerThrows(Language language) throws Exception {
+    String queue = createQueue(language, "throwing", LONG_LEASE);
+    join(client.setConfig("queue." + queue + ".max_attempts", "1"));
+    List<String> failures = List.of("invalid_text", "huge_text", "no_text", "fatal");
+    try (ClientDriver driver = start(language, Map.of())) {
+      failures.forEach(each -> publish(driver, queue, Map.of("fails_with", each)));
+      var _ = publish(driver, queue, Map.of("takes_ms", "1"));
+
+      driver.consume(queue, 1);
+
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      assertThat(driver.events("finished")).hasSize(1);
+    }
+    assertThat(client.take(queue + ".dlq", failures.size()))
+        .allMatch(each -> each.headers().getOrDefault("vez-attempts", "").contains("nacked"))
+        .map(each -> each.headers().get("fails_with"))
+        .containsExactlyInAnyOrderElementsOf(failures);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldWaitForAQueueThatDoesNotExist(Language language) throws Exception {
+    String queue = "late-" + language;
+    try (ClientDriver driver = start(language, Map.of())) {
+      driver.consume(queue, 1);
+      driver.awaitLog(queue, "does not exist");
+
+      for (String payload : List.of("created", "created again")) {
+        var _ = createQueue(language, "late", LONG_LEASE);
+        assertThat(driver.publish("single", queue, Map.of(), List.of(payload))).isEmpty();
+        driver.await("finished", payload);
+        join(client.deleteQueue(queue));
+      }
+      assertThat(driver.events("ended")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNackAJobThatIgnoresItsTimeLimitAndKeepItsSlot(Language language) throws Exception {
+    String queue = "hanging-" + language;
+    client.vez().declareQueue(queue, Settings.of().timeout(Duration.ofSeconds(1)).maxAttempts(1));
+    try (ClientDriver driver = start(language, Map.of())) {
+      String id = publish(driver, queue, Map.of("blocks_ms", "10000"));
+      driver.consume(queue, 1);
+
+      driver.awaitLog("ignores the stop signal", id);
+      assertThat(client.take(queue + ".dlq", 1)).map(Job::id).containsExactly(id);
+
+      assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
+      driver.await("finished", "next");
+      assertThat(driver.events("finished")).containsExactly("job", "next");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldLogAndReleaseAJobThatIgnoresTheShutdown(Language language) throws Exception {
+    String queue = createQueue(language, "ignoring", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of("DRIVER_SHUTDOWN_MS", "200"))) {
+      String id = publish(driver, queue, Map.of("blocks_ms", "600000"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+
+      driver.terminate();
+
+      driver.awaitLog("ignores the stop signal", id);
+      var _ = driver.awaitExit();
+    }
+    assertThat(client.take(queue, 1).getFirst().attempts()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepTheJobOfAFrozenWorkerForItsVisibilityTimeout(Language language) throws Exception {
+    String queue = createQueue(language, "frozen", LONG_LEASE);
+    int port = LoopbackPorts.free();
+    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
+      var _ = publish(driver, queue, Map.of("together", "2"));
+      driver.consume(queue, 2);
+      driver.await("started", "job");
+
+      driver.signal("STOP");
+      proxy.breakConnections();
+      Elapse.of(FROZEN);
+      assertThat(stats(queue).getInFlight()).isOne();
+      driver.signal("CONT");
+
+      assertThat(driver.publish("single", queue, Map.of(), List.of("next"))).isEmpty();
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      assertThat(driver.events("started")).containsExactly("job", "next");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldStopAJobWhoseLeaseItHasLost(Language language) throws Exception {
+    String queue = createQueue(language, "lost", SHORT_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      String id = publish(driver, queue, Map.of("awaits_stop", "throw"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+
+      driver.signal("STOP");
+      assertThat(client.take(queue, 1)).map(Job::id).containsExactly(id);
+      driver.signal("CONT");
+
+      driver.awaitLog("lost the lease", id);
+      driver.awaitStop("job", "lease_lost");
+    }
+  }
+
+  // Late deliveries
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldNotStartAJobThatWasDeliveredWhileItWasFrozen(Language language) throws Exception {
+    String queue = "asleep-" + language;
+    client
+        .vez()
+        .declareQueue(
+            queue,
+            Settings.of()
+                .visibilityTimeout(Duration.ofSeconds(2))
+                .keepOrder(true)
+                .perLane(LaneLimits.of().concurrency(1)));
+    try (ClientDriver driver = start(language, Map.of())) {
+      driver.consume(queue, 1);
+      publishInLane(queue, "before");
+      Conditions.await(() -> stats(queue).getDepth() == 0);
+      driver.signal("STOP");
+
+      publishInLane(queue, "created", "paid", "shipped");
+      Conditions.await(() -> stats(queue).getInFlight() == 1);
+      List<Job> others = client.take(queue, 3);
+      assertThat(others).map(Job::text).containsExactly("created", "paid", "shipped");
+      driver.signal("CONT");
+
+      publishInLane(queue, "after");
+      driver.await("finished", "after");
+      assertThat(driver.events("started")).containsExactly("before", "after");
+      driver.awaitLog("skipped message", others.getFirst().id());
+      assertThat(driver.log()).noneMatch(line -> line.contains("may run twice"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldConfirmOnlyALeaseThatMayHaveExpired(Language language) throws Exception {
+    long full = LONG_LEASE.toMillis();
+    try (ScriptedBroker scripted = new ScriptedBroker();
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
+      driver.consume("q", 1);
+      scripted.answerExtensions(null);
+      scripted.deliver("fresh", full, full, scripted.awaitCredit() + full);
+      driver.await("finished", "fresh");
+
+      scripted.deliver("nearly over", 4, full, scripted.awaitCredit() + 4);
+      Conditions.await(() -> !scripted.extensions("nearly over").isEmpty());
+      assertThat(driver.events("started")).containsExactly("fresh");
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
+      driver.await("finished", "nearly over");
+      assertThat(scripted.extensions("nearly over")).containsOnly(full);
+
+      // The broker may have dropped the connection and taken this one back, long before its
+      // deadline.
+      long hour = Duration.ofHours(1).toMillis();
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_LEASE_LOST);
+      scripted.deliver("unread", hour, hour, scripted.awaitCredit() + hour - 60_000);
+      Conditions.await(() -> scripted.isReleased("unread"));
+
+      scripted.deliver("delayed", full, full, scripted.awaitCredit() - 1);
+      scripted.deliver("clock set back", full, full, scripted.awaitCredit() + 3 * full);
+      Conditions.await(
+          () -> scripted.isReleased("delayed") && scripted.isReleased("clock set back"));
+
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_CANCELLED);
+      scripted.deliver("cancelled", full, full, 0);
+      Conditions.await(() -> scripted.isReleased("cancelled"));
+
+      scripted.answerExtensions(null);
+      scripted.deliver("unanswered", 1_000, 1_000, 0);
+      Conditions.await(() -> scripted.isReleased("unanswered"));
+      assertThat(driver.events("started")).containsExactly("fresh", "nearly over");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldContinueWhateverTheDurationOfALease(Language language) throws Exception {
+    try (ScriptedBroker scripted = new ScriptedBroker();
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(scripted.port())))) {
+      driver.consume("q", 1);
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_NOT_FOUND);
+      scripted.deliver("expired", 0, 4_000, scripted.awaitCredit() + 4_000);
+      Conditions.await(() -> scripted.isReleased("expired"));
+
+      scripted.answerExtensions(SettleStatus.SETTLE_STATUS_SETTLED);
+      for (long millis : new long[] {0, 1, Long.MAX_VALUE, Long.MIN_VALUE, -1}) {
+        String id = "lease of " + Long.toUnsignedString(millis);
+        scripted.deliver(id, millis, millis, millis);
+
+        Conditions.await(() -> scripted.isAcked(id) || scripted.isReleased(id));
+        assertThat(scripted.extensions(id))
+            .hasSizeBetween(1, 10)
+            .allMatch(duration -> duration >= 1_000 && duration <= 43_200_000);
+      }
+      scripted.deliver("valid", 60_000, 60_000, scripted.awaitCredit() + 60_000);
+      driver.await("finished", "valid");
+      assertThat(driver.events("started")).doesNotContain("expired");
+    }
+  }
+
+  private void publishInLane(String queue, String... payloads) {
+    var _ =
+        client
+            .vez()
+            .publishAll(
+                queue, Stream.of(payloads).map(each -> Message.of(each).lane("order")).toList());
+  }
+
+  private ClientDriver start(Language language, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    language.assumeAvailable();
+    Map<String, String> environment = new HashMap<>(settings);
+    environment.putIfAbsent("VEZ_ADDR", broker.address().toString());
+    return new ClientDriver(command(language), environment);
+  }
+
+  private synchronized List<String> command(Language language)
+      throws IOException, InterruptedException {
+    if (!commands.containsKey(language)) {
+      commands.put(language, language.prepare(folder));
+    }
+    return commands.get(language);
+  }
+
+  private static String address(int port) {
+    return "http://127.0.0.1:" + port;
+  }
+
+  private String createQueue(Language language, String name, Duration lease) {
+    return join(
+        client.createQueue(NewQueue.named(name + "-" + language).withVisibilityTimeout(lease)));
+  }
+
+  /** Publishes a message with the payload {@code job}, and returns its ID. */
+  private static String publish(ClientDriver driver, String queue, Map<String, String> headers) {
+    return only(driver.answer("single", queue, headers, List.of("job")), "published")
+        .getStringValue();
+  }
+
+  private static Value only(Struct answer, String list) {
+    assertThat(answer.getFieldsMap()).containsKey(list);
+    return answer.getFieldsOrThrow(list).getListValue().getValues(0);
+  }
+
+  private GetStatsResponse stats(String queue) {
+    return join(client.queueStats(queue));
+  }
+}

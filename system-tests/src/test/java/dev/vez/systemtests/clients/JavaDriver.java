@@ -1,0 +1,445 @@
+package dev.vez.systemtests.clients;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import com.google.protobuf.util.JsonFormat;
+import dev.vez.app.config.LogFormat;
+import dev.vez.app.logging.Logs;
+import dev.vez.cli.support.Json;
+import dev.vez.client.ClientOptions;
+import dev.vez.client.ConsumeOptions;
+import dev.vez.client.Counts;
+import dev.vez.client.Job;
+import dev.vez.client.JobHandler;
+import dev.vez.client.JobStatus;
+import dev.vez.client.LaneLimits;
+import dev.vez.client.Limits;
+import dev.vez.client.Message;
+import dev.vez.client.Pause;
+import dev.vez.client.Permanent;
+import dev.vez.client.Published;
+import dev.vez.client.RetryAfter;
+import dev.vez.client.Settings;
+import dev.vez.client.Snooze;
+import dev.vez.client.VezClient;
+import dev.vez.client.VezException;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.Scope;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.event.Level;
+
+/** Runs the Java client for the conformance suite, as the drivers of the other languages do. */
+final class JavaDriver {
+
+  private static final AtomicInteger STARTED = new AtomicInteger();
+
+  private JavaDriver() {}
+
+  /** The payload of messages that are published as JSON. */
+  public record Text(String text) {}
+
+  public static void main(String[] args) throws IOException {
+    Logs.start(Level.WARN, LogFormat.TEXT); // The command line's classes turn logging off.
+    VezClient client =
+        VezClient.fromEnvironment(
+            ClientOptions.DEFAULT
+                .withTimeout(millis(System.getenv(), "DRIVER_TIMEOUT_MS", 30_000))
+                .withIdempotency(!"false".equals(System.getenv("DRIVER_IDEMPOTENT"))));
+    BufferedReader commands =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+      try {
+        execute(client, parse(line));
+      } catch (IllegalArgumentException invalid) {
+        say(Map.of("rejected", "INVALID_ARGUMENT"));
+      } catch (VezException | CompletionException failure) {
+        say(Map.of("rejected", reasonOf(failure)));
+      }
+    }
+    Runtime.getRuntime().halt(1); // The test has ended.
+  }
+
+  private static void execute(VezClient client, Struct command) {
+    String queue = text(command, "queue");
+    String tenant = text(command, "tenant");
+    switch (text(command, "do")) {
+      case "declare_queue" -> {
+        client.declareQueue(queue, settings(command));
+        say(Map.of("declared", queue));
+      }
+      case "declare_tenant" -> {
+        client.declareTenant(queue, tenant, settings(command));
+        say(Map.of("declared", tenant));
+      }
+      case "declare_limit" -> {
+        client.declareLimit(text(command, "limit"), settings(command));
+        say(Map.of("declared", text(command, "limit")));
+      }
+      case "cancel" ->
+          say(Map.of("cancelled", client.cancel(queue, tenant, text(command, "name")).name()));
+      case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
+      case "stop_job" -> {
+        client.stopJob(queue, text(command, "id"), command.getFieldsOrThrow("drop").getBoolValue());
+        say(Map.of("stopping", text(command, "id")));
+      }
+      case "batch" -> batch(client, queue, command);
+      case "lookup" -> lookup(client, queue, command);
+      case "consume" -> consume(client, queue, command);
+      default -> publish(client, queue, command);
+    }
+  }
+
+  private static void batch(VezClient client, String queue, Struct command) {
+    Published followUp =
+        client.batch(
+            queue,
+            message(text(command, "payload"), headers(command)),
+            batch -> {
+              for (Value each :
+                  command.getFieldsOrThrow("members").getListValue().getValuesList()) {
+                Struct member = each.getStructValue();
+                batch.publish(
+                    text(member, "queue"), message(text(member, "payload"), headers(member)));
+              }
+              if (command.getFieldsOrThrow("fails").getBoolValue()) {
+                throw new IllegalArgumentException("the import has failed");
+              }
+            });
+    say(Map.of("batch", followUp.name()));
+  }
+
+  private static void lookup(VezClient client, String queue, Struct command) {
+    Duration wait = Duration.ofMillis((long) command.getFieldsOrThrow("wait_ms").getNumberValue());
+    JobStatus status = client.lookup(queue, text(command, "tenant"), text(command, "name"), wait);
+    say(
+        Map.of(
+            "state", status.state().name(),
+            "error", status.error(),
+            "result", status.result(String.class).orElse(""),
+            "progress", status.progress(String.class).orElse(""),
+            "cron", status.cron(),
+            "counts", textOf(status.counts())));
+  }
+
+  private static String textOf(Optional<Counts> counts) {
+    return counts
+        .map(
+            all ->
+                "%d %d %d %d"
+                    .formatted(all.unfinished(), all.succeeded(), all.failed(), all.dropped()))
+        .orElse("");
+  }
+
+  private static Map<String, String> headers(Struct command) {
+    Map<String, String> headers = new HashMap<>();
+    command
+        .getFieldsOrThrow("headers")
+        .getStructValue()
+        .getFieldsMap()
+        .forEach((name, value) -> headers.put(name, value.getStringValue()));
+    return headers;
+  }
+
+  private static String text(Struct object, String name) {
+    return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
+  }
+
+  private static Duration millis(Map<String, String> values, String name, long otherwise) {
+    String value = values.get(name);
+    return Duration.ofMillis(value == null ? otherwise : Long.parseLong(value));
+  }
+
+  private static Settings settings(Struct command) {
+    Settings settings = Settings.of();
+    for (var each :
+        command.getFieldsOrThrow("settings").getStructValue().getFieldsMap().entrySet()) {
+      Value value = each.getValue();
+      int number = (int) value.getNumberValue();
+      settings =
+          switch (each.getKey()) {
+            case "visibility_timeout_ms" -> settings.visibilityTimeout(Duration.ofMillis(number));
+            case "timeout_ms" -> settings.timeout(Duration.ofMillis(number));
+            case "max_attempts" -> settings.maxAttempts(number);
+            case "concurrency" -> settings.concurrency(number);
+            case "weight" -> settings.weight(number);
+            case "shared_limits" ->
+                settings.sharedLimits(
+                    value.getListValue().getValuesList().stream()
+                        .map(Value::getStringValue)
+                        .toArray(String[]::new));
+            case "per_tenant" ->
+                settings.perTenant(
+                    Limits.of()
+                        .concurrency(
+                            (int)
+                                value
+                                    .getStructValue()
+                                    .getFieldsOrThrow("concurrency")
+                                    .getNumberValue()));
+            case "per_lane" ->
+                settings.perLane(
+                    LaneLimits.of()
+                        .concurrency(
+                            (int)
+                                value
+                                    .getStructValue()
+                                    .getFieldsOrThrow("concurrency")
+                                    .getNumberValue()));
+            default -> throw new IllegalStateException("Unknown setting " + each.getKey());
+          };
+    }
+    return settings;
+  }
+
+  private static void consume(VezClient client, String queue, Struct command) {
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT
+            .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
+            .withShutdownTimeout(millis(System.getenv(), "DRIVER_SHUTDOWN_MS", 20_000));
+    var _ =
+        client
+            .consume(queue, options, JobHandler.returning(JavaDriver::handle))
+            .ended()
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    say(Map.of("ended", reasonOf(failure)));
+                  }
+                });
+  }
+
+  private static Object handle(Job job) throws InterruptedException {
+    Map<String, String> headers = job.headers();
+    String name = headers.containsKey("json") ? job.json(Text.class).text() : job.text();
+    STARTED.incrementAndGet();
+    say(
+        Map.of(
+            "started", name,
+            "attempts", job.attempts(),
+            "last_attempt", job.isLastAttempt(),
+            "tenant", job.tenant(),
+            "trace", currentTrace(),
+            "name", job.name(),
+            "lane", job.lane(),
+            "progress", job.progress(String.class).orElse(""),
+            "counts", textOf(job.counts())));
+    addEffects(job, name);
+    while (STARTED.get() < Integer.parseInt(headers.getOrDefault("together", "0"))) {
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+    TimeUnit.MILLISECONDS.sleep(millis(headers, "takes_ms", 0).toMillis());
+    new CompletableFuture<Void>() // Unlike sleep, join ignores interruption.
+        .completeOnTimeout(null, millis(headers, "blocks_ms", 0).toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+    if (headers.containsKey("awaits_stop")) {
+      awaitStop(job, name);
+    }
+    fail(headers);
+    say(Map.of("finished", name));
+    return switch (headers.getOrDefault("returns", "")) {
+      case "invalid" -> new NoJson();
+      case "huge" -> "x".repeat(70_000);
+      case String text -> text;
+    };
+  }
+
+  private static void addEffects(Job job, String name) {
+    Map<String, String> headers = job.headers();
+    if (headers.containsKey("progress")) {
+      job.setProgress(headers.get("progress"));
+    }
+    if (headers.containsKey("then")) {
+      String padding = " ".repeat(Integer.parseInt(headers.getOrDefault("then_bytes", "0")));
+      job.then(headers.get("then"), Message.of(name + " next" + padding).header("takes_ms", "300"));
+    }
+    if (headers.containsKey("fan_out")) {
+      job.batch(
+          job.queue(),
+          Message.of(name + " done"),
+          batch -> {
+            for (int i = 0; i < Integer.parseInt(headers.get("fan_out")); i++) {
+              batch.publish(job.queue(), Message.of(name + " member"));
+            }
+          });
+    }
+  }
+
+  private static void awaitStop(Job job, String name) {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException stopped) {
+      String reason = job.stopReason().orElseThrow().name().toLowerCase(Locale.ROOT);
+      say(Map.of("stopped", name, "reason", reason));
+    }
+    if (!"return".equals(job.headers().get("awaits_stop"))) {
+      job.checkStop();
+    }
+  }
+
+  private static void fail(Map<String, String> headers) {
+    String header = headers.get("retry_after");
+    if (header != null) {
+      throw switch (headers.getOrDefault("verdict", "")) {
+        case "snooze" -> Snooze.fromHeader(header);
+        case "pause" -> Pause.fromHeader(header, headers.getOrDefault("limit", ""));
+        default -> RetryAfter.fromHeader(header);
+      };
+    }
+    Duration duration = millis(headers, "verdict_ms", 0);
+    switch (headers.getOrDefault("verdict", "")) {
+      case "retry_after" -> throw new RetryAfter(duration);
+      case "snooze" -> throw new Snooze(duration);
+      case "pause" -> throw new Pause(duration, headers.getOrDefault("limit", ""));
+      case "permanent" -> throw new Permanent("bad request");
+      default -> {}
+    }
+    if (headers.containsKey("fails")) {
+      throw new IllegalStateException(headers.get("fails"));
+    }
+    switch (headers.getOrDefault("fails_with", "")) {
+      case "invalid_text" -> throw new IllegalStateException("Ann " + (char) 0xD83D);
+      case "huge_text" -> throw new IllegalStateException("\u20ac".repeat(3_500_000));
+      case "stack_trace" -> throw new IllegalStateException("a defect");
+      case "no_text" -> throw new Unprintable();
+      case "fatal" -> {
+        Thread.currentThread().interrupt();
+        throw new StackOverflowError("fatal");
+      }
+      default -> {}
+    }
+  }
+
+  /** A value with a cycle, which JSON cannot represent. */
+  public static final class NoJson {
+    public NoJson getSelf() {
+      return this;
+    }
+  }
+
+  private static final class Unprintable extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public String getMessage() {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  private static void publish(VezClient client, String queue, Struct command) {
+    Map<String, String> headers = headers(command);
+    String how = text(command, "how");
+    ByteBuffer buffer = ByteBuffer.allocate(1_024);
+    List<Message> messages = new ArrayList<>();
+    for (Value each : command.getFieldsOrThrow("payloads").getListValue().getValuesList()) {
+      Object payload = how.equals("json") ? new Text(each.getStringValue()) : each.getStringValue();
+      if (how.equals("reuse")) {
+        payload = buffer.clear().put(each.getStringValue().getBytes(StandardCharsets.UTF_8)).flip();
+        headers.put("index", Integer.toString(messages.size()));
+      }
+      Message message = message(payload, headers);
+      messages.add(how.equals("one_invalid") ? message.name(each.getStringValue()) : message);
+    }
+    List<Published> results;
+    try (Scope _ = trace(headers.getOrDefault("trace", "")).makeCurrent()) {
+      // publishAll uses send, so it also stands for a stream.
+      results =
+          how.equals("single")
+              ? messages.stream().map(each -> client.publish(queue, each)).toList()
+              : client.publishAll(queue, messages);
+    }
+    say(
+        Map.of(
+            "published", results.stream().map(Published::id).toList(),
+            "duplicates", results.stream().map(Published::isDuplicate).toList(),
+            "names", results.stream().map(Published::name).toList()));
+  }
+
+  private static Message message(Object payload, Map<String, String> headers) {
+    Message message =
+        Message.of(payload)
+            .headers(headers)
+            .tenant(headers.getOrDefault("tenant", ""))
+            .name(headers.getOrDefault("name", ""))
+            .idempotencyKey(headers.getOrDefault("key", ""))
+            .lane(headers.getOrDefault("lane", ""))
+            .keep(millis(headers, "keep_ms", 0));
+    if (headers.containsKey("every_ms")) {
+      message = message.every(millis(headers, "every_ms", 0));
+    }
+    if (headers.containsKey("cron")) {
+      message = message.cron(headers.get("cron"), ZoneId.of(headers.getOrDefault("zone", "UTC")));
+    }
+    if (headers.containsKey("delay_ms")) {
+      message = message.delay(millis(headers, "delay_ms", 0));
+    }
+    String limit = headers.get("limit");
+    return limit == null ? message : message.limit(limit, 1);
+  }
+
+  private static String currentTrace() {
+    Map<String, String> headers = new HashMap<>();
+    W3CTraceContextPropagator.getInstance()
+        .inject(Context.current(), headers, (_, name, value) -> headers.put(name, value));
+    return headers.getOrDefault("traceparent", "");
+  }
+
+  /**
+   * Returns a context with the trace of a {@code traceparent}, such as {@code 00-TRACE-SPAN-01}.
+   */
+  private static Context trace(String traceparent) {
+    String[] parts = traceparent.split("-", -1);
+    return parts.length < 4
+        ? Context.root()
+        : Context.root()
+            .with(
+                Span.wrap(
+                    SpanContext.createFromRemoteParent(
+                        parts[1], parts[2], TraceFlags.getSampled(), TraceState.getDefault())));
+  }
+
+  private static String reasonOf(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof VezException known) {
+      return known.reason().isEmpty() ? known.code().name() : known.reason();
+    }
+    return failure.toString();
+  }
+
+  private static synchronized void say(Map<String, ?> event) {
+    System.out.println(Json.of(event));
+  }
+
+  /** Parses a JSON object. */
+  static Struct parse(String line) {
+    Struct.Builder parsed = Struct.newBuilder();
+    try {
+      JsonFormat.parser().merge(line, parsed);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("Expected a JSON object, but got " + line, e);
+    }
+    return parsed.build();
+  }
+}

@@ -1,0 +1,162 @@
+package dev.vez.systemtests.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.cli.Vez;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.systemtests.harness.SharedBroker;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles and runs the samples in the README of the Java client, each in a process of its own. */
+@Tag("long")
+@Timeout(300)
+final class JavaReadmeIT extends SharedBroker {
+
+  private static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  private static final String LIBRARIES =
+      System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+
+  private static final String STATEMENTS =
+      """
+      import dev.vez.client.*;
+      import java.time.Duration;
+      import java.util.*;
+
+      class Statements {
+        public static void main(String[] arguments) {
+          try (VezClient client = VezClient.fromEnvironment()) {
+      SAMPLE
+          }
+        }
+      }
+      """;
+
+  /** Does what JUnit would do. */
+  private static final String RUNNER =
+      """
+      class Runner {
+        public static void main(String[] arguments) throws Exception {
+          try (AutoCloseable broker = ReportsTest.broker) {
+            for (var method : ReportsTest.class.getDeclaredMethods()) {
+              if (method.isAnnotationPresent(org.junit.jupiter.api.Test.class)) {
+                method.invoke(new ReportsTest());
+                System.out.println("passed");
+              }
+            }
+          }
+          System.out.println("children: " + ProcessHandle.current().children().count());
+        }
+      }
+      """;
+
+  @TempDir private static Path project;
+
+  @BeforeAll
+  void compile() throws IOException {
+    List<String> samples =
+        Pattern.compile("\n```java\n(.*?)\n```\n", Pattern.DOTALL)
+            .matcher(Files.readString(Language.CLIENTS.resolve("java/README.md")))
+            .results()
+            .map(sample -> sample.group(1))
+            .toList();
+    assertThat(samples).hasSize(3);
+    String[] arguments = {
+      "--release=17",
+      "-proc:none",
+      "-cp",
+      LIBRARIES,
+      write("Reports.java", samples.get(0)),
+      write("ReportsTest.java", samples.get(1)),
+      write("Statements.java", STATEMENTS.replace("SAMPLE", samples.get(2))),
+      write("Runner.java", RUNNER)
+    };
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+    String launcher =
+        "#!/bin/sh\nexec '%s' -Xmx512m -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
+            .formatted(JAVA, LIBRARIES, Vez.class.getName());
+    assertThat(new File(write("vez", launcher)).setExecutable(true)).isTrue();
+  }
+
+  @Test
+  void shouldServeTheQuietTenantEarly() throws Exception {
+    Process worker = start("Reports");
+    try {
+      Conditions.await(
+          "all reports", Duration.ofMinutes(2), () -> reports().size() == 101 || !worker.isAlive());
+      worker.destroy();
+      worker.waitFor();
+    } finally {
+      worker.destroyForcibly();
+    }
+    assertThat(reports()).as(output("Reports")).hasSize(101);
+    assertThat(reports().indexOf("zenith 0")).isBetween(0, 90);
+  }
+
+  @Test
+  void shouldPassTheTests() throws Exception {
+    assertThat(run("Runner").lines()).containsSubsequence("passed", "passed", "children: 0");
+  }
+
+  @Test
+  void shouldDeclarePublishAndCancel() throws Exception {
+    var _ = run("Statements");
+
+    assertThat(client.queueStats("llm").toCompletableFuture().join().getDepth()).isOne();
+  }
+
+  private static List<String> reports() {
+    return output("Reports").lines().filter(line -> line.matches("(acme|zenith) \\d+")).toList();
+  }
+
+  private static String write(String name, String content) throws IOException {
+    return Files.writeString(project.resolve(name), content).toString();
+  }
+
+  private String run(String main) throws IOException, InterruptedException {
+    Process process = start(main);
+    try {
+      int code = process.waitFor();
+      assertThat(code).as(output(main)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+    return output(main);
+  }
+
+  private Process start(String main) throws IOException {
+    ProcessBuilder program =
+        new ProcessBuilder(
+                JAVA,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                project + File.pathSeparator + LIBRARIES,
+                main)
+            .redirectErrorStream(true)
+            .redirectOutput(project.resolve(main + ".log").toFile());
+    program.environment().put("VEZ_ADDR", broker.address().toString());
+    program.environment().put("VEZ", project.resolve("vez").toString());
+    return program.start();
+  }
+
+  private static String output(String main) {
+    try {
+      return Files.readString(project.resolve(main + ".log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,386 @@
+package dev.vez.systemtests.damage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.protobuf.ByteString;
+import dev.vez.app.server.StartFailure;
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.cli.Invocation;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.Counts;
+import dev.vez.client.Job;
+import dev.vez.client.JobHandler;
+import dev.vez.client.LaneLimits;
+import dev.vez.client.Message;
+import dev.vez.client.Producer;
+import dev.vez.client.Settings;
+import dev.vez.client.VezClient;
+import dev.vez.protos.vez.v1.ExplainRequest;
+import dev.vez.protos.vez.v1.LaneStatus;
+import dev.vez.protos.vez.v1.ListLanesRequest;
+import dev.vez.protos.vez.v1.PauseLaneRequest;
+import dev.vez.protos.vez.v1.PurgeMessagesRequest;
+import dev.vez.protos.vez.v1.TenantStatus;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.protos.vez.v1.WaitReason;
+import dev.vez.systemtests.harness.TestClient;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code vez store}: checks a damaged data folder and saves what is left of it. */
+@Timeout(180)
+@Tag("long")
+@Tag("rotation-0")
+final class SalvageIT {
+
+  @TempDir private Path folder;
+  private Path data;
+  private KnownMessages known;
+
+  @BeforeEach
+  void fill() {
+    data = folder.resolve("data");
+    try (VezServer server = VezServer.start(TestConfig.with(data));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      known = KnownMessages.fill(client);
+    }
+  }
+
+  @Test
+  void shouldSalvageEverythingFromAnIntactFolder() {
+    assertThat(vez("check")).isEqualTo(new Invocation(0, "The store is intact\n", ""));
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    assertThat(missingIn(folder.resolve("new"))).isEmpty();
+  }
+
+  @Test
+  void shouldKeepTheOrderOfLanes() {
+    try (VezServer server = VezServer.start(TestConfig.with(data));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+        Producer producer = client.producer()) {
+      client.vez().declareQueue("lanes");
+      for (String event : List.of("a1", "a2", "a3", "b1")) {
+        producer
+            .send("lanes", Message.of(ByteString.copyFromUtf8(event)).lane(event.substring(0, 1)))
+            .toCompletableFuture()
+            .join();
+      }
+    }
+
+    salvage();
+
+    try (VezServer server = VezServer.start(TestConfig.with(folder.resolve("new")));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      assertThat(client.take("lanes", 4))
+          .extracting(Job::text)
+          .containsExactly("a1", "b1", "a2", "a3");
+    }
+  }
+
+  @Test
+  void shouldKeepIdempotencyKeysNextToRetryKeys() {
+    Message keyed = Message.of("once").idempotencyKey("key");
+    withBroker(
+        data,
+        client -> {
+          client.vez().declareQueue("keys");
+          client.vez().publishAll("keys", List.of(Message.of("plain"), keyed));
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isTrue());
+  }
+
+  @Test
+  void shouldNotReviveTheIdempotencyKeysOfAResetQueue() {
+    Message keyed = Message.of("once").idempotencyKey("key");
+    withBroker(
+        data,
+        client -> {
+          client.vez().declareQueue("keys");
+          client.vez().publish("keys", keyed);
+          join(
+              client.call(
+                  VezAdminGrpc.getPurgeMessagesMethod(),
+                  PurgeMessagesRequest.newBuilder().setQueue("keys").setReset(true).build()));
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isFalse());
+  }
+
+  @Test
+  void shouldKeepThePausesAndTokensOfLanesAndTenants() {
+    withBroker(
+        data,
+        client -> {
+          VezClient vez = client.vez();
+          vez.declareQueue("lanes", Settings.of().perLane(LaneLimits.of().rate(0.001)));
+          vez.declareTenant("lanes", "limited", Settings.of().rate(0.001));
+          vez.publishAll("lanes", List.of(inLane("used"), Message.of(1).tenant("limited")));
+          client.take("lanes", 2);
+          for (String lane : List.of("paused", "empty")) {
+            join(
+                client.call(
+                    VezAdminGrpc.getPauseLaneMethod(),
+                    PauseLaneRequest.newBuilder()
+                        .setQueue("lanes")
+                        .setTenant("acme")
+                        .setLane(lane)
+                        .setDurationMs(3_600_000)
+                        .build()));
+          }
+          vez.publishAll("lanes", List.of(inLane("paused")));
+        });
+
+    salvage();
+
+    withBroker(
+        folder.resolve("new"),
+        client -> {
+          client
+              .vez()
+              .publishAll(
+                  "lanes",
+                  List.of(
+                      inLane("used"),
+                      inLane("empty"),
+                      Message.of(1).tenant("limited"),
+                      inLane("open")));
+          assertThat(client.take("lanes", 1)).extracting(Job::lane).containsExactly("open");
+          assertThat(
+                  join(client.call(
+                          VezAdminGrpc.getListLanesMethod(),
+                          ListLanesRequest.newBuilder()
+                              .setQueue("lanes")
+                              .setTenant("acme")
+                              .build()))
+                      .getLanesList())
+              .extracting(LaneStatus::getLane, LaneStatus::getReason)
+              .contains(
+                  tuple("empty", WaitReason.WAIT_REASON_LANE_PAUSED),
+                  tuple("paused", WaitReason.WAIT_REASON_LANE_PAUSED),
+                  tuple("used", WaitReason.WAIT_REASON_LANE_RATE));
+          assertThat(explain(client, "lanes", "limited").getReason())
+              .isEqualTo(WaitReason.WAIT_REASON_TENANT_RATE);
+        });
+  }
+
+  private static Message inLane(String lane) {
+    return Message.of(1).tenant("acme").lane(lane);
+  }
+
+  @Test
+  void shouldKeepTheWeightOfATenantThatHasOnlyLanes() {
+    withBroker(
+        data,
+        client -> {
+          client
+              .vez()
+              .declareQueue(
+                  "lanes",
+                  Settings.of().onEnqueue("function on_enqueue(msg) return { weight = 7 } end"));
+          client.vez().publishAll("lanes", List.of(inLane("a")));
+        });
+
+    salvage();
+
+    withBroker(
+        folder.resolve("new"),
+        client -> assertThat(explain(client, "lanes", "acme").getWeight()).isEqualTo(7));
+  }
+
+  @Test
+  void shouldKeepSchedulesBatchesAndResults() {
+    Duration day = Duration.ofDays(1);
+    withBroker(
+        data,
+        client -> {
+          VezClient vez = client.vez();
+          vez.declareQueue("jobs");
+          vez.publishAll("jobs", List.of(Message.of(1).name("done").keep(day)));
+          try (var _ = vez.consume("jobs", 1, JobHandler.returning(_ -> 42))) {
+            assertThat(vez.lookup("jobs", "", "done", Duration.ofMinutes(1)).result(Integer.class))
+                .hasValue(42);
+          }
+          vez.publishAll("jobs", List.of(Message.of(1).name("daily").every(day)));
+          vez.batch(
+              "jobs",
+              Message.of(1).name("follow-up"),
+              batch -> batch.publish("jobs", Message.of(2)));
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> {
+          VezClient vez = client.vez();
+          assertThat(vez.lookup("jobs", "", "done").result(Integer.class)).hasValue(42);
+          assertThat(vez.lookup("jobs", "", "daily").every()).isEqualTo(day);
+          assertThat(vez.lookup("jobs", "", "follow-up").counts()).hasValue(new Counts(1, 0, 0, 0));
+          assertThat(client.take("jobs", 2))
+              .extracting(Job::counts)
+              .containsExactly(Optional.empty(), Optional.of(new Counts(0, 1, 0, 0)));
+        });
+  }
+
+  private static TenantStatus explain(TestClient client, String queue, String tenant) {
+    return join(client.call(
+            VezAdminGrpc.getExplainMethod(),
+            ExplainRequest.newBuilder().setQueue(queue).setTenant(tenant).build()))
+        .getTenants(0);
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static void withBroker(Path dataFolder, Consumer<TestClient> action) {
+    try (VezServer server = VezServer.start(TestConfig.with(dataFolder));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      action.accept(client);
+    }
+  }
+
+  @Test
+  void shouldSalvageTheRestIfTheFileWithMostPayloadsIsMissing() {
+    List<Path> tables = tables();
+    DataFolders.delete(tables.getFirst());
+    assertRefused(tables.getFirst());
+
+    String output = salvage();
+
+    List<String> missing = missingIn(folder.resolve("new"));
+    assertThat(missing).isNotEmpty();
+    assertThat(output)
+        .contains(missing)
+        .contains("Lost file " + tables.getFirst().getFileName(), "Salvaged the rest");
+  }
+
+  @Test
+  void shouldSalvageTheRestIfAFileIsTruncated() throws IOException {
+    Path table = tables().getFirst();
+    try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
+      file.setLength(file.length() / 2);
+    }
+    assertRefused(table);
+
+    assertThat(salvage()).contains("Lost message");
+
+    assertThat(missingIn(folder.resolve("new"))).isNotEmpty();
+  }
+
+  /** Each bit is in a block with payloads, or in one with keys and IDs. */
+  @ParameterizedTest
+  @CsvSource({"0, 1000", "0, 300000", "0, 700000", "1, 500", "1, 9000"})
+  void shouldSalvageTheRestIfABitHasFlipped(int table, int position) {
+    DataFolders.flipBit(tables().get(table), position);
+    assertRefused(tables().get(table));
+
+    String output = salvage();
+
+    List<String> missing = missingIn(folder.resolve("new"));
+    assertThat(missing).isNotEmpty();
+    assertThat(output.lines().filter(line -> line.startsWith("Lost"))).hasSameSizeAs(missing);
+  }
+
+  @Test
+  void shouldReportEntriesThatAreLostWithTheEndOfTheLog() throws IOException {
+    Path killed = folder.resolve("killed");
+    try (VezServer server = VezServer.start(TestConfig.with(data));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      client.setConfig("only", "in the log").toCompletableFuture().join();
+      DataFolders.copy(data, killed);
+    }
+    data = killed;
+    for (Path file : DataFolders.files(data)) {
+      if (file.toString().endsWith(".log")) {
+        Files.write(data.resolve(file), new byte[0]);
+      }
+    }
+
+    assertThat(salvage())
+        .containsPattern("Lost the last \\d+ log entries")
+        .contains("Salvaged the rest", "complete up to");
+  }
+
+  @Test
+  void shouldLeaveNoEmptyBrokerIfNothingCanBeSalvaged() throws IOException {
+    Path intact = folder.resolve("intact");
+    DataFolders.copy(data, intact);
+    DataFolders.files(data).stream()
+        .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
+        .map(data::resolve)
+        .forEach(DataFolders::delete);
+    Path salvaged = folder.resolve("new");
+    Files.createDirectories(salvaged.resolve("lost+found"));
+
+    assertThat(vez("salvage", "--to", salvaged.toString()).err())
+        .contains("nothing could be salvaged");
+
+    assertThatThrownBy(() -> missingIn(salvaged)).hasMessageContaining("is incomplete");
+    data = intact;
+    salvage();
+    assertThat(missingIn(salvaged)).isEmpty();
+  }
+
+  private void assertRefused(Path table) {
+    String name = table.getFileName().toString();
+    assertThat(vez("check").err()).contains(name);
+    assertThatThrownBy(() -> VezServer.start(TestConfig.with(data)).close())
+        .isInstanceOf(StartFailure.class)
+        .hasMessageContaining(name)
+        .hasMessageContaining("vez store salvage");
+  }
+
+  private String salvage() {
+    Invocation salvaged = vez("salvage", "--to", folder.resolve("new").toString());
+    assertThat(salvaged.err()).isEmpty();
+    assertThat(salvaged.code()).isZero();
+    return salvaged.out();
+  }
+
+  private List<String> missingIn(Path salvaged) {
+    try (VezServer server = VezServer.start(TestConfig.with(salvaged));
+        TestClient client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()))) {
+      return known.missing(client);
+    }
+  }
+
+  private List<Path> tables() {
+    return DataFolders.tables(data);
+  }
+
+  private Invocation vez(String command, String... more) {
+    return Invocation.of(
+        Stream.concat(Stream.of("store", command, "--data-dir", data.toString()), Stream.of(more))
+            .toArray(String[]::new));
+  }
+}

@@ -1,0 +1,389 @@
+package dev.vez.systemtests.server;
+
+import static dev.vez.systemtests.server.Answers.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.app.config.Config;
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.cli.Invocation;
+import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.CancelResult;
+import dev.vez.client.ConsumeOptions;
+import dev.vez.client.Consumer;
+import dev.vez.client.Message;
+import dev.vez.client.Producer;
+import dev.vez.ports.runtime.Conditions;
+import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.GetStatusResponse;
+import dev.vez.protos.vez.v1.SettingsView;
+import dev.vez.protos.vez.v1.VezAdminGrpc;
+import dev.vez.systemtests.harness.NewQueue;
+import dev.vez.systemtests.harness.TestClient;
+import java.io.File;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A backup of a running broker contains everything, as of one moment. */
+final class BackupIT extends ClusterProcesses {
+
+  private static final int BACKLOG = 5_000;
+
+  @TempDir private Path folder;
+
+  @Test
+  @Tag("long")
+  void shouldRestoreEverythingWithRatis() throws IOException, InterruptedException {
+    shouldRestoreEverythingAsItWas("ratis");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "jraft"})
+  void shouldRestoreEverythingAsItWas(String mode) throws IOException, InterruptedException {
+    Path backups = folder.resolve("backups");
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    List<String> leased = new CopyOnWriteArrayList<>();
+    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
+        TestClient client = connect(server)) {
+      join(client.createQueue(NewQueue.named("jobs")));
+      join(client.createQueue(NewQueue.named("reminders")));
+      join(client.setConfig("concurrency.jobs/*", "7"));
+      assertOverrideSurvivesADeployment(client);
+      schedule(client, "tomorrow", Duration.ofDays(1));
+      schedule(client, "soon", Duration.ofSeconds(2));
+      Jobs.enqueue(client, 0, 100);
+      assertThat(Jobs.consume(client, 30)).isEqualTo(Jobs.numbers(0, 30));
+      try (Consumer _ =
+          client.subscribe(
+              "jobs",
+              ConsumeOptions.DEFAULT.withConcurrency(1).withPrefetch(1),
+              job -> {
+                leased.add(job.text());
+                mayEnd.await();
+              })) {
+        Conditions.await(() -> leased.size() == 1);
+        assertThat(backUp(server, backups)).startsWith("Created backup ");
+        mayEnd.countDown();
+      }
+      Jobs.enqueue(client, 100, 50);
+    }
+
+    Path restored = restore(backups, "new");
+    Config config =
+        mode.equals("standalone") ? TestConfig.in(restored) : ofFirstNode(restored, mode);
+    try (VezServer server = VezServer.start(config);
+        TestClient client = connect(server)) {
+      assertThat(join(client.listQueues()).getQueuesList()).hasSize(4);
+      assertThat(Invocation.of("--addr", address(server), "config", "get", "concurrency.jobs/*"))
+          .isEqualTo(new Invocation(0, "concurrency.jobs/*: 7\n", ""));
+      assertOverrideSurvivesADeployment(client);
+      // Also the message on which somebody was working, in its place.
+      assertThat(Jobs.consume(client, 70)).isEqualTo(Jobs.numbers(30, 70));
+      assertThat(join(client.queueStats("jobs")).getDepth()).isZero();
+      checkSchedule(client);
+
+      // No lease of the old broker can be equal to a new one, as both contain the log index.
+      backUp(server, folder.resolve("later"));
+      assertThat(logIndexIn(folder.resolve("later"))).isGreaterThan(1L << 40);
+    }
+  }
+
+  private static void schedule(TestClient client, String name, Duration delay) {
+    try (Producer producer = client.producer()) {
+      join(producer.send("reminders", Message.of(name).name(name).delay(delay)));
+    }
+  }
+
+  private static void checkSchedule(TestClient client) {
+    List<String> delivered = new CopyOnWriteArrayList<>();
+    try (Consumer _ =
+        client.subscribe(
+            "reminders", ConsumeOptions.DEFAULT, reminder -> delivered.add(reminder.text()))) {
+      Conditions.await(() -> !delivered.isEmpty());
+    }
+    assertThat(delivered).containsExactly("soon");
+    assertThat(client.vez().cancel("reminders", "tomorrow")).isEqualTo(CancelResult.CANCELLED);
+  }
+
+  @Test
+  @Tag("cluster")
+  @Tag("long")
+  void shouldRestoreWhatWasAcceptedBeforeTheBackupOfALostCluster()
+      throws IOException, InterruptedException {
+    Path backups = folder.resolve("backups");
+    startAll("jraft");
+    int leader = leader(awaitStatus(1, ClusterProcesses::hasAllNodes));
+    int other = leader % 3 + 1;
+    try (TestClient client = client(1)) {
+      join(client.createQueue(NewQueue.named("jobs")));
+    }
+    JobLoad load = new JobLoad(client(1, 2, 3), BACKLOG);
+    long beganNanos;
+    long endedNanos;
+    try (load) {
+      Conditions.await(() -> load.accepted.size() >= BACKLOG);
+      CompletableFuture<Invocation> interrupted = backUpSlowly(other, backups);
+      Conditions.await(() -> bytesIn(backups) > 0);
+      node(leader).kill();
+      assertThat(join(interrupted).code()).isNotZero();
+      assertThat(list(backups)).isEmpty();
+      awaitStatus(other, status -> leader(status) != 0 && leader(status) != leader);
+
+      beganNanos = System.nanoTime();
+      CompletableFuture<Invocation> created = backUpSlowly(other, backups);
+      while (!created.isDone()) {
+        // If the command were killed now, this is what it would leave.
+        assertThat(Invocation.of("backup", "verify", backups.toString()).err())
+            .matches("|Error: there is no backup in .*\n");
+      }
+      assertThat(join(created).err()).isEmpty();
+      endedNanos = System.nanoTime();
+      int acked = load.acked.size();
+      Conditions.await(() -> load.acked.size() > acked + 100);
+      nodes.values().forEach(ServerProcess::kill);
+    }
+
+    Invocation restored =
+        Invocation.of(
+            "backup", "restore", backups.toString(), "--data-dir", folderOf(4).toString());
+    assertThat(restored.err()).isEmpty();
+    startAlone(4);
+    try (TestClient client = client(4)) {
+      List<Integer> restoredJobs = JobLoad.drain(client);
+      assertThat(restoredJobs).doesNotHaveDuplicates();
+      Set<Integer> jobs = new HashSet<>(restoredJobs);
+      for (Map.Entry<Integer, Long> sent : load.sent.entrySet()) {
+        int job = sent.getKey();
+        if (sent.getValue() > endedNanos || isBefore(beganNanos, load.acked.get(job))) {
+          assertThat(jobs).doesNotContain(job);
+        } else if (isBefore(beganNanos, load.accepted.get(job))
+            && !isBefore(endedNanos, load.ackSent.get(job))) {
+          assertThat(jobs).contains(job);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldCopyOnlyWhatHasChanged() throws IOException {
+    Path backups = folder.resolve("backups");
+    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
+        TestClient client = connect(server)) {
+      join(client.createQueue(NewQueue.named("jobs")));
+      Jobs.enqueue(client, 0, 1_000);
+      backUp(server, backups);
+      long first = bytesIn(backups);
+      backUp(server, backups);
+
+      assertThat(bytesIn(backups) - first).isLessThan(first / 2);
+    }
+    List<String> both = list(backups);
+    assertThat(both).hasSize(2);
+
+    assertThat(Invocation.of("backup", "delete", backups.toString(), both.getFirst()).code())
+        .isZero();
+    assertThat(Invocation.of("backup", "verify", backups.toString()))
+        .isEqualTo(new Invocation(0, "1 backup is intact\n", ""));
+  }
+
+  @Test
+  void shouldContinueAnInterruptedBackup() throws IOException {
+    Path backups = folder.resolve("backups");
+    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")));
+        TestClient client = connect(server)) {
+      join(client.createQueue(NewQueue.named("jobs")));
+      Jobs.enqueue(client, 0, 10);
+      backUp(server, backups);
+      // As if the command had ended before it wrote the manifest.
+      Files.delete(filesIn(backups, ".manifest").getFirst());
+      List<Path> tables = filesIn(backups, ".sst");
+      Files.setLastModifiedTime(tables.getFirst(), FileTime.from(Instant.EPOCH));
+      backUp(server, backups);
+
+      assertThat(Files.readString(filesIn(backups, ".manifest").getFirst()))
+          .contains(tables.getFirst().getFileName().toString());
+      assertThat(Files.getLastModifiedTime(tables.getFirst()).toInstant()).isEqualTo(Instant.EPOCH);
+    }
+    assertThat(Invocation.of("backup", "verify", backups.toString()).out())
+        .isEqualTo("1 backup is intact\n");
+  }
+
+  @Test
+  void shouldDeleteWhatInterruptedBackupsHaveLeft() throws IOException {
+    Path backups = folder.resolve("backups");
+    try (VezServer server = VezServer.start(TestConfig.in(folder.resolve("old")))) {
+      backUp(server, backups);
+    }
+    List<Path> left = new ArrayList<>();
+    for (String name :
+        List.of(
+            "1790000000000000001-000012.sst",
+            "1790000000000000002-000013.sst.part",
+            "1790000000000-MANIFEST-000005")) {
+      left.add(Files.createFile(backups.resolve(name)));
+      Files.setLastModifiedTime(left.getLast(), FileTime.from(Instant.EPOCH));
+    }
+    Path running = Files.createFile(backups.resolve("1790000000000000003-000014.sst"));
+    List<Path> kept = new ArrayList<>(List.of(running));
+    for (String foreign :
+        List.of("2026-photo.jpg", "2026-12.log", "20261223-081500.log", "20261223081500-1.log")) {
+      kept.add(Files.createFile(backups.resolve(foreign)));
+      Files.setLastModifiedTime(kept.getLast(), FileTime.from(Instant.EPOCH));
+    }
+    Invocation deleted =
+        Invocation.of("backup", "delete", backups.toString(), list(backups).getFirst());
+
+    assertThat(deleted.err()).isEmpty();
+    assertThat(filesIn(backups, "")).containsExactlyInAnyOrderElementsOf(kept);
+  }
+
+  @Test
+  void shouldReportTheTimeOfTheLatestBackup() throws IOException, InterruptedException {
+    int port = LoopbackPorts.free();
+    Config config = TestConfig.with(folder.resolve("old"), "http.listen_addr=127.0.0.1:" + port);
+    long before = Instant.now().getEpochSecond();
+    try (VezServer server = VezServer.start(config)) {
+      assertThat(latestBackup(port)).isEmpty();
+      backUp(server, folder.resolve("backups"));
+    }
+    try (VezServer _ = VezServer.start(config)) {
+      assertThat(latestBackup(port))
+          .hasValueSatisfying(
+              seconds -> assertThat(seconds).isBetween(before, Instant.now().getEpochSecond()));
+    }
+  }
+
+  private static Optional<Long> latestBackup(int port) throws IOException, InterruptedException {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
+      return Pattern.compile("(?m)^vez_backup_latest_seconds\\{.*} (.+)$")
+          .matcher(
+              http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+                  .body())
+          .results()
+          .map(sample -> new BigDecimal(sample.group(1)).longValueExact())
+          .findAny();
+    }
+  }
+
+  /** Fifty processes declare a higher limit than the operator has set. */
+  private static void assertOverrideSurvivesADeployment(TestClient client) {
+    DeclareRequest.Builder request = DeclareRequest.newBuilder();
+    request.getTargetBuilder().setQueue("jobs");
+    request.getSettingsBuilder().getPerTenantBuilder().setConcurrency(20);
+
+    assertThat(
+            Stream.generate(() -> client.call(VezAdminGrpc.getDeclareMethod(), request.build()))
+                .limit(50)
+                .toList())
+        .allSatisfy(
+            call -> {
+              SettingsView view = join(call);
+              assertThat(view.getEffective().getPerTenant().getConcurrency()).isEqualTo(7);
+              assertThat(view.getHiddenList()).containsExactly("per_tenant.concurrency");
+            });
+  }
+
+  private static Config ofFirstNode(Path folder, String consensus) {
+    return TestConfig.with(
+        folder,
+        "server.listen_addr=127.0.0.1:" + LoopbackPorts.free(),
+        "cluster.enabled=true",
+        "cluster.consensus=" + consensus,
+        "cluster.secret=" + GeneratedSecret.create(),
+        "cluster.bind_addr=127.0.0.1:" + LoopbackPorts.free());
+  }
+
+  private static boolean isBefore(long nanos, @Nullable Long event) {
+    return event != null && event < nanos;
+  }
+
+  private static int leader(GetStatusResponse status) {
+    return Math.toIntExact(status.getGroup().getLeaderNodeId());
+  }
+
+  /** Starts a backup that takes some seconds. */
+  private CompletableFuture<Invocation> backUpSlowly(int node, Path backups) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            Invocation.of(
+                "--addr", addressOf(node), "backup", "create", backups.toString(), "--rate=1"));
+  }
+
+  private static String backUp(VezServer server, Path backups) {
+    Invocation created =
+        Invocation.of("--addr", address(server), "backup", "create", backups.toString());
+    assertThat(created.err()).isEmpty();
+    return created.out();
+  }
+
+  private Path restore(Path backups, String name) {
+    Path restored = folder.resolve(name);
+    Invocation done =
+        Invocation.of("backup", "restore", backups.toString(), "--data-dir", restored.toString());
+    assertThat(done.err()).isEmpty();
+    return restored;
+  }
+
+  private static List<String> list(Path backups) {
+    return Invocation.of("backup", "list", backups.toString())
+        .out()
+        .lines()
+        .skip(1)
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .toList();
+  }
+
+  private static long logIndexIn(Path backups) throws IOException {
+    String manifest = Files.readString(filesIn(backups, ".manifest").getFirst());
+    return Long.parseLong(manifest.replaceFirst("(?s).*\nlog-index (\\d+)\n.*", "$1"));
+  }
+
+  private static List<Path> filesIn(Path backups, String end) throws IOException {
+    try (Stream<Path> files = Files.list(backups)) {
+      return files.filter(file -> file.toString().endsWith(end)).toList();
+    }
+  }
+
+  private static long bytesIn(Path backups) {
+    File[] files = backups.toFile().listFiles();
+    return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
+  }
+
+  private static TestClient connect(VezServer server) {
+    return TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  }
+
+  private static String address(VezServer server) {
+    return "http://127.0.0.1:" + server.port();
+  }
+}

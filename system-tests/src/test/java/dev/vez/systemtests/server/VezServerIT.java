@@ -1,0 +1,451 @@
+package dev.vez.systemtests.server;
+
+import static dev.vez.systemtests.server.Answers.join;
+import static dev.vez.systemtests.server.Answers.take;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.vez.app.server.StartFailure;
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.app.tls.GeneratedSecret;
+import dev.vez.cli.Invocation;
+import dev.vez.client.BrokerAddress;
+import dev.vez.client.Consumer;
+import dev.vez.client.VezException;
+import dev.vez.protos.fila.v1.FilaAdminGrpc;
+import dev.vez.protos.fila.v1.ListConfigRequest;
+import dev.vez.systemtests.harness.NewQueue;
+import dev.vez.systemtests.harness.ReceivedMessage;
+import dev.vez.systemtests.harness.TestClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+final class VezServerIT {
+
+  private static final String BY_TENANT =
+      "function on_enqueue(msg) return { fairness_key = msg.headers[\"tenant\"] } end";
+
+  @TempDir private Path folder;
+
+  @SuppressWarnings("NullAway.Init") // before each test
+  private VezServer server;
+
+  @SuppressWarnings("NullAway.Init")
+  private TestClient client;
+
+  @BeforeEach
+  void start() {
+    server = VezServer.start(TestConfig.in(folder));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void shouldTakeAMessageFromPublishToAckByCommandLine() {
+    assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
+    assertThat(vez("queue", "create", "orders", "--on-enqueue", BY_TENANT))
+        .isEqualTo(printed("Created queue \"orders\"\n"));
+    assertThat(vez("queue", "create", "orders"))
+        .isEqualTo(printed("Nothing changed: queue \"orders\" exists\n"));
+
+    Invocation sent = vez("publish", "orders", "hello", "--header", "tenant=acme");
+    assertThat(sent.code()).isZero();
+    String id = sent.out().strip();
+
+    assertThat(vez("queue", "inspect", "orders"))
+        .isEqualTo(
+            printed(
+                """
+                Queue: orders
+                  Pending:              1
+                  Running:              0
+                  Retrying:             0
+                  Scheduled:            0
+                  Dead letters:         0
+                  Workers:              0
+                  on_enqueue script:    active
+
+                  SETTING     EFFECTIVE  DECLARED  OVERRIDDEN
+                  on-enqueue     1 line    1 line           -
+
+                  TENANT  PENDING  RUNNING  WEIGHT  WAITING FOR
+                  acme          1        0       1     its turn
+
+                  on_enqueue script:
+                    function on_enqueue(msg) return { fairness_key = msg.headers["tenant"] } end
+                """));
+    assertThat(vez("consume", "orders", "--count", "1"))
+        .isEqualTo(printed(id + "  tenant=acme  attempts=0\n  tenant: acme\n  hello\n"));
+    assertThat(vez("queue", "list").out().lines().toList())
+        .satisfiesExactly(
+            head -> assertThat(head).startsWith("NAME"),
+            orders -> assertThat(orders).matches("orders +0 +0 +0 +0 +\\d"),
+            dead -> assertThat(dead).matches("orders\\.dlq +0 +0 +0 +0 +0"));
+    assertThat(vez("queue", "delete", "orders", "--yes"))
+        .isEqualTo(printed("Deleted queue \"orders\"\n"));
+    assertThat(vez("queue", "delete", "orders", "--yes"))
+        .isEqualTo(failed("queue \"orders\" does not exist"));
+    assertThat(vez("publish", "orders", "hello"))
+        .isEqualTo(failed("queue \"orders\" does not exist"));
+    assertThat(vez("consume", "orders")).isEqualTo(failed("queue \"orders\" does not exist"));
+  }
+
+  @Test
+  void shouldSayWhatIsWrongWithAScript() {
+    Invocation run = vez("queue", "create", "orders", "--on-enqueue", "function on_enqueue(");
+
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.err()).startsWith("Error: settings.on_enqueue: line 1: ");
+    assertThat(vez("queue", "list")).isEqualTo(printed("No queues found.\n"));
+  }
+
+  /** A tenant with a long backlog must not hide the others. */
+  @Test
+  void shouldTryAScriptOnMessagesOfEachTenant() {
+    join(client.createQueue(NewQueue.named("orders").withOnEnqueue(BY_TENANT)));
+    for (int i = 0; i < 110; i++) {
+      join(client.enqueue("orders", Map.of("tenant", "acme"), ByteString.EMPTY));
+    }
+    join(client.enqueue("orders", Map.of("tenant", "zenith"), ByteString.EMPTY));
+    String script =
+        """
+        function on_enqueue(msg)
+          return { fairness_key = msg.headers.tenant == "zenith" and "vip" or "acme" }
+        end
+        """;
+
+    assertThat(vez("queue", "set", "orders", "--on-enqueue", script, "--dry-run").out())
+        .contains("zenith")
+        .endsWith("of 111 messages: 1 would change, 0 failed\n");
+  }
+
+  @Test
+  void shouldKeepConfigurationAndLetScriptsReadIt() {
+    String script =
+        "function on_enqueue(msg) return { fairness_key = fila.get(\"tenant\") or \"none\" } end";
+    join(client.createQueue(NewQueue.named("orders").withOnEnqueue(script)));
+    join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+    assertThat(vez("config", "get", "tenant")).isEqualTo(printed("tenant: (not set)\n"));
+    assertThat(vez("config", "list")).isEqualTo(printed("No config entries found.\n"));
+
+    assertThat(vez("config", "set", "tenant", "acme"))
+        .isEqualTo(
+            new Invocation(
+                0,
+                "Set \"tenant\" = \"acme\"\n",
+                "Note: this key is not a broker setting; only scripts can read it\n"));
+    join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+    stop();
+    start();
+    join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+
+    assertThat(vez("config", "list")).isEqualTo(printed("KEY     VALUE\ntenant  acme\n"));
+    assertThat(join(client.queueStats("orders")).getPerKeyStatsList())
+        .extracting(tenant -> tenant.getKey() + "=" + tenant.getPendingCount())
+        .containsExactlyInAnyOrder("none=1", "acme=2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "queue.orders.max_atempts, 3, queue.orders.max_attempts",
+    "queues.orders.max_attempts, 3, queue.orders.max_attempts",
+    "queue.max_attempts, 3, queue.NAME.max_attempts",
+    "queue.orders.fair-by, time, queue.orders.fair_by",
+    "concurency.orders/acme, 3, concurrency.orders/acme",
+    "Concurrency.llm, 3, concurrency.llm",
+    "wieght.orders/acme, 3, weight.orders/acme",
+    "throtle.provider:slow, '10,20', throttle.provider:slow",
+    "pause.orders, true, paused.orders",
+    "idempotancy.window_ms, 5000, idempotency.window_ms",
+  })
+  void shouldRejectMisspeltSettings(String key, String value, String meant) {
+    assertThat(vez("config", "set", key, value))
+        .isEqualTo(failed("key: unknown setting; did you mean \"" + meant + "\"?"));
+
+    assertThat(
+            join(client.call(
+                    FilaAdminGrpc.getListConfigMethod(), ListConfigRequest.getDefaultInstance()))
+                .getEntriesList())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "queue.orders.tier, gold, only scripts can read it",
+    "weight.gold, 3, only scripts can read it",
+    "queue.max_in_flight, 3, only scripts can read it",
+    "concurrency.orders/acme, 3, ''",
+    "throttle.provider:slow, '10,20', ''",
+    "idempotency.window_ms, 10000, ''",
+  })
+  void shouldSayWhenASettingHasNoEffect(String key, String value, String note) {
+    Invocation set = vez("config", "set", key, value);
+
+    assertThat(set.code()).isZero();
+    assertThat(set.out()).isEqualTo("Set \"" + key + "\" = \"" + value + "\"\n");
+    assertThat(set.err()).contains(note).hasLineCount(note.isEmpty() ? 0 : 1);
+  }
+
+  /** Without its dead-letter queue, a queue keeps messages that always fail. */
+  @Test
+  void shouldSayWhatDeletingADeadLetterQueueMeans() {
+    join(client.createQueue(NewQueue.named("orders")));
+
+    Invocation deleted = vez("queue", "delete", "orders.dlq", "--yes");
+
+    assertThat(deleted.out()).isEqualTo("Deleted queue \"orders.dlq\"\n");
+    assertThat(deleted.err())
+        .isEqualTo(
+            "Note: until you create \"orders.dlq\" again, failed messages of \"orders\" are retried"
+                + " indefinitely\n");
+  }
+
+  @Test
+  void shouldKeepOverridesApartFromDeclarations() {
+    vez("queue", "create", "jobs", "--tenant-concurrency", "8", "--timeout", "5m", "--paused");
+    vez("queue", "set", "jobs", "--tenant-concurrency", "3");
+    vez("tenant", "set", "jobs", "acme", "--weight", "5", "--rate", "30/m");
+    vez("queue", "resume", "jobs");
+    assertThat(vez("queue", "set", "jobs", "--timeout", "1s", "--dry-run").out())
+        .containsPattern("\ntimeout +1s +5m +1s\n");
+
+    assertThat(vez("queue", "show", "jobs").out())
+        .containsPattern("\ntimeout +5m +5m +-\n")
+        .containsPattern("\ntenant-concurrency +3 +8 +3\n")
+        .containsPattern("\npaused +false +true +false\n")
+        .containsPattern("\nmax-attempts +20 +- +-\n");
+    assertThat(vez("tenant", "list", "jobs").out())
+        .containsPattern("\nacme +false +3 +0.5/s .* 5\n");
+    Invocation deployed = vez("queue", "create", "jobs", "--tenant-concurrency", "9");
+    assertThat(deployed.out()).startsWith("Replaced the declared settings");
+    assertThat(deployed.err()).contains("hide the declared per_tenant.concurrency");
+
+    vez("queue", "reset", "jobs", "--tenant-concurrency");
+    assertThat(vez("tenant", "reset", "jobs", "acme", "--all").out()).contains("rate", "weight");
+
+    assertThat(vez("tenant", "show", "jobs", "acme").out())
+        .containsPattern("\nconcurrency +9 +- +-\n");
+    assertThat(vez("tenant", "list", "jobs"))
+        .isEqualTo(printed("No tenant has its own settings.\n"));
+    assertThat(vez("tenant", "list", "jbos")).isEqualTo(failed("queue \"jbos\" does not exist"));
+  }
+
+  @Test
+  void shouldShowTheTokensOfSharedLimits() {
+    join(client.createQueue(NewQueue.named("orders")));
+    assertThat(vez("config", "set", "throttle.provider:slow", "1, 2.5").code()).isZero();
+
+    assertThat(vez("limit", "list"))
+        .isEqualTo(
+            printed(
+                """
+                LIMIT          PAUSED  CONCURRENCY  RATE  BURST  TOKENS
+                provider:slow   false            -   1/s    2.5     2.5
+                """));
+    assertThat(vez("config", "set", "throttle.provider:slow", "").code()).isZero();
+    assertThat(join(client.queueStats("orders")).getPerThrottleStatsList()).isEmpty();
+  }
+
+  @Test
+  void shouldKeepQueuesAndMessagesAcrossARestart() {
+    join(client.createQueue(NewQueue.named("orders")));
+    List<String> sent = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      sent.add(i + " " + join(client.enqueue("orders", Map.of("n", "" + i), ByteString.EMPTY)));
+    }
+    List<String> received = new ArrayList<>(process("orders", 5));
+
+    stop();
+    start();
+
+    assertThat(join(client.queueStats("orders")).getDepth()).isEqualTo(15);
+    received.addAll(process("orders", 15));
+    assertThat(received).isEqualTo(sent);
+  }
+
+  @Test
+  void shouldDeliverAgainAfterANackAndNotAfterAnAck() {
+    join(client.createQueue(NewQueue.named("orders")));
+    String id = join(client.enqueue("orders", Map.of(), ByteString.copyFromUtf8("hello")));
+
+    assertThat(consume("orders", 1)).extracting(ReceivedMessage::attempts).containsExactly(0);
+    join(client.nack("orders", id, "too hot"));
+    assertThat(consume("orders", 1)).extracting(ReceivedMessage::attempts).containsExactly(1);
+    join(client.ack("orders", id));
+
+    assertThat(join(client.queueStats("orders")).getDepth()).isZero();
+    assertThatThrownBy(() -> join(client.ack("orders", id)))
+        .cause()
+        .isInstanceOfSatisfying(
+            VezException.class,
+            failure -> assertThat(failure.code()).isEqualTo(VezException.Code.NOT_FOUND));
+  }
+
+  @Test
+  void shouldGiveEachTenantItsTurn() {
+    join(client.createQueue(NewQueue.named("orders").withOnEnqueue(BY_TENANT)));
+    for (String tenant : List.of("a", "a", "a", "a", "b", "c", "b", "c")) {
+      join(client.enqueue("orders", Map.of("tenant", tenant), ByteString.EMPTY));
+    }
+
+    assertThat(consume("orders", 8))
+        .extracting(ReceivedMessage::tenant)
+        .containsExactly("a", "b", "c", "a", "b", "c", "a", "a");
+  }
+
+  @Test
+  void shouldGoByTheAttemptsThatAreConfigured(@TempDir Path other) {
+    stop();
+    server = VezServer.start(TestConfig.with(other, "queue.max_attempts=1"));
+    client = TestClient.of(new BrokerAddress("127.0.0.1", server.port()));
+    join(client.createQueue(NewQueue.named("orders")));
+    join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+
+    join(client.nack("orders", consume("orders", 1).getFirst().id(), "no luck"));
+
+    assertThat(join(client.queueStats("orders.dlq")).getDepth()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldEndStreamsWhenItStops() {
+    join(client.createQueue(NewQueue.named("orders")));
+    join(client.enqueue("orders", Map.of(), ByteString.EMPTY));
+    var received = new LinkedBlockingQueue<ReceivedMessage>();
+    Consumer consumer =
+        client.consume(
+            "orders", 1, message -> CompletableFuture.completedStage(received.add(message)));
+    take(received);
+
+    server.close();
+
+    assertThatThrownBy(() -> join(consumer.ended()))
+        .cause()
+        .isInstanceOfSatisfying(
+            VezException.class, failure -> assertThat(failure.reason()).isEqualTo("DRAINING"));
+  }
+
+  @Test
+  void shouldNotStartTwiceOnOneFolder() {
+    assertThatThrownBy(() -> VezServer.start(TestConfig.in(folder)))
+        .isInstanceOf(StartFailure.class)
+        .hasMessage(
+            "the data folder %s is in use by another server (process %d)",
+            folder.toAbsolutePath(), ProcessHandle.current().pid());
+
+    assertThat(join(client.listQueues()).getQueuesList()).isEmpty();
+  }
+
+  @Test
+  void shouldSayThatThePortIsInUseAndLeaveTheFolderFree(@TempDir Path other) {
+    String address = "127.0.0.1:" + server.port();
+
+    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other, address)))
+        .isInstanceOf(StartFailure.class)
+        .hasMessage("cannot listen on %s: the address is in use", address);
+
+    VezServer.start(TestConfig.in(other)).close();
+  }
+
+  /** Nothing listens at the peer's address. A node that tried to join first would retry forever. */
+  @Test
+  void shouldSayThatThePortForNodesIsInUseBeforeItJoins(@TempDir Path other) throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String address = "127.0.0.1:" + taken.getLocalPort();
+
+      assertThatThrownBy(
+              () ->
+                  VezServer.start(
+                      TestConfig.with(
+                          other,
+                          "cluster.enabled=true",
+                          "cluster.node_id=2",
+                          "cluster.secret=" + GeneratedSecret.create(),
+                          "cluster.peers=127.0.0.1:1",
+                          "cluster.advertise_client_addr=127.0.0.1:5555",
+                          "cluster.bind_addr=" + address)))
+          .isInstanceOf(StartFailure.class)
+          .hasMessage("cannot listen for other nodes on %s: the address is in use", address);
+    }
+  }
+
+  @Test
+  void shouldSayThatThereIsNoSuchHost(@TempDir Path other) {
+    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other, "no-such-host.invalid:1")))
+        .isInstanceOf(StartFailure.class)
+        .hasMessageContaining("no-such-host.invalid");
+  }
+
+  @Test
+  void shouldNotStartOnADamagedStore(@TempDir Path other) throws Exception {
+    VezServer.start(TestConfig.in(other)).close();
+    try (Stream<Path> files = Files.walk(other.resolve("groups"))) {
+      for (Path file :
+          files.filter(each -> each.getFileName().toString().equals("CURRENT")).toList()) {
+        Files.writeString(file, "nonsense");
+      }
+    }
+
+    assertThatThrownBy(() -> VezServer.start(TestConfig.in(other)))
+        .isInstanceOf(StartFailure.class)
+        .hasMessageContaining("group");
+  }
+
+  private Invocation vez(String... args) {
+    return Invocation.of(
+        Stream.concat(Stream.of("--addr", "http://127.0.0.1:" + server.port()), Stream.of(args))
+            .toArray(String[]::new));
+  }
+
+  private static Invocation printed(String out) {
+    return new Invocation(0, out, "");
+  }
+
+  private static Invocation failed(String text) {
+    return new Invocation(1, "", "Error: " + text + "\n");
+  }
+
+  /** Consumes and acks this many messages. Returns the header {@code n} and the ID of each. */
+  private List<String> process(String queue, int count) {
+    return client.take(queue, count).stream()
+        .map(job -> job.headers().get("n") + " " + job.id())
+        .toList();
+  }
+
+  /** Consumes this many messages and leaves them leased. */
+  private List<ReceivedMessage> consume(String queue, int count) {
+    var received = new LinkedBlockingQueue<ReceivedMessage>();
+    List<ReceivedMessage> taken = new ArrayList<>();
+    try (Consumer _ =
+        client.consume(
+            queue, count, message -> CompletableFuture.completedStage(received.add(message)))) {
+      for (int i = 0; i < count; i++) {
+        taken.add(take(received));
+      }
+    }
+    return taken;
+  }
+}
