@@ -284,7 +284,7 @@ public final class LimitTable {
       earlier.usage().add(earlier.queue(), -earlier.units());
     }
     if (isKept && limit.isTemporary()) {
-      long units = 1 + limit.name.length() / NAME_LENGTH_PER_UNIT;
+      long units = 1L + limit.name.length() / NAME_LENGTH_PER_UNIT;
       Charge next = new Charge(limit.isConfigured() ? inherited : paused, limit.turn(), units);
       next.usage().add(next.queue(), units);
       charges.put(limit.name, next);
