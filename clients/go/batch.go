@@ -10,7 +10,7 @@ import (
 	"example.com/vez/internal/proto"
 )
 
-// Batch is an open batch of jobs. Goroutines may share it until the function that has received it returns.
+// Batch is an open batch of jobs. Goroutines may share it until the fill function returns.
 type Batch struct {
 	// Name of the follow-up, for Client.Lookup and Client.Cancel.
 	Name string
@@ -36,7 +36,7 @@ func (c *Client) Batch(ctx context.Context, queue string, followUp Message, fill
 		return Published{}, err
 	}
 	if fill == nil {
-		return Published{}, invalid("fill: expected a function, but got nil")
+		return Published{}, invalid("fill must not be nil")
 	}
 	message.IdempotencyKey = randomText()
 	published, err := c.publish(ctx, queue, message)
@@ -137,7 +137,7 @@ func (m *members) finish() error {
 	return m.err
 }
 
-// cancel cancels the follow-up, also if the context has ended, unless a newer batch has taken its name.
+// cancel cancels the follow-up, even if the context has ended, unless a newer batch has taken its name.
 func (m *members) cancel() {
 	m.finish()
 	queue, name := m.reference.Queue, m.reference.Name
@@ -146,6 +146,6 @@ func (m *members) cancel() {
 		_, err = m.client.Cancel(context.Background(), queue, m.tenant, name)
 	}
 	if err != nil {
-		m.cell.warn("Queue %s: cannot cancel the batch %s, so it will time out: %v", queue, name, err)
+		m.cell.warn("Queue %s: cannot cancel batch %s, so it will time out: %v", queue, name, err)
 	}
 }

@@ -19,7 +19,7 @@ var (
 	pinEntry  = regexp.MustCompile(`(?s)^pin:\s*(.*?)\s*=\s*([^=]*)$`)
 )
 
-// cell is an independent broker or cluster, which has all queues and the messages of some tenants.
+// cell is an independent broker or cluster, with every queue and a subset of the tenants.
 type cell struct {
 	name      string // Empty for an address without names.
 	logger    Logger
@@ -66,7 +66,7 @@ func newCells(options Options) (*cells, error) {
 			return nil, err
 		}
 		if strings.IndexFunc(apiKey, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
-			return nil, invalid("APIKey: expected printable ASCII characters, but got another one, such as a line break")
+			return nil, invalid("APIKey must contain only printable ASCII characters, without line breaks")
 		}
 		config := options.TLS
 		if strings.HasPrefix(addresses[i], "http://") && strings.Contains(options.Address, "https://") {
@@ -101,7 +101,7 @@ func (c *cells) parse(address string) (addresses []string, err error) {
 			isOneKey := err == nil && key != "" && utf8.ValidString(key) && !strings.Contains(match[1], ",")
 			if !isOneKey || c.pins[key] != nil || byName[match[2]] == nil {
 				return nil, invalid(
-					"Address: expected a pin with a known cell and one percent-encoded key that no other pin has, but got %q", entry)
+					"Address: expected a pin with a known cell and a single, unique, percent-encoded key, but got %q", entry)
 			}
 			c.pins[key] = byName[match[2]]
 		} else if strings.HasPrefix(entry, "consume:") && c.consumed == nil {
@@ -140,7 +140,7 @@ func (c *cells) apiKey(text, name string) (string, error) {
 		}
 	}
 	if len(own) != 1 {
-		return "", invalid("APIKey: expected one entry %s=KEY between semicolons, but got %d", name, len(own))
+		return "", invalid("APIKey must have exactly one %s=KEY entry (separated by semicolons), but has %d", name, len(own))
 	}
 	return own[0], nil
 }
@@ -187,7 +187,7 @@ func (c *cell) checkStays(queue string, message Message) error {
 func (c *cells) divide(concurrency int) ([]int, error) {
 	count := len(c.consumed)
 	if concurrency < count {
-		return nil, invalid("concurrency: expected at least %d, one for each cell, but got %d. Raise it, or choose cells "+
+		return nil, invalid("concurrency must be at least %d, one per cell, but is %d. Raise it, or choose cells "+
 			"with consume:NAME in the address", count, concurrency)
 	}
 	offset := rand.IntN(count) // So that many workers spread their remainders evenly.

@@ -149,7 +149,7 @@ func TestCellsThatRejectADeclarationAreNamedAndStopTheWorker(t *testing.T) {
 	if failure := (*vez.Error)(nil); !errors.As(next(t, ended), &failure) || failure.Code != codes.Unimplemented {
 		t.Errorf("Got %v", failure)
 	}
-	if warnings("Cell ", queue+": the worker has ended") == 0 {
+	if warnings("Cell ", queue+": the worker stopped") == 0 {
 		t.Errorf("Expected a warning that names the cell. The log:\n%s", logged.String())
 	}
 }

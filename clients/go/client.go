@@ -1,4 +1,4 @@
-// Package vez is the client of Vez, a message broker for multi-tenant workloads. Start with NewClient.
+// Package vez is the Go client for Vez, a message broker for multi-tenant workloads. Start with NewClient.
 package vez
 
 import (
@@ -17,19 +17,19 @@ import (
 	"example.com/vez/internal/proto"
 )
 
-// Options of a client. The zero value connects to the broker that the environment variables VEZ_ADDR, VEZ_API_KEY and
-// VEZ_TLS_CA_CERT name.
+// Options configure a client. The zero value takes its settings from the environment variables VEZ_ADDR, VEZ_API_KEY and
+// VEZ_TLS_CA_CERT.
 type Options struct {
-	// Address is for example http://localhost:5555, or https://node1:5555,node2:5555 for some or all nodes of a cluster.
-	// By default, it is VEZ_ADDR. For several cells, name them: a=https://a1,a2;b=https://b1, optionally with entries such
+	// Address is a URL such as http://localhost:5555, or https://node1:5555,node2:5555 for some or all nodes of a cluster.
+	// It defaults to VEZ_ADDR. For several cells, name them: a=https://a1,a2;b=https://b1, optionally with entries such
 	// as pin:acme=b and consume:a. See docs/scaling.md.
 	Address string
 
-	// APIKey is VEZ_API_KEY by default. If cells have different keys, it is a list: a=KEY;b=KEY.
+	// APIKey defaults to VEZ_API_KEY. If cells have different keys, pass a list: a=KEY;b=KEY.
 	APIKey string
 
-	// TLS contains for example a client certificate. Without RootCAs, the client trusts the authorities in the file
-	// VEZ_TLS_CA_CERT, or those of the system.
+	// TLS configures TLS, such as a client certificate. Without RootCAs, the client trusts the CA certificates in the file
+	// named by VEZ_TLS_CA_CERT, or else the system's root certificates.
 	TLS *tls.Config
 
 	// Timeout is how long the client tries to publish a message or to make another call, including connecting,
@@ -40,15 +40,15 @@ type Options struct {
 	// at most an hour, and the broker accepts the message only once.
 	DisableIdempotency bool
 
-	// ShutdownTimeout is how long running handlers may continue after the context of Consume has ended. Then they are
-	// told to stop. 20 seconds by default.
+	// ShutdownTimeout is how long running handlers may continue after the context of Consume has ended. Then they get
+	// the stop signal. 20 seconds by default.
 	ShutdownTimeout time.Duration
 
-	// WorkerName is how operators see this worker, in up to 128 bytes; host:pid by default.
+	// WorkerName identifies this worker to operators, in up to 128 bytes; host:pid by default.
 	WorkerName string
 
-	// Logger receives warnings: failed handlers, lost leases, outages, and failed messages for which nobody waits. By
-	// default, they go to the package log.
+	// Logger receives warnings: failed handlers, lost leases, outages, and failed messages that nobody awaits. By
+	// default, they go to the standard log package.
 	Logger Logger
 
 	// Inject adds the trace of the context to the headers of a message, and Extract returns a context with the trace in
@@ -57,8 +57,8 @@ type Options struct {
 	Extract func(ctx context.Context, headers map[string]string) context.Context
 }
 
-// Client is a client of a broker or cluster. Create one and share it. It connects with the first call, to one of the
-// nodes, and continues at another one if that node fails.
+// Client is a client of a broker or cluster. Create one and share it. It connects lazily to one of the
+// nodes, and fails over to another if that node goes down.
 type Client struct {
 	options Options
 	cells   *cells
@@ -81,7 +81,7 @@ func NewClient(options Options) (*Client, error) {
 		options.ShutdownTimeout = 20 * time.Second
 	}
 	if len(options.WorkerName) > nameBytesMax || !utf8.ValidString(options.WorkerName) {
-		return nil, invalid("WorkerName: expected at most %d bytes of UTF-8, but got %.40q", nameBytesMax, options.WorkerName)
+		return nil, invalid("WorkerName must be at most %d bytes of UTF-8, but is %.40q", nameBytesMax, options.WorkerName)
 	}
 	host, _ := os.Hostname()
 	options.WorkerName = first(options.WorkerName, fmt.Sprintf("%s:%d", strings.ToValidUTF8(host, "?"), os.Getpid()))
@@ -126,7 +126,7 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("expected certificates in PEM format in %s", file)
+		return nil, fmt.Errorf("%s contains no PEM certificates", file)
 	}
 	config = config.Clone()
 	config.RootCAs = authorities
@@ -137,7 +137,7 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 // an empty payload. Anything else is encoded with encoding/json, and gets the header content-type.
 //
 // If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
-// not in the queue and will not be sent, also if ctx has ended.
+// not in the queue and will not be sent, even if ctx has ended.
 func (c *Client) Publish(ctx context.Context, queue string, payload any, options ...Option) (Published, error) {
 	encoded, err := c.encode(ctx, queue, Message{payload, options})
 	if err != nil {
@@ -228,7 +228,7 @@ func checkShared(messages []*proto.NewMessage, options []Option) error {
 			}
 			key := [3]string{message.Tenant, field[0], field[1]}
 			if seen[key] {
-				return invalid("%s: messages of a tenant cannot share it, because only one of them would run", field[0])
+				return invalid("%s must be unique within a tenant, or only one of the messages would run", field[0])
 			}
 			seen[key] = true
 		}
@@ -244,14 +244,14 @@ func (c *Client) injector(ctx context.Context) func(map[string]string) {
 	return func(headers map[string]string) { c.options.Inject(ctx, headers) }
 }
 
-// CancelResult tells what became of a cancelled message.
+// CancelResult reports what happened to a cancelled message.
 type CancelResult string
 
 const (
 	// Cancelled means that the message was removed.
 	Cancelled CancelResult = "CANCELLED"
 
-	// Running means that a worker has the message. Its handler is told to stop within 5 seconds, but may still finish.
+	// Running means that a worker has the message. Its handler gets the stop signal within 5 seconds, but may still finish.
 	Running CancelResult = "RUNNING"
 
 	// NotFound means that the tenant has no message with this name.
@@ -259,7 +259,7 @@ const (
 )
 
 // Cancel cancels the message that was published with a tenant and a Name. The tenant is empty if the message has none. The
-// message is never delivered again, also after a leader change. If an answer is lost, the client repeats the call, so
+// message is never delivered again, even after a leader change. If an answer is lost, the client repeats the call, so
 // NotFound does not prove that the job has run.
 func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (CancelResult, error) {
 	request, response := &proto.CancelRequest{Queue: queue, Tenant: tenant, Names: []string{name}}, &proto.CancelResponse{}
@@ -272,7 +272,7 @@ func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (Cancel
 	return CancelResult(strings.TrimPrefix(response.Results[0].String(), "CANCEL_RESULT_")), nil
 }
 
-// CancelAll cancels all messages that a tenant has in a queue, and tells its running jobs to stop. It returns the number of
+// CancelAll cancels all messages that a tenant has in a queue, and signals its running jobs to stop. It returns the number of
 // removed messages, without running jobs. While the queue is being purged, it waits. It requires admin permission for the
 // queue.
 //
@@ -294,13 +294,13 @@ func (c *Client) CancelAll(ctx context.Context, queue, tenant string) (int, erro
 	return int(cancelled.Load()), firstError(errs...)
 }
 
-// StopJob tells the running job with a message ID to stop. This is a failed attempt, unless drop discards the message. If the
+// StopJob signals the job with the given message ID to stop. This is a failed attempt, unless drop discards the message. If the
 // job is not running, the Error has the reason LEASE_NOT_FOUND. It requires admin permission for the queue. After a
 // broken connection, the reason is OUTCOME_UNKNOWN: the client does not repeat the call, which could stop the next attempt.
 func (c *Client) StopJob(ctx context.Context, queue, id string, drop bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	errs := inParallel(c.cells.all, func(_ int, cell *cell) error { // The ID does not tell which cell has the job.
+	errs := inParallel(c.cells.all, func(_ int, cell *cell) error { // The ID does not identify which cell has the job.
 		err := c.call(ctx, cell, "VezService/StopJob", &proto.StopJobRequest{Queue: queue, MessageId: id, Drop: drop},
 			&proto.StopJobResponse{}, func(e *Error) bool { return e.Retryable() && e.Reason != "" })
 		if err == nil {

@@ -45,7 +45,7 @@ const (
 	calmTime = 10 * time.Second
 )
 
-// delays between attempts double and have jitter, so that clients do not all connect at once.
+// delays is an exponential backoff with jitter, so that clients do not all reconnect at once.
 type delays struct {
 	last      time.Duration
 	failedAt  time.Time
@@ -65,7 +65,7 @@ func (d *delays) next() time.Duration {
 	return d.last/2 + rand.N(d.last/2)
 }
 
-// stream is a call with any number of requests and responses.
+// stream is a bidirectional streaming call.
 type stream struct {
 	target string
 	call   grpc.ClientStream
@@ -105,9 +105,9 @@ func (s *stream) receive(response interface{}) *Error {
 	return errorOfCall(s.err)
 }
 
-// nodes are those of a cluster. New calls go to the same node until it fails, then to the next one.
+// nodes are a cluster's nodes. New calls go to the same node until it fails, then to the next one.
 //
-// Each node has a connection of its own, because its certificate must match its own name.
+// Each node has its own connection, because its certificate must match its own name.
 type nodes struct {
 	options []grpc.DialOption
 	apiKey  string
@@ -127,7 +127,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	// So that clients with the same addresses use all nodes.
 	rand.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
 	options := []grpc.DialOption{
-		// The broker has a limit. That of gRPC, 4 MiB, may be lower.
+		// The broker enforces the size limit; gRPC's default of 4 MiB may be too low.
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
 		// Without pings, consumers would never notice that the node hangs, or has lost its power or its network.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{
@@ -146,7 +146,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 		}
 		options = append(options, grpc.WithTransportCredentials(credentials.NewTLS(config)))
 	case config != nil:
-		return nil, fmt.Errorf("expected an address that begins with https:// for TLS, but got %s", addresses)
+		return nil, fmt.Errorf("TLS requires an address that begins with https://, but the address is %s", addresses)
 	default:
 		options = append(options, grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if apiKey != "" && !areLoopback(targets) {
@@ -163,7 +163,7 @@ func newNodes(addresses, apiKey string, config *tls.Config, logger Logger) (*nod
 	}, nil
 }
 
-// areLoopback returns whether all targets are this machine, as far as can be told without DNS.
+// areLoopback returns whether all targets are this machine, without a DNS lookup.
 func areLoopback(targets []string) bool {
 	for _, target := range targets {
 		host, _, _ := net.SplitHostPort(strings.ToLower(target))
@@ -183,7 +183,7 @@ func (n *nodes) publish() (*stream, *Error) {
 	err := opened.receive(&proto.PublishResponse{})
 	n.leave(opened)
 	if err == nil || !err.isRejected() && !err.Retryable() {
-		return nil, &Error{Code: codes.Unavailable, message: fmt.Sprint("the node has rejected the stream: ", err)}
+		return nil, &Error{Code: codes.Unavailable, message: fmt.Sprint("the node rejected the stream: ", err)}
 	}
 	return nil, err
 }
@@ -193,7 +193,7 @@ func (n *nodes) call(
 	ctx context.Context, method string, request, response protobuf.Message, shouldRepeat func(*Error) bool,
 ) error {
 	if _, err := protobuf.Marshal(request); err != nil {
-		return invalid("expected strings in UTF-8: %v", err)
+		return invalid("strings must be valid UTF-8: %v", err)
 	}
 	for retry := (delays{}); ; {
 		target, connection, err := n.current()
@@ -226,7 +226,7 @@ func (n *nodes) delayAfter(failure *Error, retry *delays) time.Duration {
 	}
 	delay := retry.next()
 	if retry.hasPeaked && failure.Code == codes.Unavailable {
-		n.logger.Warn("No broker is available, trying again: " + failure.message)
+		n.logger.Warn("No broker is available, retrying: " + failure.message)
 	}
 	return delay
 }
@@ -317,11 +317,11 @@ func parse(addresses string) (targets []string, isSecure bool, err error) {
 		address, err := url.Parse(text)
 		if err != nil || (address.Scheme != "http" && address.Scheme != "https") || address.Hostname() == "" ||
 			strings.Trim(address.Path, "/") != "" || address.RawQuery != "" || address.User != nil {
-			return nil, false, fmt.Errorf("expected http://HOST:PORT, but got %s", part)
+			return nil, false, fmt.Errorf("invalid address %q; use http://HOST:PORT", part)
 		}
 		if i > 0 && address.Scheme != scheme {
 			return nil, false, fmt.Errorf(
-				"expected addresses that all begin with http://, or all with https://, but got %s", addresses)
+				"cannot mix http:// and https:// addresses: %s", addresses)
 		}
 		scheme = address.Scheme
 		port := address.Port()
@@ -329,7 +329,7 @@ func parse(addresses string) (targets []string, isSecure bool, err error) {
 			port = defaultPort
 		}
 		if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 {
-			return nil, false, fmt.Errorf("expected a port from 1 to 65535, but got %s", part)
+			return nil, false, fmt.Errorf("invalid address %q; use a port from 1 to 65535", part)
 		}
 		targets = append(targets, net.JoinHostPort(address.Hostname(), port))
 	}

@@ -58,10 +58,10 @@ const (
 // lists, one of which is Options.ShutdownTimeout.
 func (c *Client) Consume(ctx context.Context, queue string, concurrency int, handler Handler) error {
 	if concurrency < 1 || concurrency > concurrencyMax {
-		return invalid("concurrency: expected 1 to %d, but got %d", concurrencyMax, concurrency)
+		return invalid("concurrency must be from 1 to %d, but is %d", concurrencyMax, concurrency)
 	}
 	if handler == nil {
-		return invalid("handler: expected a function, but got nil")
+		return invalid("handler must not be nil")
 	}
 	if err := checkText("queue", queue); err != nil {
 		return err
@@ -102,8 +102,8 @@ type settlement struct {
 	sentMs      int64 // By the wall clock.
 }
 
-// consumer gives the broker credit for exactly as many messages as there are free handlers. So no message waits in the
-// client while another worker has nothing to do.
+// consumer gives the broker credit for exactly as many messages as there are free handlers, so no message waits in the
+// client while another worker is idle.
 type consumer struct {
 	client      *Client
 	cell        *cell
@@ -149,7 +149,7 @@ func (c *consumer) resume(task *task) {
 	}
 	if task.stopReason != "" || c.isStopping {
 		if task.stopReason == StopLeaseLost {
-			c.warn("skipped message %s, because its lease could not be confirmed before the job started", task.id)
+			c.warn("skipped message %s because its lease could not be confirmed before the job started", task.id)
 		}
 		task.signal.cancel()
 		task.isWaiting, task.isSettled, task.isLost = false, true, true
@@ -187,11 +187,11 @@ func (c *consumer) work(task *task, job *Job) {
 		ctx = c.client.options.Extract(ctx, job.Headers)
 	}
 	task.effects.inject = c.client.injector(ctx)
-	task.effects.warn = func(err error) { c.warn("the progress of message %s is not reported: %v", task.id, err) }
+	task.effects.warn = func(err error) { c.warn("the progress of message %s was not reported: %v", task.id, err) }
 	result = reportOf(c.handler(ctx, job))
 	var err error
 	if result.used, err = copyUsed(job.Used); err != nil {
-		c.warn("the usage of message %s is not reported: %v", task.id, err)
+		c.warn("the usage of message %s was not reported: %v", task.id, err)
 	}
 }
 
@@ -202,7 +202,7 @@ func (c *consumer) finish(task *task, result report, stack string) {
 		if err := verdict.check(); err != nil {
 			result.failure, result.verdict = err.Error(), nil
 		} else if verdict.Duration > verdictTimeMax {
-			c.warn("the verdict for message %s is shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
+			c.warn("the verdict for message %s was shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
 		}
 	}
 	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {
@@ -221,8 +221,8 @@ func (c *consumer) finish(task *task, result report, stack string) {
 		c.news.Broadcast()
 	} else if c.running[task.id] == task { // Otherwise, the consumer has ended.
 		if reason := task.signal.reason(); reason != "" && !result.isFailed {
-			c.warn("the handler of message %s has returned after the stop signal (%s), so the job counts as done. "+
-				"A handler that gives up must return an error", task.id, reason)
+			c.warn("the handler of message %s returned after the stop signal (%s), so the job counts as done. "+
+				"To abort a job, return an error", task.id, reason)
 		}
 		c.settle(task, result)
 	}
@@ -236,8 +236,8 @@ func (c *consumer) watch(task *task) {
 		return
 	}
 	task.isIgnoring = true
-	c.warn("the handler of message %s ignores the stop signal (%s), and may overlap with the next delivery. "+
-		"Let it return when its context ends", task.id, task.stopReason)
+	c.warn("the handler of message %s ignores the stop signal (%s) and may overlap with the next delivery. "+
+		"Return when the context is done", task.id, task.stopReason)
 	if task.stopReason != StopLeaseLost { // The broker accepts a late ack if nobody else has the job.
 		task.isGivenUp = true
 		c.ignoring++
@@ -251,7 +251,7 @@ func (c *consumer) settle(task *task, result report) {
 	task.owesProgress = task.isFailed && task.hasNewProgress()
 	if task.done != nil {
 		if size := protobuf.Size(task.ack()) + 64; size > c.bytesMax { // The broker would end the stream.
-			c.reject(task, fmt.Sprintf("expected at most %d bytes together (server.max_message_bytes), but got %d", c.bytesMax, size))
+			c.reject(task, fmt.Sprintf("the total size must be at most %d bytes (server.max_message_bytes), but is %d", c.bytesMax, size))
 			return
 		}
 	}
@@ -269,7 +269,7 @@ func (c *consumer) settle(task *task, result report) {
 // reject fails a job whose ack cannot be applied.
 func (c *consumer) reject(task *task, why string) {
 	result := failed("cannot publish the job's messages or store its result: " + why)
-	c.warn("message %s has failed: %s", task.id, result.failure)
+	c.warn("message %s failed: %s", task.id, result.failure)
 	delete(c.acked, task.id)
 	if c.running[task.id] == nil {
 		c.running[task.id] = task
@@ -283,7 +283,7 @@ func (c *consumer) end(err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if err != nil {
-		c.warn("the worker has ended and takes no more jobs: %v", err)
+		c.warn("the worker stopped and will take no more jobs: %v", err)
 	}
 	var abandoned, ids []string
 	for id, task := range c.running {
@@ -302,7 +302,7 @@ func (c *consumer) end(err error) {
 		}
 	}
 	if len(ids) > 0 {
-		c.warn("the broker has not confirmed the acks of %v, so they may run again", ids)
+		c.warn("the broker did not confirm the acks of %v, so they may run again", ids)
 	}
 }
 
@@ -430,7 +430,7 @@ func (c *consumer) check(response *proto.SubscribeResponse) *Error {
 }
 
 func (c *consumer) reconnect(why string) {
-	c.warn("reconnecting, because %s", why)
+	c.warn("reconnecting because %s", why)
 	if c.stalled = 0; c.stream != nil {
 		c.stream.cancel()
 	}
@@ -583,7 +583,7 @@ func (c *consumer) look(stop, ended <-chan struct{}) {
 			if len(c.unanswered)+len(c.failed) == 0 {
 				c.stalled = 0
 			} else if c.stalled += lookTime; c.stalled >= max(c.client.options.Timeout, stalledTimeMin) {
-				c.reconnect("the broker has answered no ack or extension for " + c.stalled.String())
+				c.reconnect("the broker has not responded to acks or lease extensions for " + c.stalled.String())
 			}
 			c.settled = append(c.settled, c.failed...)
 			c.failed = nil
@@ -656,11 +656,11 @@ func (c *consumer) consume() error {
 		if err.Code != codes.NotFound {
 			c.cell.nodes.leave(stream)
 			if delays.hasPeaked {
-				c.warn("cannot receive messages, trying again: %v", err)
+				c.warn("cannot receive messages, retrying: %v", err)
 			}
 		} else if !isQueueMissing {
 			isQueueMissing = true
-			c.warn("the queue does not exist. The worker starts as soon as it is created")
+			c.warn("the queue does not exist. The worker will start once the queue is declared")
 		}
 		time.Sleep(delay)
 	}

@@ -70,7 +70,7 @@ func TestFinishedJobWithAnInvalidReportIsAcked(t *testing.T) {
 
 	awaitDepth(t, queue, 0)
 	awaitDepth(t, queue+".dlq", 0)
-	if count := warnings(queue, "is not reported"); count != len(reports) {
+	if count := warnings(queue, "was not reported"); count != len(reports) {
 		t.Errorf("Expected %d warnings, but got %d", len(reports), count)
 	}
 }
@@ -89,7 +89,7 @@ func TestManyLongErrorsAtOnceFitIntoRequests(t *testing.T) {
 	})
 
 	awaitDepth(t, queue+".dlq", count)
-	if warnings(queue, "lost the lease")+warnings(queue, "trying again") > 0 {
+	if warnings(queue, "lost the lease")+warnings(queue, "retrying") > 0 {
 		t.Error("Expected that the broker accepts every request")
 	}
 }

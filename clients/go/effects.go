@@ -16,7 +16,7 @@ const (
 	resultBytesMax   = 65_536
 )
 
-// effects are what a handler tells the broker: its progress, its result, and the messages to publish with its ack.
+// effects are what a handler reports to the broker: its progress, its result, and the messages to publish with its ack.
 type effects struct {
 	keepsResult bool
 	batch       *proto.BatchRef // The batch that the job belongs to.
@@ -46,7 +46,7 @@ func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) Ha
 		own := job.own()
 		result, err := toJSON("result", value, resultBytesMax)
 		if err != nil && own.keepsResult {
-			return Permanent(fmt.Errorf("cannot store what the handler has returned: %w", err))
+			return Permanent(fmt.Errorf("cannot store the handler's result: %w", err))
 		}
 		own.mutex.Lock()
 		defer own.mutex.Unlock()
@@ -79,12 +79,12 @@ func (j *Job) Batch(queue string, followUp Message, fill func(batch *Batch) erro
 	own := j.own()
 	message, err := j.encode(queue, followUp, Message.encodeFollowUp)
 	if fill == nil {
-		err = invalid("fill: expected a function, but got nil")
+		err = invalid("fill must not be nil")
 	}
 	if err = j.add(queue, message, own.batch, err); err != nil {
 		return err
 	}
-	err = invalid("the batch is incomplete, because its function has panicked")
+	err = invalid("the batch is incomplete because its function panicked")
 	defer func() {
 		own.mutex.Lock()
 		defer own.mutex.Unlock()
@@ -117,11 +117,11 @@ func (j *Job) add(queue string, message *proto.NewMessage, batch *proto.BatchRef
 	switch {
 	case err != nil:
 	case own.hasEnded:
-		err = invalid("the message is not published, because the handler has ended")
+		err = invalid("the message was not published because the handler has ended")
 	case message.IdempotencyKey != "":
-		err = invalid("IdempotencyKey: not allowed, because the ack publishes the message exactly once")
+		err = invalid("IdempotencyKey is not allowed because the ack publishes the message exactly once")
 	case own.count >= thenMessagesMax:
-		err = invalid("a job can publish at most %d messages. Let one of them publish the rest", thenMessagesMax)
+		err = invalid("a job can publish at most %d messages. Publish the rest from a follow-on job", thenMessagesMax)
 	default:
 		err = firstError(checkText("queue", queue), within(j.Tenant, message, batch))
 	}

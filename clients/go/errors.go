@@ -78,10 +78,10 @@ func invalid(format string, values ...interface{}) *Error {
 // other messages use too.
 func checkText(field, text string) error {
 	if len(text) > textBytesMax {
-		return invalid("%s: expected at most %d bytes, but got %d", field, textBytesMax, len(text))
+		return invalid("%s must be at most %d bytes, but is %d", field, textBytesMax, len(text))
 	}
 	if !utf8.ValidString(text) {
-		return invalid("%s: expected valid UTF-8, but got %.40q", field, text)
+		return invalid("%s must be valid UTF-8, but is %.40q", field, text)
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func unknown(why string) *Error {
 	return &Error{
 		Code:    codes.Unavailable,
 		Reason:  outcomeUnknown,
-		message: "outcome unknown, the request may have been executed: " + why,
+		message: "outcome unknown; the request may have been executed: " + why,
 	}
 }
 
@@ -146,7 +146,7 @@ func errorOfCall(err error) *Error {
 	switch converted.Code {
 	case codes.Canceled: // By this client.
 		converted.Code = codes.Unavailable
-		converted.message = "the node does not answer"
+		converted.message = "the node is not responding"
 	case codes.OK, codes.Unknown: // Depending on when a connection breaks, the error has no status.
 		converted.Code = codes.Unavailable
 	}

@@ -20,7 +20,7 @@ func (standardLogger) Warn(message string, _ ...any) {
 	log.Print(message)
 }
 
-// failureLog logs failed messages for which nobody waits: one every 10 seconds, and the number of the others.
+// failureLog logs failed messages that nobody awaits: one every 10 seconds, and a count of the rest.
 type failureLog struct {
 	logger     Logger
 	mutex      sync.Mutex
@@ -47,7 +47,7 @@ func (f *failureLog) stalled(queue string, err error) {
 	defer f.mutex.Unlock()
 	if !time.Now().Before(f.nextStall) {
 		f.nextStall = time.Now().Add(warningInterval)
-		f.logger.Warn(fmt.Sprintf("Queue %s: publishing is stalled, trying again: %v", queue, err))
+		f.logger.Warn(fmt.Sprintf("Queue %s: publishing is stalled, retrying: %v", queue, err))
 	}
 }
 

@@ -151,7 +151,7 @@ func (j *Job) StopReason() StopReason {
 	return j.stop.reason()
 }
 
-// report is how a handler has ended.
+// report is the outcome of a handler.
 type report struct {
 	isFailed   bool
 	isReleased bool // Whether the failure is not the job's fault.
@@ -202,7 +202,7 @@ func copyUsed(used map[string]uint64) (map[string]uint64, error) {
 			return nil, err
 		}
 		if keyBytes += len(key); key == "" || amount > amountMax || len(used) > usedKeysMax || keyBytes > usedKeyBytesMax {
-			return nil, invalid("Job.Used: expected at most %d non-empty keys of %d bytes together, with amounts up to %d, but got %.200s",
+			return nil, invalid("Job.Used allows %d non-empty keys of %d bytes in total, with amounts up to %d, but is %.200s",
 				usedKeysMax, usedKeyBytesMax, amountMax, fmt.Sprint(used))
 		}
 		copied[key] = amount
@@ -246,7 +246,7 @@ func newTask(delivery *proto.Delivery) *task {
 	return created
 }
 
-// stop tells the handler to stop.
+// stop signals the handler to stop.
 func (t *task) stop(reason StopReason) {
 	if t.stopReason == "" || t.stopReason == StopLeaseLost && reason != StopLeaseLost {
 		t.stopReason, t.stoppedAt, t.isIgnoring = reason, time.Now(), false

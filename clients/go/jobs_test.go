@@ -13,13 +13,13 @@ import (
 
 func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 	for field, options := range map[string][]vez.Option{
-		"Keep: expected 0":     {vez.Keep(3_600)},
-		"Keep: expected at":    {vez.Keep(8 * 24 * time.Hour)},
-		"Every: ":              {vez.Name("n"), vez.Every(60)},
-		"Every and Cron: ":     {vez.Name("n"), vez.Every(time.Hour), vez.Cron("* * * * *", "")},
-		"Name: required":       {vez.Every(time.Hour)},
-		"Lane: ":               {vez.Lane(strings.Repeat("x", 129))},
-		"BatchTimeout: expect": {vez.BatchTimeout(time.Hour)},
+		"Keep must be 0":        {vez.Keep(3_600)},
+		"Keep must be at":       {vez.Keep(8 * 24 * time.Hour)},
+		"Every must":            {vez.Name("n"), vez.Every(60)},
+		"Every and Cron cannot": {vez.Name("n"), vez.Every(time.Hour), vez.Cron("* * * * *", "")},
+		"Name is required":      {vez.Every(time.Hour)},
+		"Lane must":             {vez.Lane(strings.Repeat("x", 129))},
+		"BatchTimeout is only":  {vez.BatchTimeout(time.Hour)},
 	} {
 		if _, err := vez.NewJob("x", options...); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected %q, but got %v", field, err)
@@ -69,7 +69,7 @@ func TestInvalidProgressIsLoggedOnce(t *testing.T) {
 		job.SetProgress(make(chan int))
 		return nil
 	})
-	if warnings(id, "progress of message") != 1 || warnings(id, "expected at most 1024 bytes") != 1 {
+	if warnings(id, "progress of message") != 1 || warnings(id, "must be at most 1024 bytes") != 1 {
 		t.Errorf("Expected one warning. The log:\n%s", logged.String())
 	}
 }
@@ -149,7 +149,7 @@ func TestOnlyDifferentTenantsShareANameOrAnIdempotencyKey(t *testing.T) {
 	messages := []vez.Message{vez.NewMessage(1), vez.NewMessage(2)}
 	for field, option := range map[string]vez.Option{"Name": vez.Name("row"), "IdempotencyKey": vez.IdempotencyKey("row")} {
 		_, err := broker.Client.PublishAll(background, queue, messages, option)
-		if err == nil || !strings.Contains(err.Error(), field+": messages of a tenant cannot share it") {
+		if err == nil || !strings.Contains(err.Error(), field+" must be unique within a tenant") {
 			t.Errorf("Got %v", err)
 		}
 	}

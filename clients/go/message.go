@@ -48,13 +48,13 @@ func Tenant(tenant string) Option {
 func Limit(name string, amount int) Option {
 	return Option{func(m *proto.NewMessage) error {
 		if amount < 1 || amount > amountMax {
-			return invalid("Limit: expected an amount from 1 to %d for %.40q, but got %d", amountMax, name, amount)
+			return invalid("Limit amount must be from 1 to %d for %.40q, but is %d", amountMax, name, amount)
 		}
 		if m.Limits == nil {
 			m.Limits = map[string]uint32{}
 		}
 		if m.Limits[name] = uint32(amount); len(m.Limits) > limitsMax {
-			return invalid("Limit: expected at most %d shared limits", limitsMax)
+			return invalid("Limit can name at most %d shared limits per message", limitsMax)
 		}
 		return checkText("Limit", name)
 	}}
@@ -89,7 +89,7 @@ func Name(name string) Option {
 
 // Delay postpones the delivery by up to ten years. A negative delay counts as 0. By default, the queue decides.
 //
-// A positive delay below a millisecond, such as the bare number 5, is taken for a forgotten unit and is an error. So pass
+// A positive delay below a millisecond, such as the bare number 5, is treated as a missing unit and is an error. So pass
 // a computed delay through Truncate(time.Millisecond), or use At.
 func Delay(delay time.Duration) Option {
 	return Option{func(m *proto.NewMessage) error {
@@ -124,12 +124,12 @@ func Lane(lane string) Option {
 	return text("Lane", lane, func(m *proto.NewMessage) { m.Lane = lane })
 }
 
-// Keep says for how long Client.Lookup returns the outcome and the result after the job has ended, up to 7 days. Progress
+// Keep sets how long Client.Lookup returns the outcome and the result after the job has ended, up to 7 days. Progress
 // also requires it. Without a Name and an IdempotencyKey, the message gets a random name.
 func Keep(keep time.Duration) Option {
 	return Option{func(m *proto.NewMessage) error {
 		if m.KeepMs = millis(keep); keep > week {
-			return invalid("Keep: expected at most 7 days, but got %s", keep)
+			return invalid("Keep must be at most 7 days, but is %s", keep)
 		}
 		return checkUnit("Keep", keep)
 	}}
@@ -162,7 +162,7 @@ func BatchTimeout(timeout time.Duration) Option {
 
 func setRepeat(message *proto.NewMessage, repeat *proto.Repeat) error {
 	if message.Repeat != nil {
-		return invalid("Every and Cron: expected only one of them")
+		return invalid("Every and Cron cannot be combined or repeated")
 	}
 	message.Repeat = repeat
 	return nil
@@ -171,7 +171,7 @@ func setRepeat(message *proto.NewMessage, repeat *proto.Repeat) error {
 func text(field, value string, set func(*proto.NewMessage)) Option {
 	return Option{func(m *proto.NewMessage) error {
 		if set(m); len(value) > nameBytesMax {
-			return invalid("%s: expected at most %d bytes, but got %d", field, nameBytesMax, len(value))
+			return invalid("%s must be at most %d bytes, but is %d", field, nameBytesMax, len(value))
 		}
 		return checkText(field, value)
 	}}
@@ -218,18 +218,18 @@ func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessa
 		inject(encoded.Headers)
 	}
 	if len(encoded.Headers) > headersMax {
-		return nil, invalid("Headers: expected at most %d, but got %d", headersMax, len(encoded.Headers))
+		return nil, invalid("Headers must have at most %d entries, but has %d", headersMax, len(encoded.Headers))
 	}
 	for name, value := range encoded.Headers {
 		if !utf8.ValidString(name) || !utf8.ValidString(value) {
-			return nil, invalid("Headers: expected valid UTF-8, but got %.40q: %.40q", name, value)
+			return nil, invalid("Headers must be valid UTF-8, but contains %.40q: %.40q", name, value)
 		}
 	}
 	if encoded.KeepMs > 0 && encoded.Name == "" && encoded.IdempotencyKey == "" {
 		encoded.Name = randomText()
 	}
 	if encoded.Name == "" && (encoded.KeepMs > 0 || encoded.Repeat != nil) {
-		return nil, invalid("Name: required for a schedule, and for a message with both Keep and IdempotencyKey")
+		return nil, invalid("Name is required for a schedule, and for a message with both Keep and IdempotencyKey")
 	}
 	return encoded, nil
 }
@@ -238,7 +238,7 @@ func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessa
 func (m Message) encodeOrdinary(inject func(headers map[string]string)) (*proto.NewMessage, error) {
 	encoded, err := m.encode(inject)
 	if encoded.GetBatchTimeoutMs() > 0 {
-		return nil, invalid("BatchTimeout: expected only for the follow-up of Client.Batch or Job.Batch")
+		return nil, invalid("BatchTimeout is only valid for the follow-up of Client.Batch or Job.Batch")
 	}
 	return encoded, err
 }
@@ -250,7 +250,7 @@ func (m Message) encodeFollowUp(inject func(headers map[string]string)) (*proto.
 		return nil, err
 	}
 	if encoded.IdempotencyKey != "" {
-		return nil, invalid("IdempotencyKey: not allowed for a batch. Use Name, so that a new batch replaces the old one")
+		return nil, invalid("IdempotencyKey is not allowed for a batch. Use Name, so that a new batch replaces the old one")
 	}
 	encoded.Name = first(encoded.Name, randomText())
 	return encoded, nil
@@ -264,7 +264,7 @@ func (m Message) withShared(shared []Option) Message {
 // within gives a message the tenant of its job or batch, and makes it a member.
 func within(tenant string, message *proto.NewMessage, batch *proto.BatchRef) error {
 	if message.Tenant != "" && message.Tenant != tenant {
-		return invalid("Tenant: expected %q, the tenant of the job or batch, but got %q", tenant, message.Tenant)
+		return invalid("Tenant must be %q, the tenant of the job or batch, but is %q", tenant, message.Tenant)
 	}
 	message.Tenant, message.Batch = tenant, batch
 	return nil
@@ -282,11 +282,11 @@ func toJSON(field string, value any, bytesMax int) ([]byte, error) {
 	encoded, err := json.Marshal(value)
 	switch {
 	case err != nil:
-		return nil, invalid("%s: expected a value for JSON, but got a %T: %v", field, value, err)
+		return nil, invalid("%s: cannot encode a %T as JSON: %v", field, value, err)
 	case string(encoded) == "{}" && hasOnlyUnexportedFields(value):
-		return nil, invalid("%s: expected a struct with exported fields, but JSON would omit all fields of %T", field, value)
+		return nil, invalid("%s must have exported fields; JSON would omit every field of %T", field, value)
 	case len(encoded) > bytesMax:
-		return nil, invalid("%s: expected at most %d bytes of JSON, but got %d", field, bytesMax, len(encoded))
+		return nil, invalid("%s must be at most %d bytes of JSON, but is %d", field, bytesMax, len(encoded))
 	}
 	return encoded, nil
 }
@@ -302,7 +302,7 @@ func setPayload(message *proto.NewMessage, payload any) (err error) {
 		message.Payload = []byte(known)
 		return nil
 	case Option, []Option, []Message:
-		return invalid("payload: expected bytes, a string or a value for JSON, but got a %T", payload)
+		return invalid("payload must be bytes, a string or a JSON-serializable value, not a %T", payload)
 	}
 	if message.Payload, err = toJSON("payload", payload, math.MaxInt); err != nil {
 		return err
@@ -331,14 +331,14 @@ func hasOnlyUnexportedFields(payload any) bool {
 
 func checkDuration(field string, duration time.Duration) error {
 	if duration < 0 || duration > tenYears {
-		return invalid("%s: expected a duration from 0 to ten years, but got %s", field, duration)
+		return invalid("%s must be from 0 to ten years, but is %s", field, duration)
 	}
 	return nil
 }
 
 func checkSecond(field string, duration time.Duration) error {
 	if duration < time.Second || duration > tenYears {
-		return invalid("%s: expected a second to ten years, such as 5 * time.Minute, but got %s", field, duration)
+		return invalid("%s must be from 1 second to ten years, such as 5 * time.Minute, but is %s", field, duration)
 	}
 	return nil
 }
@@ -346,7 +346,7 @@ func checkSecond(field string, duration time.Duration) error {
 // checkUnit rejects a number without a unit, such as 60, which Go takes for nanoseconds.
 func checkUnit(field string, duration time.Duration) error {
 	if duration < 0 || 0 < duration && duration < time.Millisecond {
-		return invalid("%s: expected 0 or at least 1ms, such as 30 * time.Second, but got %s", field, duration)
+		return invalid("%s must be 0 or at least 1ms, such as 30 * time.Second, but is %s", field, duration)
 	}
 	return nil
 }

@@ -190,10 +190,10 @@ func (p *publisher) awaitRoom(ctx context.Context, bytes int, start time.Time) e
 		case p.unanswered == 0 || p.unanswered+bytes <= unansweredBytes:
 			return nil
 		case time.Since(start) >= p.timeout:
-			return &Error{Code: codes.DeadlineExceeded, message: "not accepted in time: too many messages are unanswered"}
+			return &Error{Code: codes.DeadlineExceeded, message: "not accepted in time: too many messages are awaiting confirmation"}
 		case p.isOneOfSeveral && time.Since(p.answeredAt) >= silenceTime:
 			// Waiting would hold up the caller's messages for other cells.
-			return &Error{Code: codes.Unavailable, message: "not sent: the cell does not answer, and its buffer is full"}
+			return &Error{Code: codes.Unavailable, message: "not sent: the cell is not responding and its buffer is full"}
 		}
 		answered := p.answered
 		var stalled <-chan time.Time
@@ -227,13 +227,13 @@ func (p *publisher) giveUp(result *Result, cause error) {
 	if result.message == nil {
 		return
 	}
-	why := "the broker has not answered"
+	why := "the broker is not responding"
 	if last := p.outboxes[result.queue].lastFailure; last != nil {
 		why = last.message
 	}
 	err := &Error{Code: status.FromContextError(cause).Code(), message: "not accepted in time: " + why}
 	if result.isSent || result.isUnknown {
-		err = unknown("no answer in time: " + why)
+		err = unknown("no response in time: " + why)
 	}
 	err.cause = cause
 	p.finish(result, outcome{err: err})
@@ -289,10 +289,10 @@ func (p *publisher) close() {
 	}
 }
 
-// outbox sends the messages of one queue over a stream of its own.
+// outbox sends the messages of one queue over a dedicated stream.
 //
-// Only one batch is in flight at a time. So the messages keep their order, also if some must be sent again. Those that
-// arrive meanwhile go out together.
+// Only one request is in flight at a time, which preserves order even across retries. Messages that
+// arrive in the meantime are sent together in the next request.
 type outbox struct {
 	publisher *publisher
 	queue     string
@@ -371,7 +371,7 @@ func (o *outbox) send(batch []*Result) map[*Result]outcome {
 	if batch[0].size > o.stream.messageBytesMax {
 		// The broker could not read it, and would end the stream.
 		return same(batch, invalid(
-			"expected a message of at most %d bytes with its headers, but got %d (server.max_message_bytes)",
+			"the message must be at most %d bytes including headers, but is %d (server.max_message_bytes)",
 			o.stream.messageBytesMax, batch[0].size))
 	}
 	if o.isTooLate(batch) {

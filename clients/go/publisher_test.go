@@ -83,15 +83,15 @@ func TestInvalidMessageIsRejectedAtOnceByItsField(t *testing.T) {
 		"IdempotencyKey":             vez.NewMessage("", vez.IdempotencyKey("\xff")),
 		"Name":                       vez.NewMessage("", vez.Name(strings.Repeat("n", 100_000))),
 		"Tenant":                     vez.NewMessage("", vez.Tenant("\xff")),
-		"Limit: expected an amount":  vez.NewMessage("", vez.Limit("tokens", -1)),
-		"Limit: expected valid":      vez.NewMessage("", vez.Limit("\xff", 1)),
+		"Limit amount must be":       vez.NewMessage("", vez.Limit("tokens", -1)),
+		"Limit must be valid":        vez.NewMessage("", vez.Limit("\xff", 1)),
 		"Delay":                      vez.NewMessage("", vez.Delay(math.MaxInt64)),
 		"TTL":                        vez.NewMessage("", vez.TTL(-1)),
 		"MaxDelay":                   vez.NewMessage("", vez.MaxDelay(-time.Hour)),
-		"TTL: expected 0 or":         vez.NewMessage("", vez.TTL(60)),
+		"TTL must be 0 or":           vez.NewMessage("", vez.TTL(60)),
 		"payload":                    vez.NewMessage(vez.Tenant("the payload is missing")),
-		"payload: expected a value":  vez.NewMessage(make(chan int)),
-		"payload: expected a struct": vez.NewMessage(&struct{ unexported int }{1}),
+		"payload: cannot encode":     vez.NewMessage(make(chan int)),
+		"payload must have exported": vez.NewMessage(&struct{ unexported int }{1}),
 	} {
 		if _, err := client.Send(background, queue, message); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected an error about %s, but got %v", field, err)

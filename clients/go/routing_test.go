@@ -51,7 +51,7 @@ func TestCellsHaveOneAPIKeyOrOneEach(t *testing.T) {
 		}
 	}
 	_, err := NewClient(Options{Address: address, APIKey: "a=s3cret"})
-	if fmt.Sprint(err) != "APIKey: expected one entry b=KEY between semicolons, but got 0" {
+	if fmt.Sprint(err) != "APIKey must have exactly one b=KEY entry (separated by semicolons), but has 0" {
 		t.Errorf("Got %v", err)
 	}
 }
@@ -69,7 +69,7 @@ func TestConcurrencyIsDividedAmongTheCellsForWorkers(t *testing.T) {
 	if got := fmt.Sprint(cells.consumed[0].name, cells.consumed[1].name, parts); got != "ac[2 3]" && got != "ac[3 2]" {
 		t.Errorf("Got %s", got)
 	}
-	if _, err := cells.divide(1); !strings.Contains(fmt.Sprint(err), "at least 2, one for each cell") {
+	if _, err := cells.divide(1); !strings.Contains(fmt.Sprint(err), "at least 2, one per cell") {
 		t.Errorf("Got %v", err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // Settings are the settings of a queue. A field with its zero value is not declared, so its default applies. Fields for
-// which zero has a meaning of its own are pointers: set them with Int, Float, Bool, String or Duration.
+// which zero is meaningful are pointers: set them with Int, Float, Bool, String or Duration.
 type Settings struct {
 	// PerTenant contains the limits of each tenant that has none of its own. Unlimited by default.
 	PerTenant Limits
@@ -232,7 +232,7 @@ func (c *Client) declare(ctx context.Context, target *proto.Target, settings *pr
 			missing = append(missing, c.cells.all[i].name)
 		}
 	}
-	failure.message = "Not declared in cells " + strings.Join(missing, ", ") + " (repeating the call is safe): " + failure.message
+	failure.message = "Not declared in cells " + strings.Join(missing, ", ") + " (safe to retry): " + failure.message
 	return failure
 }
 
@@ -254,7 +254,7 @@ func (s *settingsCheck) largeCount(field string, value *int) *uint64 {
 		return nil
 	}
 	if *value < 0 {
-		s.err = firstError(s.err, invalid("%s: expected 0 or more, but got %d", field, *value))
+		s.err = firstError(s.err, invalid("%s must be at least 0, but is %d", field, *value))
 	}
 	return pointer(uint64(*value))
 }
@@ -265,7 +265,7 @@ func (s *settingsCheck) count(field string, value *int) *uint32 {
 		return nil
 	}
 	if *large > math.MaxInt32 {
-		s.err = firstError(s.err, invalid("%s: expected at most %d, but got %d", field, math.MaxInt32, *value))
+		s.err = firstError(s.err, invalid("%s must be at most %d, but is %d", field, math.MaxInt32, *value))
 	}
 	return pointer(uint32(*large))
 }

@@ -35,7 +35,7 @@ type Counts struct {
 	Unfinished, Succeeded, Failed, Dropped int
 }
 
-// Status is the answer of Client.Lookup.
+// Status is the result of Client.Lookup.
 type Status struct {
 	State State
 

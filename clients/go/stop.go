@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// StopReason says why the context of a handler has ended.
+// StopReason says why a handler's context was cancelled.
 type StopReason string
 
-// The reasons to stop a job. A handler that gives up must return an error, such as ctx.Err(), because nil still acks the
+// The reasons to stop a job. To abort a job, return an error, such as ctx.Err(), because nil still acks the
 // message. If it ignores the signal for 5 seconds, the worker logs this and settles the message as if it had given up.
 const (
 	// StopCancelled means that the message was cancelled, or that an operator has stopped the job.
@@ -25,7 +25,7 @@ const (
 	StopShutdown StopReason = "shutdown"
 )
 
-// stopSignal is the context of a handler, and the first reason for which it has ended.
+// stopSignal is the context of a handler, and the first reason for its cancellation.
 type stopSignal struct {
 	ctx    context.Context
 	cancel context.CancelFunc

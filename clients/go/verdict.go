@@ -32,7 +32,7 @@ const (
 // from a handler, wrapped or not. The queue's on_failure script does not run then.
 //
 // A negative duration counts as 0. One of more than 7 days is logged, and counts as 7 days. A positive one below a
-// millisecond, such as the bare number 60, is taken for a forgotten unit, and makes the failure an ordinary one.
+// millisecond, such as the bare number 60, is treated as a missing unit, and makes the failure an ordinary one.
 type Verdict struct {
 	Kind VerdictKind
 
@@ -49,7 +49,7 @@ type Verdict struct {
 	Err error
 }
 
-// RetryAfter retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
+// RetryAfter retries the message after a delay. The attempt counts, so the last attempt dead-letters the message.
 func RetryAfter(delay time.Duration) error {
 	return timed(Verdict{Kind: KindRetryAfter, Duration: delay})
 }

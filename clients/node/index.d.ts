@@ -183,7 +183,7 @@ export interface Settings {
    */
   sharedLimits?: readonly string[];
 
-  /** How long a handler may run before it is told to stop; unlimited by default. */
+  /** How long a handler may run before it gets the stop signal; unlimited by default. */
   timeoutMs?: number;
 
   /** How long the jobs of a crashed worker stay leased: 1 second to 12 hours, 30 seconds by default. */
@@ -347,7 +347,7 @@ export type Duration =
   { days?: number; hours?: number; minutes?: number; seconds?: number; milliseconds?: number } | Date | string;
 
 /**
- * A verdict: retries the message after a delay. The attempt counts, so the last one makes the message a dead letter.
+ * A verdict: retries the message after a delay. The attempt counts, so the last attempt dead-letters the message.
  * With any verdict, the queue's `onFailure` does not run.
  */
 export class RetryAfter extends Error {
@@ -455,8 +455,8 @@ export interface Consumer {
 }
 
 /**
- * A client of a broker or cluster. Create one client and share it. It connects with the first call, to one of the
- * nodes, and continues at another one if that node fails.
+ * A client of a broker or cluster. Create one client and share it. It connects lazily to one of the
+ * nodes, and fails over to another if that node goes down.
  *
  * Invalid arguments and unknown options cause a TypeError or a RangeError, and nothing is sent. The client copies its
  * arguments, so the caller may reuse buffers and objects as soon as a call returns.
@@ -495,7 +495,7 @@ export class Client {
    * `content-type`. Resolves once the message is durable. Rejects with a VezError if it was not
    * accepted, or if its outcome is unknown (reason `OUTCOME_UNKNOWN`).
    *
-   * Messages that are published at the same time go out in batches, and those of a queue in the order of the calls.
+   * Concurrent publishes share a request. Messages for the same queue are sent in call order.
    *
    * The client sends a message again if it was certainly not accepted and a retry can help: while a cluster elects a
    * leader, a broker restarts, or a limit is reached. It also does so if the outcome is unknown, for example because a
@@ -535,14 +535,14 @@ export class Client {
   ): Promise<Status<Result, Progress>>;
 
   /**
-   * Cancels the message that was published with a name and, if it had one, a tenant. It is never delivered again, also
-   * after a leader change. `RUNNING` means that its handler is told to stop within 5 seconds, but may still finish.
+   * Cancels the message that was published with a name and, if it had one, a tenant. It is never delivered again, even
+   * after a leader change. `RUNNING` means that its handler is signalled within 5 seconds, but may still finish.
    * If an answer is lost, the client repeats the call, so `NOT_FOUND` does not prove that the job has run.
    */
   cancel(queue: string, name: string, options?: { tenant?: string }): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
 
   /**
-   * Cancels all messages that a tenant has in a queue, and tells its running jobs to stop. Resolves to the number of
+   * Cancels all messages that a tenant has in a queue, and signals its running jobs to stop. Resolves to the number of
    * removed messages, without running jobs. Waits while the queue is being purged. Requires admin permission for it.
    *
    * If an answer is lost, the client repeats the call. The number is then too low, and messages that were published
@@ -551,7 +551,7 @@ export class Client {
   cancelAll(queue: string, tenant: string): Promise<number>;
 
   /**
-   * Tells the running job with a message ID to stop. This is a failed attempt, unless `drop` discards the message. If
+   * Signals the job with the given message ID to stop. This is a failed attempt, unless `drop` discards the message. If
    * the job is not running, the VezError has the reason `LEASE_NOT_FOUND`. Requires admin permission for the queue.
    * After a broken connection, the reason is `OUTCOME_UNKNOWN`: a repetition could stop the next attempt.
    */

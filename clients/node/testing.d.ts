@@ -8,7 +8,7 @@ export interface JobOptions extends MessageOptions {
   /** False by default. */
   isLastAttempt?: boolean;
 
-  /** If set, the job has already been told to stop for this reason. */
+  /** If set, the job has already received the stop signal for this reason. */
   stopReason?: StopReason;
 
   /** If set, the job is the follow-up of a batch. */
@@ -18,7 +18,7 @@ export interface JobOptions extends MessageOptions {
   progress?: unknown;
 }
 
-/** How a handler has ended. */
+/** How a handler ended. */
 export interface Outcome {
   /** `ack` if the handler has returned, `retry` after an ordinary error, and otherwise the verdict that it has thrown. */
   verdict: 'ack' | 'retry' | 'retry_after' | 'snooze' | 'permanent' | 'pause';

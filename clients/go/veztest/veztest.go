@@ -1,4 +1,4 @@
-// Package veztest helps to test applications that use Vez. Run calls a handler without a broker, and NewBroker starts a real
+// Package veztest provides test helpers. Run calls a handler without a broker, and NewBroker starts a real
 // broker for one test.
 package veztest
 
@@ -27,7 +27,7 @@ const (
 	drainTime = time.Minute
 )
 
-// Outcome is how a handler has ended.
+// Outcome describes how a handler ended.
 type Outcome struct {
 	// Verdict is what becomes of the message: vez.KindAck after nil, vez.KindRetry after an ordinary error, and otherwise the
 	// kind of the handler's verdict.
@@ -74,7 +74,7 @@ func Run(t testing.TB, handler vez.Handler, payload any, options ...vez.Option) 
 	return outcome
 }
 
-// Broker is an empty broker on free ports of this machine. It ends with the test program at the latest.
+// Broker is an empty broker on free local ports. It never outlives the test process.
 type Broker struct {
 	// Address is for vez.Options.
 	Address string
@@ -115,7 +115,7 @@ func Start(arguments ...string) (*Broker, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a broker: %w. Install Vez as described in its docs/installation.md, "+
-			"or set the variable VEZ to the script vez in its source tree", err)
+			"or set VEZ to the path of the vez script in its source tree", err)
 	}
 	broker := &Broker{process: process}
 	timeout := time.AfterFunc(startTime, func() { process.Process.Kill() })
@@ -129,7 +129,7 @@ func Start(arguments ...string) (*Broker, error) {
 		}
 	}
 	if broker.Console == "" {
-		return nil, fmt.Errorf("%s did not start a broker; its standard error has the reason: %v", command, process.Wait())
+		return nil, fmt.Errorf("%s did not start a broker; see its standard error: %v", command, process.Wait())
 	}
 	if broker.Client, err = vez.NewClient(vez.Options{Address: broker.Address}); err != nil {
 		broker.stop()
@@ -175,9 +175,9 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 		err = failure
 	}
 	if err != nil {
-		t.Fatalf("Cannot drain the queue %s: %v", queue, err)
+		t.Fatalf("Cannot drain queue %s: %v", queue, err)
 	} else if hasWork {
-		t.Fatalf("The queue %s still has work after %s and %d jobs", queue, drainTime, jobs.Load())
+		t.Fatalf("Queue %s still has work after %s and %d jobs", queue, drainTime, jobs.Load())
 	}
 	return int(jobs.Load())
 }

@@ -72,7 +72,7 @@ const runBatch = async (client, cell, queue, followUp, fill) => {
       await client.cancel(queue, name, options);
     }
   } catch (error) {
-    warn(`Queue ${queue}: cannot cancel the batch ${name}, so it will time out: ${error.message}`);
+    warn(`Queue ${queue}: cannot cancel batch ${name}, so it will time out: ${error.message}`);
   }
   throw failures[0];
 };

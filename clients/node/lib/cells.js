@@ -1,4 +1,4 @@
-// Cells: independent brokers or clusters, each of which has all queues and the messages of some tenants.
+// Cells: independent brokers or clusters, each with every queue and a subset of the tenants.
 'use strict';
 
 const { createHash } = require('node:crypto');
@@ -34,7 +34,7 @@ const parse = (address) => {
     if (pinned !== undefined) {
       const key = decode(encodedKey);
       if (key === '' || encodedKey.includes(',') || pins.has(key)) {
-        fail('a pin with one percent-encoded key that no other pin has', entry);
+        fail('a pin with a single, unique, percent-encoded key', entry);
       }
       pins.set(key, pinned);
       references.push([entry, pinned]);
@@ -52,7 +52,7 @@ const parse = (address) => {
     validate.fail('address', 'a list with at least one cell, such as a=https://node1;b=https://node2', address);
   }
   for (const [entry] of references.filter(([, name]) => !addresses.has(name))) {
-    fail(`about the cells ${[...addresses.keys()].join(', ')}`, entry);
+    fail(`limited to the cells ${[...addresses.keys()].join(', ')}`, entry);
   }
   return { addresses, pins, consumed };
 };
@@ -64,7 +64,9 @@ const apiKeyOf = (text, name, names) => {
   }
   const own = entriesOf(text).filter((entry) => entry.split('=')[0].trim() === name && entry.includes('='));
   if (own.length !== 1) {
-    throw new TypeError(`Expected apiKey to have one entry ${name}=KEY between semicolons, but it has ${own.length}`);
+    throw new TypeError(
+      `apiKey must have exactly one ${name}=KEY entry (separated by semicolons), but has ${own.length}`,
+    );
   }
   return own[0].slice(own[0].indexOf('=') + 1).trim();
 };
@@ -137,7 +139,7 @@ class Cells {
     const count = this.consumed.length;
     if (concurrency < count) {
       throw new RangeError(
-        `concurrency: expected at least ${count}, one for each cell, but got ${concurrency}. Raise it, or choose ` +
+        `concurrency must be at least ${count}, one per cell, but is ${concurrency}. Raise it, or choose ` +
           'cells with consume:NAME in the address',
       );
     }

@@ -65,8 +65,8 @@ const statusOf = (response) => ({
 });
 
 /**
- * Publishes each message as soon as it is written, so that the caller may reuse its buffers. What the stream buffers
- * are the promises of the results.
+ * Publishes each message as soon as it is written, so that the caller may reuse its buffers. The stream buffers
+ * only the result promises.
  */
 class MessageStream extends Writable {
   #publish;
@@ -125,7 +125,7 @@ class Client {
     );
     validate.boolean('idempotent', idempotent);
     if (typeof logger?.warn !== 'function') {
-      validate.fail('logger', 'an object with the method warn', logger);
+      validate.fail('logger', 'an object with a warn method', logger);
     }
     this.#warn = warnerOf(logger);
     this.#worker = { name: validate.identifier('workerName', workerName), client: `vez-node/${version}` };
@@ -169,7 +169,7 @@ class Client {
     const error = outcomes.find(({ reason }) => reason)?.reason;
     if (error instanceof VezError && all.length > 1) {
       const missing = all.filter((cell, index) => outcomes[index].reason).map(({ name }) => name);
-      const text = `Not declared in cells ${missing.join(', ')} (repeating the call is safe): ${error.message}`;
+      const text = `Not declared in cells ${missing.join(', ')} (safe to retry): ${error.message}`;
       throw new VezError(error.code, text, error.reason, error.retryAfterMs);
     }
     if (error) {
@@ -196,9 +196,7 @@ class Client {
     for (const field of ['name', 'idempotencyKey'].filter((each) => options?.[each])) {
       const tenants = valid.filter((each) => each[field] === options[field]).map(({ tenant }) => tenant);
       if (new Set(tenants).size < tenants.length) {
-        throw new TypeError(
-          `Messages of a tenant cannot share the option ${field}, because only one of them would run`,
-        );
+        throw new TypeError(`${field} must be unique within a tenant, or only one of the messages would run`);
       }
     }
     return Promise.all(valid.map((message) => this.#publish(queue, message)));
@@ -263,7 +261,7 @@ class Client {
     const request = { queue: validate.queue(queue), messageId: validate.identifier('id', id), drop };
     // Without a reason, the connection may have broken, and a repetition could stop the next attempt.
     const shouldRepeat = (error) => error.isRetryable && error.reason !== '';
-    // The ID does not tell which cell has the job.
+    // The ID does not identify which cell has the job.
     const calls = this.#cells.all.map(({ publisher }) => publisher.call('VezService/StopJob', request, shouldRepeat));
     await Promise.any(calls).catch(({ errors }) => {
       const error = errors.find(({ reason }) => reason !== 'LEASE_NOT_FOUND') ?? errors[0];
@@ -311,13 +309,13 @@ class Client {
   }
 
   async run(...rest) {
-    validate.noMore('run(), whose shutdownTimeoutMs is an option of the client', rest);
+    validate.noMore('run(); shutdownTimeoutMs is a client option', rest);
     return (this.#running ??= this.#run());
   }
 
   async #run() {
     if (!this.#hasConsumed && !this.#closed) {
-      this.#warn('run() was called before consume(), so this worker has no queue and runs no jobs yet');
+      this.#warn('run() was called before consume(), so this worker has no queue to consume yet');
     }
     let signal;
     let signalledAt;
@@ -341,7 +339,7 @@ class Client {
     SIGNALS.forEach((each) => process.off(each, onSignal));
     if (signal && this.#hasStrayHandlers) {
       setTimeout(() => {
-        this.#warn(`Ending the process after ${signal}, because handlers have ignored their stop signal`);
+        this.#warn(`Exiting after ${signal} because handlers ignored the stop signal`);
         process.exit(1);
       }, EXIT_MS).unref();
     }

@@ -38,7 +38,7 @@ const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|\[::1\]):\d+$/i;
 const OPTIONS = {
   'grpc.use_local_subchannel_pool': 1, // A new channel makes a new connection.
   'grpc.service_config_disable_resolution': 1, // Saves a DNS query, for which every call would wait.
-  'grpc.max_receive_message_length': -1, // The broker has a limit. That of gRPC, 4 MiB, may be lower.
+  'grpc.max_receive_message_length': -1, // The broker enforces the size limit; gRPC's default of 4 MiB may be too low.
   // Without pings, consumers would never notice that the node hangs, or has lost its power or its network.
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 10_000,
@@ -48,7 +48,7 @@ const OPTIONS = {
   'grpc.max_reconnect_backoff_ms': 1_000,
 };
 
-/** Delays between attempts, which double and have jitter, so that clients do not all connect at once. */
+/** Exponential backoff with jitter, so that clients do not all reconnect at once. */
 class Backoff {
   static #FIRST_MS = 20;
   static #LAST_MS = 1_000;
@@ -73,7 +73,7 @@ class Backoff {
   }
 }
 
-/** A call with any number of requests and responses. */
+/** A bidirectional streaming call. */
 class Stream {
   hasEnded = false;
   #call;
@@ -172,7 +172,7 @@ const parse = (addresses) => {
     protocols.push(protocol);
   }
   if (new Set(protocols).size > 1) {
-    throw new TypeError(`Expected addresses that all begin with http://, or all with https://, but got ${addresses}`);
+    throw new TypeError(`Cannot mix http:// and https:// addresses: ${addresses}`);
   }
   return { targets, isSecure: protocols[0] === 'https' };
 };
@@ -183,7 +183,7 @@ const pem = (field, value) => {
     return value;
   }
   if (typeof value !== 'string' || value === '') {
-    throw new TypeError(`Expected ${field} to be the path or the content of a PEM file`);
+    throw new TypeError(`${field} must be the path or the contents of a PEM file`);
   }
   let content;
   try {
@@ -192,7 +192,7 @@ const pem = (field, value) => {
     throw new Error(`Cannot read ${field}: ${cause.message}`, { cause });
   }
   if (!content.includes('-----BEGIN')) {
-    throw new TypeError(`${field} must be a PEM file, but ${value} has another format`);
+    throw new TypeError(`${field} must be a PEM file, but ${value} is not in PEM format`);
   }
   return content;
 };
@@ -201,7 +201,7 @@ const credentialsOf = (tls, isSecure) => {
   const { ca, cert, key } = validate.options('tls', tls, { ca: undefined, cert: undefined, key: undefined });
   if (!isSecure) {
     if ([ca, cert, key].some((each) => each !== undefined)) {
-      throw new TypeError('Expected an address that begins with https://, because the option tls is set');
+      throw new TypeError('address must start with https:// because the tls option is set');
     }
     return grpc.credentials.createInsecure();
   }
@@ -241,8 +241,7 @@ class Node {
 /**
  * The nodes of a cluster. New calls go to the same node until it fails, then to the next one.
  *
- * Each node has a channel of its own, because its certificate must match its own name. A channel connects with the
- * first call.
+ * Each node has its own channel, because its certificate must match its own name. Channels connect lazily.
  */
 class Nodes {
   #nodes;
@@ -253,10 +252,10 @@ class Nodes {
     const { targets, isSecure } = parse(addresses);
     const credentials = credentialsOf(tls, isSecure);
     if (typeof apiKey !== 'string' || /[^ -~]/.test(apiKey)) {
-      throw new TypeError('Expected apiKey to be a string of printable ASCII characters, without line breaks');
+      throw new TypeError('apiKey must be a string of printable ASCII characters, without line breaks');
     }
     if (apiKey && !isSecure && !targets.every((target) => LOOPBACK.test(target))) {
-      warn(`The API key is sent to ${addresses} in clear text, so others on the network can read it. Use https://`);
+      warn(`The API key is sent in clear text to ${addresses}. Use https:// to protect it`);
     }
     this.#warn = warn;
     this.#nodes = targets.map((target) => new Node(target, credentials));
@@ -319,7 +318,7 @@ class Nodes {
     }
     const delay = backoff.next();
     if (backoff.hasPeaked && error.code === 'UNAVAILABLE') {
-      this.#warn(`No broker is available, trying again: ${error.message}`);
+      this.#warn(`No broker is available, retrying: ${error.message}`);
     }
     return delay;
   }

@@ -1,4 +1,4 @@
-// Consuming with handlers that run in parallel.
+// Consumes a queue with concurrent handlers.
 'use strict';
 
 const { AsyncLocalStorage } = require('node:async_hooks');
@@ -159,7 +159,7 @@ class Work {
     this.#startedAt = performance.now();
   }
 
-  /** Tells the handler to stop. */
+  /** Signals the handler to stop. */
   stop(reason) {
     if (this.stopReason === undefined || (this.stopReason === 'lease_lost' && reason !== 'lease_lost')) {
       this.stopReason = reason;
@@ -199,7 +199,7 @@ class Work {
     this.extended();
     this.#owesProgress = false;
     const extension = { leaseId: this.leaseId, durationMs: this.visibilityMs };
-    // Also if it is unchanged, because an extension can get lost.
+    // Even if it is unchanged, because an extension can get lost.
     if (this.effects.keepsResult && this.effects.progress.length > 0) {
       extension.progress = this.#progress = this.effects.progress;
       this.#progressAt = performance.now() + PROGRESS_MS;
@@ -228,8 +228,8 @@ class Work {
 /**
  * A running consumer of one queue in one cell.
  *
- * The broker gets credit for exactly as many messages as there are free handlers. So no message waits in the client
- * while another worker has nothing to do.
+ * The broker gets credit for exactly as many messages as there are free handlers, so no message waits in the client
+ * while another worker is idle.
  */
 class Consumer {
   #cell;
@@ -251,7 +251,7 @@ class Consumer {
   #unanswered = []; // For each request: `{ work, leaseId, isExtension, sentAt }` in the order of the results.
   #stalledMs = 0; // Counted in timer ticks, so that a blocked event loop does not count.
   #isSending = false;
-  #stopAt = Infinity; // When running handlers are told to stop.
+  #stopAt = Infinity; // When running handlers get the stop signal.
   #endAt = Infinity; // When settlements that are not answered are given up.
 
   constructor(cell, queue, handler, worker, shutdownTimeoutMs) {
@@ -315,7 +315,7 @@ class Consumer {
       this.#work(work);
     } else if (work.stopReason || this.#isStopping) {
       if (work.stopReason === 'lease_lost') {
-        this.#warn(`skipped message ${work.id}, because its lease could not be confirmed before the job started`);
+        this.#warn(`skipped message ${work.id} because its lease could not be confirmed before the job started`);
       }
       work.isWaiting = false;
       this.#settle(work, 'not started');
@@ -350,14 +350,14 @@ class Consumer {
     }
     if (error === undefined && work.stopReason) {
       this.#warn(
-        `the handler of message ${work.id} has returned after the stop signal (${work.stopReason}), so the job counts ` +
-          'as done. A handler that gives up must throw',
+        `the handler of message ${work.id} returned after the stop signal (${work.stopReason}), so the job counts ` +
+          'as done. To abort a job, throw an error',
       );
     }
     try {
       work.used = validate.used(work.job.used);
     } catch (thrown) {
-      this.#warn(`the usage of message ${work.id} is not reported: ${describe(thrown, ERROR_CHARS)}`);
+      this.#warn(`the usage of message ${work.id} was not reported: ${describe(thrown, ERROR_CHARS)}`);
     }
     work.done = done;
     this.#settle(work, error);
@@ -369,7 +369,7 @@ class Consumer {
     const stopped = work.stopReason ? `stopped (${work.stopReason}): ` : '';
     if (verdict?.durationMs > VERDICT_MS_MAX) {
       this.#warn(
-        `the verdict for message ${work.id} is shortened from ${verdict.durationMs} ms to the maximum of 7 days`,
+        `the verdict for message ${work.id} was shortened from ${verdict.durationMs} ms to the maximum of 7 days`,
       );
     }
     const isCancelled = work.stopReason === 'cancelled' && types.isNativeError(thrown) && thrown.name === 'AbortError';
@@ -396,8 +396,8 @@ class Consumer {
     }
     work.graceEndsAt = Infinity;
     this.#warn(
-      `the handler of message ${work.id} ignores the stop signal (${work.stopReason}), and may overlap with the next ` +
-        'delivery. Pass job.stop to everything that it awaits',
+      `the handler of message ${work.id} ignores the stop signal (${work.stopReason}) and may overlap with the next ` +
+        'delivery. Pass job.stop to every call you await',
     );
     // After a lost lease, the broker accepts a late ack if nobody else has the job.
     if (work.stopReason !== 'lease_lost') {
@@ -411,8 +411,8 @@ class Consumer {
     work.settle(error);
     if (work.done && work.bytes > this.#requestBytesMax) {
       // The broker would end the stream.
-      const limit = `${this.#requestBytesMax} bytes together (server.max_message_bytes)`;
-      this.#reject(work, `expected at most ${limit}, but got ${work.bytes}`);
+      const limit = `${this.#requestBytesMax} bytes (server.max_message_bytes)`;
+      this.#reject(work, `the total size must be at most ${limit}, but is ${work.bytes}`);
       return;
     }
     if (error === undefined) {
@@ -429,7 +429,7 @@ class Consumer {
   /** Fails a job whose ack cannot be applied. */
   #reject(work, why) {
     const error = `cannot publish the job's messages or store its result: ${why}`;
-    this.#warn(`message ${work.id} has failed: ${error}`);
+    this.#warn(`message ${work.id} failed: ${error}`);
     this.#acked.delete(work.id);
     if (!this.#running.has(work.id)) {
       this.#running.set(work.id, work);
@@ -625,7 +625,7 @@ class Consumer {
         this.#settled.push(work);
         return;
       }
-      this.#warn(`message ${work.id} cannot be settled, and may be delivered again: ${error.message}`);
+      this.#warn(`cannot settle message ${work.id}, so it may run again: ${error.message}`);
     } else if (!['SETTLE_STATUS_SETTLED', 'SETTLE_STATUS_CANCELLED'].includes(status)) {
       // A repeated settlement is also refused if the first one was applied.
       const mayHaveCounted = work.error !== undefined || status === 'SETTLE_STATUS_NOT_FOUND';
@@ -655,7 +655,7 @@ class Consumer {
     }
     this.#stalledMs = this.#unanswered.length + this.#failed.length > 0 ? this.#stalledMs + LOOK_MS : 0;
     if (this.#stalledMs >= Math.max(this.#cell.publisher.timeoutMs, STALL_MS_MIN)) {
-      this.#reconnect(`the broker has answered no ack or extension for ${this.#stalledMs} ms`);
+      this.#reconnect(`the broker has not responded to acks or lease extensions for ${this.#stalledMs} ms`);
     }
     this.#settled.push(...this.#failed.splice(0));
     this.#sendNow();
@@ -665,7 +665,7 @@ class Consumer {
   }
 
   #reconnect(why) {
-    this.#warn(`reconnecting, because ${why}`);
+    this.#warn(`reconnecting because ${why}`);
     this.#stream?.cancel();
     this.#leaveStream();
   }
@@ -678,7 +678,7 @@ class Consumer {
       const { error, wasOpen } = await this.#subscribe();
       if (FINAL.includes(error.code) && !rejection) {
         rejection = error;
-        this.#warn(`the worker stops, because the broker has rejected it: ${error.message}`);
+        this.#warn(`the worker stopped and will take no more jobs: ${error.message}`);
         this.shutDown();
       }
       if (this.#isOver) {
@@ -686,9 +686,9 @@ class Consumer {
       }
       const delayMs = backoff.next();
       if (error.code === 'NOT_FOUND' && (wasOpen || !isMissing)) {
-        this.#warn(`the queue does not exist, so the worker waits for it. Create it with declareQueue`);
+        this.#warn(`the queue does not exist. The worker will start once the queue is declared`);
       } else if (error.code !== 'NOT_FOUND' && !rejection && (backoff.hasPeaked || isMissing)) {
-        this.#warn(`cannot receive messages, trying again: ${error.message}`);
+        this.#warn(`cannot receive messages, retrying: ${error.message}`);
       }
       isMissing = error.code === 'NOT_FOUND';
       await sleep(delayMs);
@@ -698,7 +698,7 @@ class Consumer {
     }
     if (this.#settled.length > 0) {
       const ids = this.#settled.map(({ id }) => id).join(', ');
-      this.#warn(`the broker has not confirmed the results of these jobs, so they may run again: ${ids}`);
+      this.#warn(`the broker did not confirm the outcome of these jobs, so they may run again: ${ids}`);
     }
     if (rejection) {
       throw rejection;
@@ -764,7 +764,7 @@ const combine = (consumers) => {
   return {
     ended,
     async stop(...rest) {
-      validate.noMore('stop(), whose shutdownTimeoutMs is an option of the client', rest);
+      validate.noMore('stop(); shutdownTimeoutMs is a client option', rest);
       await unlessCalledByJob(consumers, shutDown());
     },
   };

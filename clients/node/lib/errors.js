@@ -26,7 +26,7 @@ class VezError extends Error {
 /** Whether a call that may safely be executed twice should be repeated. */
 const isHarmless = (error) => error.isRetryable || error.reason === OUTCOME_UNKNOWN;
 
-const noAnswer = () => new VezError('UNAVAILABLE', 'the node does not answer');
+const noAnswer = () => new VezError('UNAVAILABLE', 'the node is not responding');
 
 /** Returns the error for a response that breaks the protocol. */
 const invalidResponse = (what) =>
@@ -57,7 +57,7 @@ const ofStatus = ({ code, details, metadata }) => {
     return noAnswer(); // So this client has cancelled the call.
   }
   if (code === grpc.status.OK) {
-    return new VezError('UNAVAILABLE', 'the node has ended the stream');
+    return new VezError('UNAVAILABLE', 'the node closed the stream');
   }
   // gRPC appends this label even if it has no note.
   return new VezError(grpc.status[code], details.replace(/ Resolution note: $/, ''), reason, retryAfterMs);

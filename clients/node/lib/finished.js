@@ -1,4 +1,4 @@
-// Waits for what a function of the application has returned.
+// Awaits the return value of an application callback.
 'use strict';
 
 const { ChildProcess } = require('node:child_process');
@@ -19,8 +19,8 @@ const finished = async (returned) => {
   }
   if (isRunning(result)) {
     throw new TypeError(
-      `The handler returned a ${result.constructor.name} instead of awaiting its end. ` +
-        'Use promises, such as pipeline() of node:stream/promises',
+      `The handler returned a ${result.constructor.name} without waiting for it to finish. ` +
+        'Use promises, such as pipeline() from node:stream/promises',
     );
   }
   if (types.isNativeError(result)) {

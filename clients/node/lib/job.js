@@ -1,4 +1,4 @@
-// What a handler gets, and how it says what a failure means.
+// The job that a handler receives, and the verdicts it can throw.
 'use strict';
 
 const { types } = require('node:util');
@@ -114,7 +114,7 @@ class Stopped extends Error {
   name = 'AbortError'; // As libraries expect from an AbortSignal.
 
   constructor(reason) {
-    super(`the job was told to stop (${reason})`);
+    super(`the job was stopped (${reason})`);
     this.reason = reason;
   }
 }
@@ -128,7 +128,7 @@ const JOB = Object.defineProperty({}, 'data', {
 
 Object.defineProperty(JOB, 'result', {
   set(value) {
-    validate.fail('the result', 'returned by the handler, not assigned to job.result', value);
+    throw new TypeError(`Cannot assign ${show(value)} to job.result: the result must be returned by the handler`);
   },
 });
 
@@ -141,7 +141,7 @@ const fromJson = (bytes) => {
   }
 };
 
-/** What a handler tells the broker: its progress, and the messages to publish with its ack. */
+/** What a handler reports to the broker: its progress, and the messages to publish with its ack. */
 class Effects {
   publish = []; // vez.v1.PublishRequest
   filling = new Set(); // The promises of `job.batch` that are pending.
@@ -159,14 +159,14 @@ class Effects {
   add(queue, message) {
     validate.queue(queue);
     if (this.hasEnded) {
-      throw new Error('The message is not published, because the handler has ended. Is an await missing?');
+      throw new Error('The message was not published because the handler has ended. Is an await missing?');
     }
     if (message.idempotencyKey) {
-      throw new TypeError('The message takes no idempotencyKey, because the ack publishes it exactly once');
+      throw new TypeError('idempotencyKey is not allowed because the ack publishes the message exactly once');
     }
     this.#cell?.checkStays(queue, message);
     if (++this.#count > MESSAGES_MAX) {
-      throw new RangeError(`A job can publish at most ${MESSAGES_MAX} messages. Let one of them publish the rest`);
+      throw new RangeError(`A job can publish at most ${MESSAGES_MAX} messages. Publish the rest from a follow-on job`);
     }
     inject(message.headers);
     if (this.publish.at(-1)?.queue !== queue) {
@@ -197,7 +197,7 @@ class Effects {
     try {
       return { publish, result: validate.json('result', result, RESULT_BYTES_MAX) };
     } catch (cause) {
-      throw new Permanent(`cannot store what the handler has returned: ${cause.message}`, { cause });
+      throw new Permanent(`cannot store the handler's result: ${cause.message}`, { cause });
     }
   }
 }
@@ -259,7 +259,7 @@ const jobOf = (delivery, controller, effects) => {
     }
     validate.noMore('then(queue, payload, options)', rest);
     const known = { ...validate.MESSAGE, outsideBatch: false };
-    const { outsideBatch, ...given } = validate.options('the options of the message', options, known);
+    const { outsideBatch, ...given } = validate.options('message options', options, known);
     const message = validate.encode(value, given);
     add(queue, message, validate.boolean('outsideBatch', outsideBatch) || message.repeat ? undefined : effects.batch);
   };

@@ -1,4 +1,4 @@
-// Publishing in batches.
+// Publishes messages, several per request.
 'use strict';
 
 const { randomUUID } = require('node:crypto');
@@ -27,14 +27,14 @@ const NewMessage = root.lookupType('vez.v1.NewMessage');
 const tooLarge = (bytes, bytesMax) =>
   new VezError(
     'INVALID_ARGUMENT',
-    `Expected a message of at most ${bytesMax} bytes with its headers, but got ${bytes} (server.max_message_bytes)`,
+    `The message must be at most ${bytesMax} bytes including headers, but is ${bytes} (server.max_message_bytes)`,
     'INVALID_ARGUMENT',
   );
 
 const unknown = (why) =>
-  new VezError('UNAVAILABLE', `outcome unknown, the request may have been executed: ${why}`, OUTCOME_UNKNOWN);
+  new VezError('UNAVAILABLE', `outcome unknown; the request may have been executed: ${why}`, OUTCOME_UNKNOWN);
 
-/** A message without a result so far. */
+/** A message awaiting its result. */
 class Outgoing {
   isDone = false;
   isSent = false; // in the current attempt
@@ -82,10 +82,10 @@ class Outgoing {
 }
 
 /**
- * Sends the messages of one queue over a stream of its own.
+ * Sends the messages of one queue over a dedicated stream.
  *
- * Only one batch is in flight at a time. So the messages keep their order, also if some must be sent again. Those that
- * arrive meanwhile go out together.
+ * Only one request is in flight at a time, which preserves order even across retries. Messages that
+ * arrive in the meantime are sent together in the next request.
  */
 class Outbox {
   #nodes;
@@ -127,7 +127,7 @@ class Outbox {
   }
 
   #timeOut = (outgoing) => {
-    const why = this.#lastError?.message ?? 'the broker does not answer';
+    const why = this.#lastError?.message ?? 'the broker is not responding';
     outgoing.complete(new VezError('DEADLINE_EXCEEDED', `not accepted within ${this.#timeoutMs} ms: ${why}`));
     if (this.#batch.at(-1)?.isDone) {
       this.#stream?.cancel(); // Messages time out in order, so nobody waits for this batch any more.
@@ -333,13 +333,13 @@ class Publisher {
   #warnOfStall(queue, error) {
     if (performance.now() >= this.#nextStallWarningAt) {
       this.#nextStallWarningAt = performance.now() + STALL_INTERVAL_MS;
-      this.#warn(`Queue ${queue}: publishing is stalled, trying again: ${error.message}`);
+      this.#warn(`Queue ${queue}: publishing is stalled, retrying: ${error.message}`);
     }
   }
 
   #warnAtExit = () =>
     this.#warn(
-      `The process exits before the broker has confirmed ${this.#pending.size} published messages or other calls, ` +
+      `The process is exiting before the broker confirmed ${this.#pending.size} published messages or other calls, ` +
         'which may be lost. Await client.close() before process.exit()',
     );
 

@@ -61,7 +61,7 @@ const addressesOf = async (child, command) => {
   await once(child, 'spawn').catch((cause) => {
     throw new Error(
       `Cannot start a broker: ${cause.message}. Install Vez as described in its docs/installation.md, ` +
-        'or set the variable VEZ to the script vez in its source tree',
+        'or set VEZ to the path of the vez script in its source tree',
       { cause },
     );
   });
@@ -76,7 +76,7 @@ const addressesOf = async (child, command) => {
   }
   clearTimeout(timer);
   if (!printed.console) {
-    throw new Error(`${command} did not start a broker; its standard error has the reason`);
+    throw new Error(`${command} did not start a broker; see its standard error`);
   }
   return printed;
 };
@@ -90,7 +90,7 @@ const hasWork = async (url, queue) => {
   });
   const body = await response.json();
   if (!response.ok) {
-    throw new Error(`Cannot drain the queue ${queue}: ${body.message}`);
+    throw new Error(`Cannot drain queue ${queue}: ${body.message}`);
   }
   return Number(body.workersWanted) > 0;
 };
@@ -121,7 +121,7 @@ const broker = async (test, args = []) => {
     try {
       for (const deadline = performance.now() + DRAIN_MS; await hasWork(printed.console, queue); await sleep(10)) {
         if (performance.now() > deadline) {
-          throw new Error(`The queue ${queue} still has work after ${DRAIN_MS} ms and ${jobs} jobs`);
+          throw new Error(`Queue ${queue} still has work after ${DRAIN_MS} ms and ${jobs} jobs`);
         }
       }
     } finally {

@@ -1,4 +1,4 @@
-// Passes the context of OpenTelemetry on in message headers, if the package @opentelemetry/api is installed.
+// Propagates the OpenTelemetry context in message headers, if the package @opentelemetry/api is installed.
 'use strict';
 
 let otel;

@@ -1,4 +1,4 @@
-// Validates and copies what applications pass in. Each function returns the value to use, or throws a TypeError or a
+// Validates and copies the client's arguments. Each function returns the value to use, or throws a TypeError or a
 // RangeError that names the field.
 'use strict';
 
@@ -17,7 +17,7 @@ const USED_MAX = 1_000_000_000;
 const show = (value) => inspect(value, { depth: 0, breakLength: Infinity, maxStringLength: 60 }).slice(0, 200);
 
 const fail = (field, expected, value, Type = TypeError) => {
-  throw new Type(`Expected ${field} to be ${expected}, but got ${show(value)}`);
+  throw new Type(`${field} must be ${expected}, but is ${show(value)}`);
 };
 
 // Neither uses instanceof, which fails for objects from another context, as in Jest.
@@ -77,7 +77,7 @@ const options = (field, value, defaults) => {
 const noMore = (signature, rest) => {
   const extra = rest.find((value) => value !== undefined);
   if (extra !== undefined) {
-    throw new TypeError(`Expected ${signature}, but got the further argument ${show(extra)}`);
+    throw new TypeError(`Unexpected extra argument ${show(extra)} for ${signature}`);
   }
 };
 
@@ -116,7 +116,8 @@ const json = (field, value, bytesMax = Infinity) => {
       ? fail(field, 'a value that JSON can represent', value)
       : Buffer.from(JSON.stringify(value, lossless(field)));
   } catch (cause) {
-    throw /^Expected/.test(cause?.message) ? cause : new TypeError(`Expected ${field} to be JSON: ${cause}`, { cause });
+    const isOwn = `${cause?.message}`.includes(`${field} must be `);
+    throw isOwn ? cause : new TypeError(`${field} must be serializable as JSON: ${cause}`, { cause });
   }
   return encoded.length <= bytesMax
     ? encoded
@@ -131,7 +132,7 @@ const bytes = (value) => {
 /** Returns undefined if the queue decides. */
 const delay = ({ delayMs, at }) => {
   if (at !== undefined && (!types.isDate(at) || Number.isNaN(at.getTime()) || delayMs !== undefined)) {
-    fail('at', 'a valid Date, without the option delayMs', at);
+    fail('at', 'a valid Date and cannot be combined with delayMs', at);
   }
   const ms = at === undefined ? delayMs : at.getTime() - Date.now();
   return ms === undefined
@@ -174,7 +175,7 @@ const named = (encoded) => (encoded.name ? encoded : { ...encoded, name: randomU
 
 /** Returns a vez.v1.NewMessage that shares nothing with the arguments. */
 const message = (payload, messageOptions = {}) => {
-  const given = options('the options of the message', messageOptions, MESSAGE);
+  const given = options('message options', messageOptions, MESSAGE);
   const isJson = typeof payload !== 'string' && !isBinary(payload);
   const headers = record('headers', given.headers, HEADERS_MAX, unicode);
   if (isJson && !Object.keys(headers).some((name) => name.toLowerCase() === 'content-type')) {
@@ -226,17 +227,19 @@ const encode = (value, shared) => {
   }
   const encoded = message(value, shared);
   if (!encoded.name && (encoded.keepMs || encoded.repeat)) {
-    fail('name', 'set for a schedule, and for a message with both keepMs and idempotencyKey', undefined);
+    throw new TypeError('name is required for a schedule, and for a message with both keepMs and idempotencyKey');
   }
   return encoded;
 };
 
 /** Returns the message that opens a batch. */
 const followUp = (payload, batchOptions = {}) => {
-  const { timeoutMs, ...given } = options('the options of the batch', batchOptions, { ...MESSAGE, timeoutMs: WEEK_MS });
+  const { timeoutMs, ...given } = options('batch options', batchOptions, { ...MESSAGE, timeoutMs: WEEK_MS });
   const encoded = encode(payload, given);
   if (encoded.idempotencyKey) {
-    throw new TypeError('A batch takes no idempotencyKey. Use name, so that a new batch replaces the old one');
+    throw new TypeError(
+      'idempotencyKey is not allowed for a batch. Use name, so that a new batch replaces the old one',
+    );
   }
   const batchTimeoutMs = number('timeoutMs', timeoutMs, 1_000, DURATION_MS_MAX);
   return { ...named(encoded), batchTimeoutMs };
@@ -258,7 +261,7 @@ const used = (value) => {
   const copy = record('job.used', value, USED_KEYS_MAX, (field, amount) => number(field, amount, 0, USED_MAX));
   const keys = Object.keys(copy);
   if (keys.includes('') || Buffer.byteLength(keys.join('')) > USED_BYTES_MAX) {
-    fail('the keys of job.used', `not empty, and at most ${USED_BYTES_MAX} bytes together`, keys, RangeError);
+    fail('the set of keys in job.used', `non-empty and at most ${USED_BYTES_MAX} bytes in total`, keys, RangeError);
   }
   return copy;
 };
@@ -269,7 +272,7 @@ const handler = (value) => {
     fail('handler', 'a function that is not a generator', value);
   }
   if (value.length > 1) {
-    throw new TypeError('Expected handler to take only the job. Return a promise instead of calling a callback');
+    throw new TypeError('handler must take only the job. Return a promise instead of calling a callback');
   }
   return value;
 };

@@ -23,7 +23,7 @@ describe('an address with cells', () => {
       assert.deepEqual([cells.of(queue, tenant).name, cells.of(queue, tenant).name], [cell, cell], address + tenant);
     }
     for (const address of VECTORS.invalid) {
-      assert.throws(() => new Client({ address }), /^TypeError: Expected.* address /, address);
+      assert.throws(() => new Client({ address }), /^TypeError: (each entry of )?address must be /, address);
     }
   });
 
@@ -32,14 +32,14 @@ describe('an address with cells', () => {
     assert.deepEqual(keysOf('s3cret=='), ['s3cret==', 's3cret==']);
     assert.deepEqual(keysOf('c=3; b = 2= ;a=1'), ['1', '2=']);
     assert.throws(() => keysOf('a=s3cret'), {
-      message: 'Expected apiKey to have one entry b=KEY between semicolons, but it has 0',
+      message: 'apiKey must have exactly one b=KEY entry (separated by semicolons), but has 0',
     });
   });
 
   it('applies the option tls to the cells that use TLS, and requires one', () => {
     const tls = { ca: '-----BEGIN CERTIFICATE-----' };
     assert.doesNotThrow(() => new Client({ address: 'a=http://host;b=https://host', tls }));
-    assert.throws(() => new Client({ address: 'a=http://host;b=http://host', tls }), /option tls is set/);
+    assert.throws(() => new Client({ address: 'a=http://host;b=http://host', tls }), /tls option is set/);
   });
 
   it('divides the concurrency among the cells for workers', () => {
@@ -50,7 +50,7 @@ describe('an address with cells', () => {
     );
     assert.deepEqual(parts.map(([, part]) => part).sort(), [2, 3]);
     const client = new Client({ address: 'a=host;b=host' });
-    assert.throws(() => client.consume('q', () => {}, { concurrency: 1 }), /at least 2, one for each cell/);
+    assert.throws(() => client.consume('q', () => {}, { concurrency: 1 }), /at least 2, one per cell/);
   });
 });
 
@@ -150,7 +150,7 @@ it('names the cells that reject a declaration, and stops a worker that one cell 
 
   await client.publish(queue, 'x', { tenant: 'in-a' });
   await assert.rejects(client.consume(queue, () => {}).ended, { code: 'UNIMPLEMENTED' });
-  assert.match(log(), /Cell [bc]: .*the worker stops/);
+  assert.match(log(), /Cell [bc]: .*the worker stopped/);
 });
 
 it('names the cell in errors', async (t) => {

@@ -114,7 +114,7 @@ test('acks a job that returns after its stop signal, and logs that', async (t) =
   client.consume(queue, (job) => until(() => job.stopReason));
   await drained(queue);
   assert.equal(await depth(`${queue}.dlq`), 0);
-  assert.match(log(), new RegExp(`${id} has returned after the stop signal \\(timeout`));
+  assert.match(log(), new RegExp(`${id} returned after the stop signal \\(timeout`));
 });
 
 test('fails a drain if an assertion in its handler fails', async (t) => {
@@ -162,7 +162,7 @@ test('acks a finished job whose handler has damaged it, and logs an invalid repo
   reports.push({ '': 1 }, { ['k'.repeat(100_000)]: 1 });
   const handlers = reports.map((used) => (job) => Object.assign(job, { used, id: null }));
   assert.deepEqual(await failuresOf(t, { ...handlers, fraction: (job) => (job.used.a = 0.5) }), {});
-  assert.equal(log().match(/is not reported.*job\.used/g).length, reports.length);
+  assert.equal(log().match(/was not reported.*job\.used/g).length, reports.length);
 });
 
 test('settles more jobs at once than fit into one request', async (t) => {
@@ -200,7 +200,7 @@ test('logs why the broker has rejected a worker, and rejects run', async (t) => 
   const client = clientOf(t, { address: `127.0.0.1:${port}` });
   const consumer = client.consume('orders', () => {});
   await assert.rejects(consumer.ended, { code: 'UNIMPLEMENTED' });
-  assert.match(log(), /the worker stops/);
+  assert.match(log(), /the worker stopped/);
   await assert.rejects(client.run(), { code: 'UNIMPLEMENTED' });
 });
 

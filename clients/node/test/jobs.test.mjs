@@ -28,18 +28,18 @@ describe('a job', () => {
 
   it('fails with a text that names the mistake of its handler', async () => {
     for (const [handler, text] of [
-      [(job) => job.then('q', 'x', { tenant: 'other' }), /tenant to be 'acme'/],
-      [(job) => job.then('q', 'x', { idempotencyKey: 'k' }), /no idempotencyKey/],
-      [(job) => job.then('q', 'x', { name: 'n', everyMs: 60 }), /everyMs to be at least 1000/],
+      [(job) => job.then('q', 'x', { tenant: 'other' }), /tenant must be 'acme'/],
+      [(job) => job.then('q', 'x', { idempotencyKey: 'k' }), /idempotencyKey is not allowed/],
+      [(job) => job.then('q', 'x', { name: 'n', everyMs: 60 }), /everyMs must be at least 1000/],
       [(job) => job.then('q', 'x', { name: 'n', repeat: { every: 1_000 } }), /Unknown property 'repeat'/],
-      [(job) => job.then('q', 'x', { cron: '* * * * *' }), /name to be set for a schedule/],
+      [(job) => job.then('q', 'x', { cron: '* * * * *' }), /name is required for a schedule/],
       [(job) => Array.from({ length: 1_025 }, () => job.then('q', 'x')), /at most 1024 messages/],
       [(job) => job.then(() => assert.fail()), /not a callback/],
       [(job) => job.batch('q', 'x'), /fourth argument/],
       [(job) => void job.batch('q', 'x', {}, () => sleep(1).then(() => assert.fail('not awaited'))), /not awaited/],
-      [(job) => job.then('q', 'x', { keepMs: 60 }), /keepMs to be 0, or at least 1000 milliseconds/],
+      [(job) => job.then('q', 'x', { keepMs: 60 }), /keepMs must be 0, or at least 1000 milliseconds/],
       [(job) => (job.result = 1), /returned by the handler/],
-      [(job) => job.setProgress('x'.repeat(1_024)), /progress to be at most 1024 bytes/],
+      [(job) => job.setProgress('x'.repeat(1_024)), /progress must be at most 1024 bytes/],
       [(job) => (job.progress = 1), /setProgress/],
     ]) {
       const { verdict, error, published } = await run(handler, 'x', { tenant: 'acme' });
@@ -131,7 +131,10 @@ describe('a batch', () => {
 it('shares a name or an idempotency key only among different tenants', async (t) => {
   const [client, queue] = [clientOf(t), await createQueue()];
   for (const field of ['name', 'idempotencyKey']) {
-    await assert.rejects(client.publishAll(queue, [1, 2], { [field]: 'row' }), new RegExp(`share the option ${field}`));
+    await assert.rejects(
+      client.publishAll(queue, [1, 2], { [field]: 'row' }),
+      new RegExp(`${field} must be unique within a tenant`),
+    );
   }
   await client.publishAll(queue, [new Message(1, { tenant: 'acme' }), 2], { name: 'row' });
   assert.equal(await depth(queue), 2);

@@ -74,7 +74,7 @@ test('rejects invalid arguments of every call', async (t) => {
   const client = clientOf(t);
   const handler = () => {};
   const cases = [
-    [() => new Client('http://localhost:5555'), /options to be an object/],
+    [() => new Client('http://localhost:5555'), /options must be an object/],
     [() => new Client({ url: 'x' }), /'url'/],
     [() => new Client({ address: ['localhost'] }), /address/],
     [() => new Client({ address: 'localhost:70000' }), /address/],
@@ -93,7 +93,7 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => client.publish('q', 'x', { delay: 5 }), /'delay'/],
     [() => client.publish('q', 'x', 'acme'), /options/],
     [() => client.publish('q', new Message('x', 'acme')), /options/],
-    [() => client.publish('q', 'job name', {}, {}), /further argument/],
+    [() => client.publish('q', 'job name', {}, {}), /extra argument/],
     [() => client.publishAll('q', 'abc'), /array/],
     [() => client.publishAll('q', Array(2)), /payload/],
     [() => client.publishAll('q', ['x'], { delay: 5 }), /'delay'/],
@@ -124,7 +124,7 @@ test('rejects invalid arguments of every call', async (t) => {
       /concurrency/,
     ]),
     [() => client.run({ timeoutMs: 5 }), /shutdownTimeoutMs/],
-    [() => client.close(true), /further argument/],
+    [() => client.close(true), /extra argument/],
   ];
   for (const [mistake, message] of cases) {
     await assert.rejects(async () => mistake(), { message }, String(mistake));

@@ -59,7 +59,7 @@ def test_one_api_key_or_one_for_each_cell():
 
     assert keys("s3cret==") == ["s3cret==", "s3cret=="]
     assert keys("c=3; b = 2= ;a=1") == ["1", "2="]
-    with pytest.raises(ValueError, match=r"^api_key: expected one entry b=KEY between semicolons, but got 0$"):
+    with pytest.raises(ValueError, match=r"^api_key must have exactly one b=KEY entry .*, but has 0$"):
         keys("a=s3cret")
 
 
@@ -75,7 +75,7 @@ def test_concurrency_is_divided_among_the_cells_for_workers():
     client = vez.Client("a=host;b=host;c=host;consume:c,a")
     cells, parts = zip(*client._cells.divide(5))
     assert ([each.name for each in cells], sorted(parts)) == (["a", "c"], [2, 3])
-    with pytest.raises(ValueError, match="at least 2, one for each cell"):
+    with pytest.raises(ValueError, match="at least 2, one per cell"):
         client.consume("q", print, concurrency=1)
 
 

@@ -89,7 +89,7 @@ def test_acks_a_finished_job_and_logs_its_invalid_report(broker, client, queue, 
     client.consume(queue, lambda job: setattr(job, "used", used))
     wait_until(lambda: broker.depth(queue) == 0)
     assert broker.depth(queue + ".dlq") == 0
-    assert "is not reported" in caplog.text
+    assert "was not reported" in caplog.text
     assert "job.used" in caplog.text
 
 
@@ -135,7 +135,7 @@ def test_logs_and_raises_rejection(caplog):
         client.run()
     server.stop(None).wait()
     assert error.value.code == "UNIMPLEMENTED"
-    assert "the worker stops" in caplog.text
+    assert "the worker stopped" in caplog.text
 
 
 def test_signals_and_logs_lost_lease(broker, client, proxy, caplog):

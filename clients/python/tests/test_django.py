@@ -183,7 +183,7 @@ def test_misspelt_tenant_argument(broker, caplog):
         with Tasks(broker, tenant_argument=name) as tasks:
             tasks(add).enqueue(1, 2)
             tasks(add).enqueue(3, 4)
-        assert caplog.text.count("expected tenant_argument to name a parameter") == warnings
+        assert caplog.text.count("tenant_argument must name a task parameter") == warnings
 
 
 def test_worker_runs_tasks_while_a_cell_is_down(broker):

@@ -27,20 +27,20 @@ from vez import testing
     ],
 )
 def test_invalid_option_names_its_field(options, field):
-    with pytest.raises(ValueError, match=f"^{field}: "):
+    with pytest.raises(ValueError, match=f"^{field} (must|is|conflict)"):
         testing.job("x", **options)
 
 
 @pytest.mark.parametrize(
     ("handler", "text"),
     [
-        (lambda job: job.then("q", "x", tenant="other"), "tenant: expected 'acme'"),
+        (lambda job: job.then("q", "x", tenant="other"), "tenant must be 'acme'"),
         (lambda job: job.then("q", "x", idempotency_key="k"), "idempotency_key"),
         (lambda job: [job.then("q", "x") for _ in range(1_025)], "at most 1024 messages"),
         (lambda job: pickle.loads(pickle.dumps(job)).then("q", "x"), "another process"),
         (lambda job: job.batch("q", "x"), "needs a 'with' block"),
-        (lambda job: job.batch("q", "x").publish("q", "x"), "inside of its 'with' block"),
-        (lambda job: job.set_progress("x" * 1_024), "progress: expected at most 1024 bytes"),
+        (lambda job: job.batch("q", "x").publish("q", "x"), "inside its 'with' block"),
+        (lambda job: job.set_progress("x" * 1_024), "progress must be at most 1024 bytes"),
     ],
 )
 def test_mistake_of_a_handler_fails_its_job(handler, text):
@@ -197,7 +197,7 @@ def test_run_without_consume_warns(python):
 def test_only_different_tenants_share_a_name_or_an_idempotency_key(client, queue):
     client.declare_queue(queue)
     for field in ("name", "idempotency_key"):
-        with pytest.raises(ValueError, match=f"^{field}: messages of a tenant cannot share it"):
+        with pytest.raises(ValueError, match=f"^{field} must be unique within a tenant"):
             client.publish_all(queue, [1, 2], **{field: "row"})
     assert client.lookup(queue, "row").state == "UNKNOWN"
     client.publish_all(queue, [vez.Message(1, tenant="acme"), 2], name="row")

@@ -37,7 +37,7 @@ def test_drains_what_can_start_now(broker, client, queue, handler):
     client.publish_all(queue, [{"fails": True}, *[{"fails": False}] * 20])
     client.publish(queue, {"fails": False}, delay=3_600)
     assert [broker.temporary.drain(queue, handler) for _ in range(2)] == [21, 0]
-    with pytest.raises(RuntimeError, match="Cannot drain the queue missing"):
+    with pytest.raises(RuntimeError, match="Cannot drain queue missing"):
         broker.temporary.drain("missing", handler)
 
 

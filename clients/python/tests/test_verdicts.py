@@ -154,7 +154,7 @@ def test_timeout_is_a_failed_attempt_unless_the_handler_returns(broker, client, 
     payload, headers = broker.take(queue + ".dlq")
     assert (payload, broker.depth(queue)) == (b"gives up", 0)
     assert "stopped (timeout)" in headers["vez-failure"]
-    assert caplog.text.count("has returned after the stop signal (timeout)") == 1
+    assert caplog.text.count("returned after the stop signal (timeout)") == 1
 
 
 def test_stop_signal_is_true_only_when_it_is_set():

@@ -1,6 +1,6 @@
-"""The client of Vez, a message broker for multi-tenant workloads.
+"""The Python client for Vez, a message broker for multi-tenant workloads.
 
-Start with :class:`Client` or :class:`AsyncClient`. The module ``vez.testing`` helps to test applications.
+Start with :class:`Client` or :class:`AsyncClient`. The module ``vez.testing`` has test helpers.
 """
 
 from ._async import AsyncClient, AsyncConsumer

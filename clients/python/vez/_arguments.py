@@ -1,4 +1,4 @@
-"""Validation of what programs pass in. A wrong type raises TypeError, and a wrong value raises ValueError."""
+"""Argument validation. A wrong type raises TypeError, and a wrong value raises ValueError."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _QUEUE_BYTES_MAX = 255
 
 
 def wrong_type(field: str, expected: str, value: object) -> TypeError:
-    return TypeError(f"{field}: expected {expected}, but got {type(value).__name__}")
+    return TypeError(f"{field} must be {expected}, not {type(value).__name__}")
 
 
 def text(field: str, value: object, *, bytes_max: int | None = None, required: bool = False) -> str:
@@ -26,11 +26,11 @@ def text(field: str, value: object, *, bytes_max: int | None = None, required: b
     try:
         size = len(value.encode())
     except UnicodeEncodeError as error:
-        raise ValueError(f"{field}: expected valid Unicode, but got a surrogate at index {error.start}") from None
+        raise ValueError(f"{field} must be valid Unicode, but has a surrogate at index {error.start}") from None
     if required and not size:
-        raise ValueError(f"{field}: must not be empty")
+        raise ValueError(f"{field} must not be empty")
     if bytes_max is not None and size > bytes_max:
-        raise ValueError(f"{field}: expected at most {bytes_max} bytes, but got {size}")
+        raise ValueError(f"{field} must be at most {bytes_max} bytes, but is {size}")
     return value
 
 
@@ -55,23 +55,23 @@ def number(field: str, value: Any) -> float:
     if isinstance(value, bool) or not isinstance(value, (int, float, Real, Decimal)):
         raise wrong_type(field, "a number", value)
     if (isinstance(value, Decimal) and value.is_nan()) or not abs(value) <= sys.float_info.max:  # Also true for NaN.
-        raise ValueError(f"{field}: expected a finite number, but got {value!r}")
+        raise ValueError(f"{field} must be a finite number, but is {value!r}")
     return float(value)
 
 
 def integer(field: str, value: Any, least: int, most: int) -> int:
     """Also accepts a whole number of another type, such as 12.0."""
     if type(value) is not int and not number(field, value).is_integer():
-        raise ValueError(f"{field}: must be a whole number, not {value!r}")
+        raise ValueError(f"{field} must be a whole number, but is {value!r}")
     if not least <= int(value) <= most:
-        raise ValueError(f"{field}: expected {least} to {most}, but got {value}")
+        raise ValueError(f"{field} must be from {least} to {most}, but is {value}")
     return int(value)
 
 
 def amount(field: str, value: object, least: int, most: int) -> int:
     """Returns an amount of a shared limit. Rounds up, because estimates such as ``len(text) / 4`` have fractions."""
     if not least - 1 < (given := number(field, value)) <= most or given < 0:
-        raise ValueError(f"{field}: must be from {least} to {most}, not {value}")
+        raise ValueError(f"{field} must be from {least} to {most}, but is {value}")
     return math.ceil(given)
 
 
@@ -81,9 +81,9 @@ def seconds(field: str, value: object, least: float = 0) -> float:
     if isinstance(value, bool) or not isinstance(value, (int, float, Real, timedelta)):
         raise wrong_type(field, "a number of seconds or a timedelta", value)
     if not -sys.float_info.max <= number <= _SECONDS_MAX:  # Also true for NaN.
-        raise ValueError(f"{field}: expected a finite duration of at most ten years, but got {value!r}")
+        raise ValueError(f"{field} must be finite and at most ten years, but is {value!r}")
     if float(number) < least:
-        raise ValueError(f"{field}: expected at least {least} seconds, but got {value!r}")
+        raise ValueError(f"{field} must be at least {least} s, but is {value!r}")
     return float(number)
 
 
@@ -98,5 +98,5 @@ def until(field: str, value: object) -> float:
     if not isinstance(value, datetime):
         raise wrong_type(field, "a datetime", value)
     if value.utcoffset() is None:
-        raise ValueError(f"{field}: expected a datetime with a time zone, such as datetime.now(timezone.utc)")
+        raise ValueError(f"{field} must be a timezone-aware datetime, such as datetime.now(timezone.utc)")
     return max(0, seconds(field, value - datetime.now(timezone.utc), -math.inf))

@@ -116,7 +116,7 @@ class AsyncClient:
         return await asyncio.to_thread(self._client.cancel_all, queue, tenant)
 
     async def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
-        """Tells a running job to stop. See `Client.stop_job`."""
+        """Signals a running job to stop. See `Client.stop_job`."""
         await asyncio.to_thread(self._client.stop_job, queue, id, drop=drop)
 
     def consume(

@@ -87,7 +87,7 @@ class Batch:
             if self._client.lookup(queue, self.name, tenant=tenant).id == self._reference.message_id:
                 self._client.cancel(queue, self.name, tenant=tenant)
         except (VezError, RuntimeError) as failure:
-            _LOG.warning("Queue %s: cannot cancel the batch %s, so it will time out: %s", queue, self.name, failure)
+            _LOG.warning("Queue %s: cannot cancel batch %s, so it will time out: %s", queue, self.name, failure)
         if error is None and self._failure is not None:
             raise self._failure
 
@@ -98,7 +98,7 @@ class Batch:
             self._cell.check_stays(queue)
         with self._changed:
             if not self._is_open:
-                raise RuntimeError("The batch is not open. Publish its members inside of its 'with' block.")
+                raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
             if self._failure is not None:
                 raise self._failure
             is_repeated = key in self._keys

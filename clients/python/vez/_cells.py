@@ -1,4 +1,4 @@
-"""Cells: independent brokers or clusters, each of which has all queues and the messages of some tenants."""
+"""Cells: independent brokers or clusters, each with every queue and a subset of the tenants."""
 
 from __future__ import annotations
 
@@ -113,7 +113,7 @@ class Cells:
         total = concurrency or count
         if total < count:
             raise ValueError(
-                f"concurrency: expected at least {count}, one for each cell, but got {total}. Raise it, or choose "
+                f"concurrency must be at least {count}, one per cell, but is {total}. Raise it, or choose "
                 "cells with consume:NAME in the address"
             )
         offset = random.randrange(count)  # So that many workers spread their remainders evenly.
@@ -134,7 +134,7 @@ def _parse(field: str, text: str) -> tuple[dict[str, str], dict[str, str], list[
     for entry in filter(None, map(str.strip, text.split(";"))):
         if pin := _PIN.fullmatch(entry):
             if not (key := _decode(pin[1])) or "," in pin[1] or key in pins:
-                raise invalid("a pin with one percent-encoded key that no other pin has", entry)
+                raise invalid("a pin with a single, unique, percent-encoded key", entry)
             pins[key] = pin[2]
             references.append((entry, pin[2]))
         elif entry.startswith("consume:") and not consumed:
@@ -172,6 +172,8 @@ def _api_keys(api_key: str | None, names: list[str]) -> dict[str, str | None]:
     for name in names:
         own = [key.strip() for cell, separator, key in entries if separator and cell.strip() == name]
         if len(own) != 1:
-            raise ValueError(f"{field}: expected one entry {name}=KEY between semicolons, but got {len(own)}")
+            raise ValueError(
+                f"{field} must have exactly one {name}=KEY entry (separated by semicolons), but has {len(own)}"
+            )
         keys[name] = own[0]
     return keys

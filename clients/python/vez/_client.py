@@ -55,7 +55,7 @@ _ECHO_SECONDS = 0.5
 class Client:
     """A client of a broker or cluster. Thread-safe: create one client and share it.
 
-    It connects with the first call, to one of the nodes, and continues at another one if that node fails. A process may
+    It connects lazily to one of the nodes, and fails over to another if that node goes down. A process may
     fork after it has created a client. If it forks after the first call, all calls in the child raise RuntimeError.
 
     All methods raise TypeError or ValueError for an invalid argument, and then have no effect. They raise VezError if
@@ -68,7 +68,7 @@ class Client:
             ``consume:a``. See docs/scaling.md.
         api_key: by default the environment variable ``VEZ_API_KEY``. If cells have different keys: ``a=KEY;b=KEY``.
         tls_ca: file with the CA certificates to trust, in PEM format; by default the environment variable
-            ``VEZ_TLS_CA_CERT``, else ``SSL_CERT_FILE``, else the authorities that gRPC trusts. An ``http://`` address
+            ``VEZ_TLS_CA_CERT``, else ``SSL_CERT_FILE``, else gRPC's root certificates. An ``http://`` address
             ignores the variables.
         tls_cert: file with a client certificate, for brokers that require one.
         tls_key: file with its private key.
@@ -77,7 +77,7 @@ class Client:
             stop signal.
         idempotent: whether the client uses safe retries. It then sends a message again if the outcome is unknown, for
             at most an hour, and the broker accepts the message only once.
-        worker_name: how operators see this worker, at most 128 bytes; by default ``host:pid``.
+        worker_name: the name that operators see, at most 128 bytes; by default ``host:pid``.
     """
 
     def __init__(
@@ -241,7 +241,7 @@ class Client:
         return cast(CancelResult, name_of(service_pb2.CancelResult, next(iter(results), 0), "CANCEL_RESULT_"))
 
     def cancel_all(self, queue: str, tenant: str) -> int:
-        """Cancels all messages that a tenant has in a queue, and tells its running jobs to stop.
+        """Cancels all messages that a tenant has in a queue, and signals its running jobs to stop.
 
         Returns the number of removed messages, without running jobs. While the queue is being purged, it waits. It
         requires admin permission for the queue.
@@ -266,7 +266,7 @@ class Client:
         return sum(each.result() for each in list(as_completed(calls)))
 
     def stop_job(self, queue: str, id: str, *, drop: bool = False) -> None:
-        """Tells the running job with a message ID to stop. It requires admin permission for the queue.
+        """Signals the job with the given message ID to stop. It requires admin permission for the queue.
 
         This is a failed attempt, unless `drop` discards the message. If the job is not running, the reason of the
         VezError is ``LEASE_NOT_FOUND``. After a broken connection, it is ``OUTCOME_UNKNOWN``: the client does not
@@ -284,7 +284,7 @@ class Client:
                     raise VezError(error.code, f"outcome unknown: {error}", _errors.OUTCOME_UNKNOWN) from None
                 raise
 
-        calls = _in_parallel(self._cells.all, stop)  # The ID does not tell which cell has the job.
+        calls = _in_parallel(self._cells.all, stop)  # The ID does not identify which cell has the job.
         if all(each.exception() for each in as_completed(calls)):
             min(calls, key=lambda each: getattr(each.exception(), "reason", "") == "LEASE_NOT_FOUND").result()
 
@@ -402,7 +402,7 @@ class Client:
             first = next(iter(errors.values()))
             if not isinstance(first, VezError):
                 raise first
-            text = f"Not declared in cells {', '.join(errors)} (repeating the call is safe): {first}"
+            text = f"Not declared in cells {', '.join(errors)} (safe to retry): {first}"
             raise VezError(first.code, text, first.reason, first.retry_after)
 
     def _call(
@@ -427,7 +427,7 @@ class Client:
     def _before_waiting(self) -> None:
         _process.reject_fork()
         if self._cells.is_in_callback:
-            raise RuntimeError("The callback of a future cannot wait for messages, because it blocks them. Use send().")
+            raise RuntimeError("A future's callback cannot wait for messages, because it would deadlock. Use send().")
 
     def _stop(self, timeout: float | None = None) -> None:
         with self._lock:
@@ -447,7 +447,7 @@ class Client:
         if self._is_in_handler:
             raise RuntimeError("A handler cannot call run(), which waits for the handler")
         if not self._consumers and not self._is_closing:
-            _LOG.warning("run() was called before consume(), so this worker has no queue and runs no jobs yet.")
+            _LOG.warning("run() was called before consume(), so this worker has no queue to consume yet.")
         is_main = threading.current_thread() is threading.main_thread()
         numbers = (signal.SIGTERM, signal.SIGINT) if is_main else ()
         before = {int(each): signal.getsignal(each) or signal.SIG_DFL for each in numbers}
@@ -483,7 +483,7 @@ def encode_all(messages: Iterable[object], options: MessageOptions) -> list[serv
         if shared := options.get(field):
             tenants = [each.tenant for each in encoded if getattr(each, field) == shared]
             if len(set(tenants)) < len(tenants):
-                raise ValueError(f"{field}: messages of a tenant cannot share it, because only one of them would run")
+                raise ValueError(f"{field} must be unique within a tenant, or only one of the messages would run")
     return encoded
 
 

@@ -33,7 +33,10 @@ _ADVICE_SECONDS_MAX = 10
 _DEFAULT_MESSAGE_BYTES = 4 * 1024 * 1024
 
 _OPTIONS = [
-    ("grpc.max_receive_message_length", -1),  # The broker has a limit. That of gRPC, 4 MiB, may be lower.
+    (
+        "grpc.max_receive_message_length",
+        -1,
+    ),  # The broker enforces the size limit; gRPC's default of 4 MiB may be too low.
     # Without pings, consumers would never notice that the node hangs, or has lost its power or its network.
     ("grpc.keepalive_time_ms", 10_000),
     ("grpc.keepalive_timeout_ms", 10_000),
@@ -49,7 +52,7 @@ Response = TypeVar("Response")
 
 
 class Backoff:
-    """Delays between attempts, which double and have jitter, so that clients do not all connect at once."""
+    """Exponential backoff with jitter, so that clients do not all reconnect at once."""
 
     _FIRST = 0.02
     _LAST = 1.0
@@ -77,12 +80,12 @@ class Backoff:
             return min(max(error.retry_after, _ADVICE_SECONDS_MIN), _ADVICE_SECONDS_MAX)
         delay = self.next()
         if self.has_peaked and error.code == "UNAVAILABLE":
-            _LOG.warning("No broker is available, trying again: %s", error)
+            _LOG.warning("No broker is available, retrying: %s", error)
         return delay
 
 
 class Stream(Generic[Response]):
-    """A call with any number of requests and responses."""
+    """A bidirectional streaming call."""
 
     def __init__(self, node: int, call: Any) -> None:
         self.node = node
@@ -131,7 +134,7 @@ class Stream(Generic[Response]):
 class Nodes:
     """The nodes of a cluster. New calls go to the same node until it fails, then to the next one.
 
-    Each node has a channel of its own, because its certificate must match its own name. The first call creates the
+    Each node has its own channel, because its certificate must match its own name. The first call creates the
     channel, because a process that has one cannot be forked.
     """
 

@@ -1,4 +1,4 @@
-"""Consuming with handlers that run in parallel."""
+"""Consumes a queue with concurrent handlers."""
 
 from __future__ import annotations
 
@@ -236,7 +236,7 @@ class Consumer:
         # For each request, its settlements in the order of their results: the attempt, and for an extension its lease
         # and when it was sent.
         self._unanswered: deque[list[tuple[_Attempt, tuple[bytes, int] | None]]] = deque()
-        self._stop_at = math.inf  # When running handlers are told to stop.
+        self._stop_at = math.inf  # When running handlers get the stop signal.
         self._end_at = math.inf  # When settlements that are not answered are given up.
         self._ignoring = 0  # Handlers that still run although their messages are settled. They keep their slots.
 
@@ -297,7 +297,10 @@ class Consumer:
 
     def _stop_at_exit(self) -> None:
         if not self._is_stopping:
-            _LOG.warning("Queue %s: the worker stops because the program ends. Call run() to keep it.", self._subject)
+            _LOG.warning(
+                "Queue %s: the worker is stopping because the program is exiting. Call run() to keep it running.",
+                self._subject,
+            )
             self.stop()
 
     # Handlers
@@ -341,15 +344,15 @@ class Consumer:
             self._settle(attempt, outcome)
         if outcome.verdict == "ack" and attempt.stop_reason:
             _LOG.warning(
-                "Queue %s: the handler of message %s has returned after the stop signal (%s), so the job counts as "
-                "done. A handler that gives up must raise an exception.",
+                "Queue %s: the handler of message %s returned after the stop signal (%s), so the job counts as "
+                "done. To abort a job, raise an exception.",
                 self._subject,
                 attempt.id,
                 attempt.stop_reason,
             )
 
     def _signal(self, attempt: _Attempt, reason: StopReason) -> None:
-        """Tells a handler to stop."""
+        """Signals a handler to stop."""
         if not attempt.settlement and attempt.stop_reason in (None, "lease_lost") and attempt.stop_reason != reason:
             attempt.stop_reason = attempt.signal.reason = reason
             attempt.grace_ends_at = time.monotonic() + _GRACE_SECONDS
@@ -368,8 +371,8 @@ class Consumer:
         if attempt.grace_ends_at <= now and not attempt.settlement:
             attempt.grace_ends_at = math.inf
             _LOG.warning(
-                "Queue %s: the handler of message %s ignores the stop signal (%s), and may overlap with the next "
-                "delivery. Let it call job.check_stop() regularly.",
+                "Queue %s: the handler of message %s ignores the stop signal (%s) and may overlap with the next "
+                "delivery. Call job.check_stop() regularly.",
                 self._subject,
                 attempt.id,
                 attempt.stop_reason,
@@ -384,13 +387,13 @@ class Consumer:
         attempt.settle(outcome)
         if attempt.is_pending and attempt.stop_reason == "lease_lost":
             _LOG.warning(
-                "Queue %s: skipped message %s, because its lease could not be confirmed before the job started.",
+                "Queue %s: skipped message %s because its lease could not be confirmed before the job started.",
                 self._subject,
                 attempt.id,
             )
         if outcome._done is not None and attempt.size > self._request_bytes_max:  # The broker would end the stream.
-            limit = f"{self._request_bytes_max} bytes together (server.max_message_bytes)"
-            return self._reject(attempt, f"expected at most {limit}, but got {attempt.size}")
+            limit = f"{self._request_bytes_max} bytes (server.max_message_bytes)"
+            return self._reject(attempt, f"the total size must be at most {limit}, but is {attempt.size}")
         if attempt.settlement == "ack":
             self._running.pop(attempt.id, None)
             self._acked[attempt.id] = attempt.outcome
@@ -402,7 +405,7 @@ class Consumer:
     def _reject(self, attempt: _Attempt, why: object) -> None:
         """Fails a job whose ack cannot be applied."""
         text = f"cannot publish the job's messages or store its result: {why}"
-        _LOG.warning("Queue %s: message %s has failed: %s", self._subject, attempt.id, text)
+        _LOG.warning("Queue %s: message %s failed: %s", self._subject, attempt.id, text)
         self._acked.pop(attempt.id, None)
         self._running.setdefault(attempt.id, attempt)
         attempt.times_sent = 0
@@ -560,7 +563,7 @@ class Consumer:
                 self._settled.append(attempt)
                 return
             _LOG.warning(
-                "Queue %s: message %s cannot be settled, and may run again: %s", self._subject, attempt.id, error
+                "Queue %s: cannot settle message %s, so it may run again: %s", self._subject, attempt.id, error
             )
         elif status in _REFUSED and (attempt.times_sent == 1 or attempt.expires_at <= time.monotonic()):
             self._lost(attempt)
@@ -581,7 +584,7 @@ class Consumer:
             attempt.is_lost = True
             _LOG.warning(
                 "Queue %s: lost the lease of message %s, so the job may run twice. If this process was paused, cut off "
-                "from the broker, or in a call that holds the GIL, raise the visibility timeout of the queue.",
+                "from the broker, or in a call that holds the GIL, raise the queue's visibility timeout.",
                 self._subject,
                 attempt.id,
             )
@@ -595,12 +598,14 @@ class Consumer:
             with self._lock:
                 self._stalled_seconds = self._stalled_seconds + _LOOK_SECONDS if self._unanswered or self._failed else 0
                 if self._stalled_seconds >= max(self._cell.publisher.timeout, _STALL_SECONDS_MIN):
-                    self._reconnect(f"the broker has answered no ack or extension for {self._stalled_seconds:.0f} s")
+                    self._reconnect(
+                        f"the broker has not responded to acks or lease extensions for {self._stalled_seconds:.0f} s"
+                    )
                 self._settled += self._failed
                 self._failed = []
                 if self._runner.has_ended:
                     if not self._is_stopping:
-                        _LOG.warning("Queue %s: the worker stops because its event loop is closed.", self._subject)
+                        _LOG.warning("Queue %s: the worker stopped because its event loop is closed.", self._subject)
                     self._stop_part(0)
                 now = time.monotonic()
                 for each in self._busy():
@@ -612,7 +617,7 @@ class Consumer:
                 self._news.notify_all()
 
     def _reconnect(self, why: object) -> None:
-        _LOG.warning("Queue %s: reconnecting, because %s", self._subject, why)
+        _LOG.warning("Queue %s: reconnecting because %s", self._subject, why)
         self._stalled_seconds = 0
         if self._stream:
             self._stream.cancel()
@@ -632,14 +637,14 @@ class Consumer:
             self._subscribe_until_over()
         except Exception as error:
             failure = error
-            _LOG.error("Queue %s: the worker stops, and receives no more messages: %s", self._subject, error)
+            _LOG.error("Queue %s: the worker stopped and will take no more jobs: %s", self._subject, error)
             self.stop()
         with self._lock:
             self._leave_stream()
             self._news.wait_for(lambda: not self._busy())
             if unconfirmed := self._unconfirmed():
                 _LOG.warning(
-                    "Queue %s: the broker has not confirmed the results of these jobs, so they may run again: %s",
+                    "Queue %s: the broker did not confirm the outcome of these jobs, so they may run again: %s",
                     self._subject,
                     ", ".join(each.id for each in unconfirmed),
                 )
@@ -671,10 +676,12 @@ class Consumer:
             if error.code != "NOT_FOUND":
                 self._nodes.leave(stream.node)
                 if backoff.has_peaked:
-                    _LOG.warning("Queue %s: cannot receive messages, trying again: %s", self._subject, error)
+                    _LOG.warning("Queue %s: cannot receive messages, retrying: %s", self._subject, error)
             elif remind_at <= time.monotonic():
                 remind_at = time.monotonic() + _REMIND_SECONDS
-                _LOG.warning("Queue %s does not exist. The worker starts as soon as it is declared.", self._subject)
+                _LOG.warning(
+                    "Queue %s does not exist. The worker will start once the queue is declared.", self._subject
+                )
             time.sleep(delay)
 
     def _leave_stream(self) -> None:

@@ -1,4 +1,4 @@
-"""Where a client connects and with which credentials, from its arguments and the environment."""
+"""The client's addresses and credentials, from its arguments and the environment."""
 
 from __future__ import annotations
 
@@ -42,13 +42,13 @@ class Endpoints:
         self.api_key = os.environ.get("VEZ_API_KEY", "") if api_key is None else _arguments.text("api_key", api_key)
         if not re.fullmatch("[!-~]*", self.api_key):
             field = "VEZ_API_KEY" if api_key is None else "api_key"
-            raise ValueError(f"{field}: expected visible ASCII characters, without spaces or line breaks")
+            raise ValueError(f"{field} must contain only printable ASCII characters, without spaces or line breaks")
 
         tls = Tls(_read("tls_ca", tls_ca), _read("tls_cert", tls_cert), _read("tls_key", tls_key))
         if (tls.cert is None) != (tls.key is None):
-            raise ValueError("tls_cert and tls_key: expected both or neither")
+            raise ValueError("tls_cert and tls_key must be set together")
         if scheme == "http" and any(tls):
-            raise ValueError("tls_ca, tls_cert and tls_key: expected an address that begins with https://")
+            raise ValueError("tls_ca, tls_cert and tls_key require an address that begins with https://")
         if scheme != "http" and tls.ca is None:
             tls = tls._replace(ca=_read("VEZ_TLS_CA_CERT", os.environ.get("VEZ_TLS_CA_CERT") or None))
         if tls.ca is None and (scheme == "https" or any(tls)) and "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH" not in os.environ:
@@ -57,13 +57,13 @@ class Endpoints:
             if os.path.isfile(file):
                 tls = tls._replace(ca=_read("SSL_CERT_FILE", file))
             elif file:
-                _LOG.warning("Ignoring SSL_CERT_FILE, because the file %s does not exist", file)
+                _LOG.warning("Ignoring SSL_CERT_FILE because %s does not exist", file)
         self.tls = tls if scheme == "https" or any(tls) else None
 
         remote = [host for host, _ in self.nodes if not is_loopback(host)]
         if self.api_key and not self.tls and remote:
             _LOG.warning(
-                "The API key is sent to %s in clear text, so others on the network can read it. Use https://.",
+                "The API key is sent in clear text to %s. Use https:// to protect it.",
                 ", ".join(remote),
             )
 
@@ -82,7 +82,7 @@ def _parse(field: str, addresses: str) -> tuple[list[tuple[str, int]], str | Non
     schemes = set()
     for part in addresses.split(","):
         if "@" in part:  # The error must not repeat a password.
-            raise ValueError(f"{field}: expected no user or password in the address. Use api_key.")
+            raise ValueError(f"{field} must not contain a user name or password. Use api_key.")
         match = _ADDRESS.fullmatch(part.strip().lower())
         if not match or not 0 < (port := int(match[4] or _DEFAULT_PORT)) < 65536:
             raise ValueError(f"{field}: expected http://HOST:PORT or https://HOST:PORT, but got {part!r}")
@@ -90,7 +90,7 @@ def _parse(field: str, addresses: str) -> tuple[list[tuple[str, int]], str | Non
         if match[1]:
             schemes.add(match[1])
     if len(schemes) > 1:
-        raise ValueError(f"{field}: expected either http:// or https:// for all nodes, but got {addresses!r}")
+        raise ValueError(f"{field}: cannot mix http:// and https:// addresses: {addresses!r}")
     return nodes, next(iter(schemes), None)
 
 
@@ -100,7 +100,7 @@ def _read(field: str, file: File | None) -> bytes | None:
     if not isinstance(file, (str, os.PathLike)):
         raise _arguments.wrong_type(field, "the path of a PEM file", file)
     if "-----BEGIN" in str(file):  # The error must not repeat a private key.
-        raise ValueError(f"{field}: expected the path of a PEM file, but got its content")
+        raise ValueError(f"{field} must be the path of a PEM file, not its contents")
     try:
         content = Path(file).read_bytes()
     except OSError as error:

@@ -1,4 +1,4 @@
-"""The errors that programs get."""
+"""The exceptions that the client raises."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def of_call(call: grpc.Call) -> VezError:
                 retry_after = max(0, delay.seconds + delay.nanos / 1e9) or None
     code = call.code().name
     if code == "CANCELLED":  # By this client, because the node did not answer.
-        return VezError("UNAVAILABLE", "the node does not answer")
+        return VezError("UNAVAILABLE", "the node is not responding")
     if code == "OK":
-        return VezError("UNAVAILABLE", "the node has ended the stream")
+        return VezError("UNAVAILABLE", "the node closed the stream")
     return VezError(code, call.details() or code, reason, retry_after)

@@ -53,7 +53,7 @@ Handler = Callable[[Job], object]
 
 @dataclass
 class Outcome:
-    """How a handler has ended.
+    """How a handler ended.
 
     Attributes:
         verdict: "ack" if it has returned, "retry" after an ordinary error, and otherwise the verdict that it raised.
@@ -98,12 +98,12 @@ def validate(handler: Handler, *, is_async: bool) -> None:
     if not callable(handler):
         raise _arguments.wrong_type("handler", "a function", handler)
     if any(inspect.isasyncgenfunction(each) or inspect.isgeneratorfunction(each) for each in _functions(handler)):
-        raise TypeError("handler: expected a function without 'yield'")
+        raise TypeError("handler must not be a generator function")
     if not is_async and is_coroutine_function(handler):
-        raise TypeError(f"handler: expected a function without 'async def'. {_SYNCHRONOUS}")
+        raise TypeError(f"handler must not be an 'async def' function. {_SYNCHRONOUS}")
     if is_async and not (is_coroutine_function(handler) or is_coroutine_function(inspect.unwrap(handler))):
         raise TypeError(
-            "handler: expected an 'async def' function, because any other would block the event loop. "
+            "handler must be an 'async def' function, or it would block the event loop. "
             "To add arguments, use functools.partial."
         )
     try:
@@ -111,7 +111,7 @@ def validate(handler: Handler, *, is_async: bool) -> None:
     except ValueError:  # Some built-in functions have no signature.
         pass
     except TypeError as error:
-        raise TypeError(f"handler: expected a function that takes one argument, the job: {error}") from None
+        raise TypeError(f"handler must take one argument, the job: {error}") from None
 
 
 def run(handler: Handler, job: Job) -> Outcome:
@@ -155,7 +155,7 @@ def _succeeded(job: Job, result: object) -> Outcome:
     try:
         done = service_pb2.Done(result=_message.to_json("result", result, _RESULT_BYTES_MAX) if has_result else b"")
     except (TypeError, ValueError) as error:
-        raise Permanent(f"cannot store what the handler has returned: {error}") from None
+        raise Permanent(f"cannot store the handler's result: {error}") from None
     for queue, group in groupby(effects.messages, lambda each: each[0]):
         done.publish.add(queue=queue, messages=[message for _, message in group])
     return Outcome("ack", result=result, _done=done)
@@ -168,7 +168,7 @@ def _failed(subject: str, job: Job, error: BaseException) -> Outcome:
     except BaseException as invalid:
         outcome = Outcome("retry", error=invalid)
     if outcome.duration > _VERDICT_TIME_MAX:
-        _warn("%s: the verdict is shortened from %s to the maximum of 7 days", subject, outcome.duration)
+        _warn("%s: the verdict was shortened from %s to the maximum of 7 days", subject, outcome.duration)
         outcome.duration = _VERDICT_TIME_MAX
     text = type(outcome.error).__name__
     with suppress(BaseException):
@@ -219,14 +219,14 @@ def _parse_retry_after(name: str, header: str) -> float | datetime:
     with suppress(TypeError, ValueError, OverflowError):
         time = parsedate_to_datetime(header)
         return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
-    raise ValueError(f"{name}: expected a number of seconds or an HTTP date, but got {header!r:.100}")
+    raise ValueError(f"{name}: the Retry-After header must be a number of seconds or an HTTP date, not {header!r:.100}")
 
 
 def _with_usage(subject: str, job: Job, outcome: Outcome) -> Outcome:
     try:
         outcome.used = _used(job)
     except BaseException as failure:  # The broker would reject it together with the acks of other jobs.
-        _warn("%s: the usage is not reported: %.1000s", subject, failure)
+        _warn("%s: the usage was not reported: %.1000s", subject, failure)
     return outcome
 
 

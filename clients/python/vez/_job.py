@@ -1,4 +1,4 @@
-"""What a handler gets, and what it may raise."""
+"""The job that a handler receives, and the verdicts it can raise."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class StopSignal(threading.Event):
 
 
 class Effects:
-    """What a handler tells the broker: its progress, and the messages to publish with its ack."""
+    """What a handler reports to the broker: its progress, and the messages to publish with its ack."""
 
     def __init__(self, progress: bytes, keeps_result: bool, batch: service_pb2.BatchRef | None) -> None:
         self.progress = progress
@@ -72,13 +72,15 @@ class Effects:
 
     def add(self, queue: str, tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> None:
         if message.idempotency_key:
-            raise ValueError("idempotency_key: not allowed, because the ack publishes the message exactly once")
+            raise ValueError("idempotency_key is not allowed because the ack publishes the message exactly once")
         if len(self.messages) >= _MESSAGES_MAX:
-            raise ValueError(f"A job can publish at most {_MESSAGES_MAX} messages. Let one of them publish the rest.")
+            raise ValueError(
+                f"A job can publish at most {_MESSAGES_MAX} messages. Publish the rest from a follow-on job."
+            )
         _message.within(tenant, message, batch).tenant = ""  # The broker copies the tenant from the job.
         self.messages.append((_arguments.queue_name(queue), message))
         if self.has_ended:  # Checked last, because the handler may end in another thread.
-            raise RuntimeError("The message is not published, because the handler has ended or is in another process")
+            raise RuntimeError("The message was not published because the handler has ended or is in another process")
 
     def __reduce__(self) -> tuple[object, ...]:
         """Lets a job be pickled for a process pool. What the copy adds would be lost, so it counts as ended."""
@@ -217,7 +219,7 @@ class JobBatch:
     def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> None:
         """Adds a member."""
         if not self._is_open:
-            raise RuntimeError("The batch is not open. Publish its members inside of its 'with' block.")
+            raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
         self._job._effects.check_cell(queue, payload, options)
         self._job._effects.add(queue, self._job.tenant, _message.encode(payload, options), self._reference)
 
@@ -278,7 +280,7 @@ class Verdict(Exception):
 
 
 class RetryAfter(Verdict):
-    """Retries the message after a delay. The attempt counts, so the last one makes the message a dead letter."""
+    """Retries the message after a delay. The attempt counts, so the last attempt dead-letters the message."""
 
     def __init__(self, delay: float | timedelta | datetime | str) -> None:
         super().__init__(delay)
@@ -294,7 +296,7 @@ class Snooze(Verdict):
 
 
 class Permanent(Verdict):
-    """Makes the message a dead letter at once, with the text of the error."""
+    """Dead-letters the message immediately, with the text of the error."""
 
     def __init__(self, error: str | BaseException = "permanent failure") -> None:
         super().__init__(error)

@@ -1,4 +1,4 @@
-"""What producers pass in and get back."""
+"""Messages and publish results."""
 
 from __future__ import annotations
 
@@ -59,13 +59,13 @@ class Message:
             within the last 10 minutes, or it is still in the queue, the broker returns its ID and drops this one.
         delay: how long the message waits before it can be delivered; 0 or less for now. By default, the queue decides.
         at: instead of `delay`, when the message is due, with a time zone.
-        ttl: for how long it can be delivered after that; 0 for ever. By default, the queue decides.
+        ttl: how long it can be delivered after that; 0 for no expiry. By default, the queue decides.
         name: for replacing and cancelling it, at most 128 bytes. If a message of the tenant with this name waits in
             the queue, this one replaces it.
         max_delay: however often messages replace each other, the delay ends at the latest this long after the first of
             them was accepted. Unlimited by default.
         lane: at most 128 bytes. The lanes of a tenant take turns, and have the queue's ``per_lane`` limits.
-        keep: for how long ``lookup`` returns the outcome and the result after the job has ended, up to 7 days. Progress
+        keep: how long ``lookup`` returns the outcome and the result after the job has ended, up to 7 days. Progress
             also requires it. Without a name and an idempotency key, the message gets a random name.
         every: makes the message a schedule with this interval, at least a second. A schedule needs a name.
         cron: makes it a schedule with a cron expression of five fields.
@@ -111,13 +111,13 @@ class Message:
             _arguments.integer("number of limits", len(limits), 0, _LIMITS_MAX)
         if keep is not None:
             if _arguments.seconds("keep", keep) > _KEEP_MAX.total_seconds():
-                raise ValueError(f"keep: expected at most 7 days (604800 seconds), but got {keep!r}")
+                raise ValueError(f"keep must be at most 7 days (604800 seconds), but is {keep!r}")
             self._fields["keep_ms"] = _arguments.millis("keep", keep)
         if (every, cron, zone) != (None, None, None):
             self._fields["repeat"] = _repeat(every, cron, zone)
         if at is not None:
             if delay is not None:
-                raise ValueError("at and delay: expected only one of them")
+                raise ValueError("at and delay cannot be combined")
             _arguments.until("at", at)
         self._at = at
 
@@ -146,7 +146,7 @@ def encode(payload: object, options: MessageOptions, *, are_shared: bool = False
     if not isinstance(payload, Message):
         layers = [Message(payload, **options)]
     elif options and not are_shared:
-        raise TypeError(f"{min(options)}: expected as an argument of vez.Message, because the payload is one")
+        raise TypeError(f"{min(options)} must be passed to vez.Message when the payload is a vez.Message")
     else:
         layers = [Message(b"", **options), payload] if options else [payload]
     headers: dict[str, str] = {}
@@ -162,12 +162,12 @@ def encode(payload: object, options: MessageOptions, *, are_shared: bool = False
             fields["delay_ms"] = _arguments.millis("at", _arguments.until("at", each._at))
     _tracing.inject(headers)
     if len(headers) > _HEADERS_MAX:
-        raise ValueError(f"headers: expected at most {_HEADERS_MAX}, but got {len(headers)}")
+        raise ValueError(f"headers must have at most {_HEADERS_MAX} entries, but has {len(headers)}")
     encoded = service_pb2.NewMessage(headers=headers, **fields)
     if encoded.keep_ms and not encoded.name and not encoded.idempotency_key:
         encoded.name = str(uuid.uuid4())
     if not encoded.name and (encoded.keep_ms or "repeat" in fields):
-        raise ValueError("name: required for a schedule, and for a message with both keep and idempotency_key")
+        raise ValueError("name is required for a schedule, and for a message with both keep and idempotency_key")
     return encoded
 
 
@@ -181,7 +181,9 @@ def follow_up(payload: object, timeout: float | timedelta, options: MessageOptio
     """Returns the message that opens a batch."""
     message = encode(payload, options)
     if message.idempotency_key:
-        raise ValueError("idempotency_key: not allowed for a batch. Use name, so that a new batch replaces the old one")
+        raise ValueError(
+            "idempotency_key is not allowed for a batch. Use name, so that a new batch replaces the old one"
+        )
     message.name = message.name or str(uuid.uuid4())
     message.batch_timeout_ms = _arguments.millis("timeout", timeout, least=1)
     return message
@@ -190,7 +192,7 @@ def follow_up(payload: object, timeout: float | timedelta, options: MessageOptio
 def within(tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> service_pb2.NewMessage:
     """Gives a message the tenant of its job or batch, and makes it a member."""
     if message.tenant not in ("", tenant):
-        raise ValueError(f"tenant: expected {tenant!r}, the tenant of the job or batch, but got {message.tenant!r}")
+        raise ValueError(f"tenant must be {tenant!r}, the tenant of the job or batch, but is {message.tenant!r}")
     message.tenant = tenant
     if batch is not None:
         message.batch.CopyFrom(batch)
@@ -201,9 +203,9 @@ def to_json(field: str, value: object, bytes_max: float = math.inf) -> bytes:
     try:
         encoded = json.dumps(_plain(field, value), ensure_ascii=False, separators=(",", ":")).encode()
     except RecursionError:
-        raise ValueError(f"{field}: it contains itself, or is nested too deeply") from None
+        raise ValueError(f"{field} has a circular reference or is nested too deeply") from None
     if len(encoded) > bytes_max:
-        raise ValueError(f"{field}: expected at most {bytes_max} bytes of JSON, but got {len(encoded)}")
+        raise ValueError(f"{field} must be at most {bytes_max} bytes of JSON, but is {len(encoded)}")
     return encoded
 
 
@@ -219,7 +221,7 @@ def _repeat(every: object, cron: object, zone: object) -> service_pb2.Repeat:
     if cron is None and zone is None:
         return service_pb2.Repeat(every_ms=_arguments.millis("every", every, least=1))
     if cron is None or every is not None:
-        raise ValueError("every, cron and zone: expected either every, or cron with an optional zone")
+        raise ValueError("every, cron and zone conflict: use either every, or cron with an optional zone")
     return service_pb2.Repeat(
         cron=_arguments.text("cron", cron, required=True), zone="" if zone is None else _arguments.text("zone", zone)
     )
@@ -240,7 +242,7 @@ def _plain(path: str, value: object) -> object:
     if isinstance(value, str):
         return _arguments.text(path, value)
     if isinstance(value, float) and not math.isfinite(value):
-        raise ValueError(f"{path}: expected a finite number, but got {value}")
+        raise ValueError(f"{path} must be a finite number, but is {value}")
     if value is None or isinstance(value, (int, float)):
         return value
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
@@ -251,4 +253,4 @@ def _plain(path: str, value: object) -> object:
         return {key: _plain(f"{path}[{key!r}]", each) for key, each in _arguments.mapping(path, value).items()}
     if isinstance(value, (list, tuple)) and not hasattr(value, "_fields"):  # A named tuple would lose its names.
         return [_plain(f"{path}[{index}]", each) for index, each in enumerate(value)]
-    raise _arguments.wrong_type(path, "a dataclass, dict, list, str, int, float, bool or None, for JSON", value)
+    raise _arguments.wrong_type(path, "JSON-serializable (dataclass, dict, list, str, int, float, bool or None)", value)

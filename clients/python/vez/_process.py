@@ -1,4 +1,4 @@
-"""What happens to clients when their process forks, ends, or replaces its threads by greenlets."""
+"""Handles forks, process exit, and monkey-patching with greenlets."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Publishing in batches."""
+"""Publishes messages, several per request."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ class _FirstAttempt(NamedTuple):
 
 
 class _Outgoing:
-    """A message that is not answered."""
+    """A message awaiting confirmation."""
 
     __slots__ = ("deadline", "first", "is_in_flight", "is_unknown", "message", "outcome", "position", "size")
 
@@ -202,7 +202,7 @@ class Publisher:
                 else:
                     outgoing.outcome.set_exception(self.in_cell(result))
             except BaseException:  # A future catches only Exception, and SystemExit would end this thread.
-                _LOG.exception("A callback of a future from send() failed")
+                _LOG.exception("A callback on a future returned by send() raised an exception")
         with self.lock:
             for outgoing, _ in answers:
                 self._unanswered.discard(outgoing)
@@ -214,7 +214,7 @@ class Publisher:
             if time.monotonic() < self._next_stall_warning:
                 return
             self._next_stall_warning = time.monotonic() + _STALL_INTERVAL_SECONDS
-        _LOG.warning("Queue %s: publishing is stalled, trying again: %s", queue, error)
+        _LOG.warning("Queue %s: publishing is stalled, retrying: %s", queue, error)
 
     def flush(self) -> None:
         """Waits for the messages that were sent so far, but not for those that other threads send meanwhile."""
@@ -238,7 +238,7 @@ class Publisher:
 
     def _stalled(self, queue: str) -> Outcome:
         outcome = Outcome(queue)
-        error = VezError("UNAVAILABLE", "not sent: the cell does not answer, and its buffer is full")
+        error = VezError("UNAVAILABLE", "not sent: the cell is not responding and its buffer is full")
         outcome.set_exception(self.in_cell(error))
         return outcome
 
@@ -263,9 +263,9 @@ class Publisher:
 
 
 class _Outbox:
-    """Sends the messages of one queue, over a stream and a thread of its own.
+    """Sends the messages of one queue, with a dedicated stream and thread.
 
-    Only one batch is in flight at a time. So the messages keep their order, also if some must be sent again. Those that
+    Only one batch is in flight at a time. So the messages keep their order, even if some must be sent again. Those that
     arrive meanwhile go out together.
     """
 
@@ -309,7 +309,7 @@ class _Outbox:
         while (first := next(iter(self.messages), None)) and first.deadline <= now:
             del self.messages[first]
             first.is_unknown |= first.is_in_flight
-            why = self._obstacle or "the broker does not answer"
+            why = self._obstacle or "the broker is not responding"
             text = f"not confirmed within {self._publisher.timeout:g} s: {why}"
             overdue.append((first, VezError("DEADLINE_EXCEEDED", text)))
         if self._stream and overdue and overdue[0][0].is_in_flight and not (first and first.is_in_flight):
@@ -432,7 +432,7 @@ def _may_repeat(outgoing: _Outgoing, error: VezError) -> bool:
 def _too_large(size: int, size_max: int) -> VezError:
     return VezError(
         "INVALID_ARGUMENT",
-        f"Expected a message of at most {size_max} bytes with its headers, but got {size} (server.max_message_bytes)",
+        f"The message must be at most {size_max} bytes including headers, but is {size} (server.max_message_bytes)",
         "INVALID_ARGUMENT",
     )
 
@@ -440,6 +440,6 @@ def _too_large(size: int, size_max: int) -> VezError:
 def _unknown(why: str) -> VezError:
     return VezError(
         "UNAVAILABLE",
-        f"outcome unknown, the broker may have accepted the message: {why}",
+        f"outcome unknown; the request may have been executed: {why}",
         OUTCOME_UNKNOWN,
     )

@@ -18,7 +18,7 @@ class Limits:
     Attributes:
         concurrency: the maximum number of running jobs, 0 to 1,000,000.
         rate: the maximum number of deliveries per second.
-        burst: how many deliveries can be saved up and made at once; by default one second's worth.
+        burst: the token bucket's capacity, in deliveries; by default one second's worth.
         backlog: the maximum number of pending messages. Further ones are rejected (``TENANT_BACKLOG_FULL``).
     """
 
@@ -50,13 +50,13 @@ class QueueSettings(TypedDict, total=False):
         require_tenant: whether messages without a tenant are rejected. By default, true if `per_tenant` has a limit.
         shared_limits: ``"llm:tokens"`` applies to every message, ``"customer:{tenant}"`` does so with the tenant
             inserted, and ``"endpoint:*"`` lets messages name limits with this prefix.
-        timeout: how long a handler may run before it is told to stop. Unlimited by default.
+        timeout: how long a handler may run before it gets the stop signal. Unlimited by default.
         visibility_timeout: how long the jobs of a crashed worker stay leased: 1 second to 12 hours, by default 30 s.
         max_attempts: failed attempts after which a message becomes a dead letter; 0 for no limit, 20 by default.
         max_retry_delay: the longest backoff: up to 7 days, 10 minutes by default. With 0, messages are retried at once.
         dead_letter_queue: the queue that gets the dead letters; ``QUEUE.dlq`` by default.
         delay: the delay of messages that have none of their own; 0 by default.
-        ttl: the time to live of messages that have none of their own; for ever by default.
+        ttl: the time to live of messages that have none of their own; no expiry by default.
         fair_by: what tenants share equally; "messages" by default.
         keep_order: whether a failed or snoozed message keeps its position, and pauses its lane or else its tenant.
         idempotency_scope: where idempotency keys are unique; "tenant" by default.
@@ -97,7 +97,7 @@ class LimitSettings(TypedDict, total=False):
     Attributes:
         concurrency: the maximum number of running jobs in all queues together, 0 to 1,000,000.
         rate: the amount that messages may take per second.
-        burst: the amount that can be saved up and taken at once; by default one second's worth.
+        burst: the token bucket's capacity; by default one second's worth.
         paused: whether the delivery of all messages with this limit is stopped.
     """
 

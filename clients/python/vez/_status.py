@@ -26,7 +26,7 @@ class Counts:
 
 @dataclass(frozen=True)
 class Status:
-    """The answer of ``lookup``.
+    """The result of ``lookup``.
 
     Attributes:
         state: "SCHEDULED", "PENDING", "RUNNING", "RETRYING", "WAITING_FOR_BATCH" or "RECURRING". A message with

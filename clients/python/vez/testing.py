@@ -1,4 +1,4 @@
-"""Helps to test applications: `run` calls a handler without a broker, and `broker` starts a real one."""
+"""Test helpers: `run` calls a handler without a broker, and `broker` starts a real one."""
 
 from __future__ import annotations
 
@@ -113,8 +113,8 @@ def broker(*arguments: str) -> Iterator[Broker]:
         process = subprocess.Popen([command, "server", "--temporary", *arguments], stdout=subprocess.PIPE, text=True)
     except OSError as error:
         raise RuntimeError(
-            f"Cannot start a broker: {error}. Install Vez as described in its docs/installation.md, or set the "
-            "variable VEZ to the script vez in its source tree."
+            f"Cannot start a broker: {error}. Install Vez as described in its docs/installation.md, or set"
+            " VEZ to the path of the vez script in its source tree."
         ) from None
     with process:
         timer = threading.Timer(_START_SECONDS, process.kill)
@@ -126,7 +126,7 @@ def broker(*arguments: str) -> Iterator[Broker]:
                 if name == "console":
                     break
             else:
-                raise RuntimeError(f"{command} did not start a broker. Its standard error has the reason.")
+                raise RuntimeError(f"{command} did not start a broker; see its standard error.")
             timer.cancel()
             with Client(printed["address"], api_key="") as client:
                 yield Broker(printed["address"], printed["console"], client)
@@ -208,7 +208,7 @@ class Broker:
         deadline = time.monotonic() + _DRAIN_SECONDS
         while int(self._explain(queue).get("workersWanted", 0)):
             if time.monotonic() > deadline:
-                raise RuntimeError(f"The queue {queue} still has work after {_DRAIN_SECONDS} s")
+                raise RuntimeError(f"Queue {queue} still has work after {_DRAIN_SECONDS} s")
             time.sleep(0.01)
 
     def _explain(self, queue: str) -> Any:
@@ -218,4 +218,4 @@ class Broker:
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
-            raise RuntimeError(f"Cannot drain the queue {queue}: {error.read().decode()}") from None
+            raise RuntimeError(f"Cannot drain queue {queue}: {error.read().decode()}") from None

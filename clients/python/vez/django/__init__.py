@@ -1,4 +1,4 @@
-"""A backend for the tasks of Django 6, and the management command ``vez_worker``. See docs/django.md."""
+"""A task backend for Django 6, and the management command ``vez_worker``. See docs/django.md."""
 
 from ._backend import Backend, TaskContext
 

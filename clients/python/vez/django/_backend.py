@@ -66,7 +66,7 @@ class TaskContext(tasks.TaskContext):
 
 
 class Backend(BaseTaskBackend):
-    """Runs Django's tasks through Vez. It connects with its first call, so a server may fork after loading Django.
+    """Runs Django's tasks through Vez. It connects lazily, so a server may fork after loading Django.
 
     Its ``OPTIONS`` are:
         client: the arguments of `vez.Client`. Here, the default ``timeout`` is 10 seconds.
@@ -89,10 +89,10 @@ class Backend(BaseTaskBackend):
         ]:
             if unknown:
                 raise ImproperlyConfigured(
-                    f"TASKS[{alias!r}]: {kind} has {sorted(unknown)}, expected {sorted(expected)}"
+                    f"TASKS[{alias!r}]: {kind} has unknown keys {sorted(unknown)}; valid keys are {sorted(expected)}"
                 )
         if not self.queues:
-            raise ImproperlyConfigured(f"TASKS[{alias!r}]: expected QUEUES to list every queue, but it is empty")
+            raise ImproperlyConfigured(f"TASKS[{alias!r}]: QUEUES is empty; it must list every queue")
         self.supports_get_result = bool(self.options["keep"])
 
     @property
@@ -119,7 +119,7 @@ class Backend(BaseTaskBackend):
         ]
         if not any(each.name == name or each.kind == each.VAR_KEYWORD for each in parameters):
             raise ImproperlyConfigured(
-                f"TASKS[{self.alias!r}]: expected tenant_argument to name a parameter of a task, but no imported task "
+                f"TASKS[{self.alias!r}]: tenant_argument must name a task parameter, but no imported task "
                 f"has {name!r}. Without it, tasks have no tenant"
             )
 
@@ -172,7 +172,7 @@ class Backend(BaseTaskBackend):
         name = self.options["tenant_argument"]
         tenant = bound.arguments.get(name, kwargs.get(name))
         if isinstance(tenant, bool) or not isinstance(tenant, (str, int, type(None))):
-            raise TypeError(f"{name}: expected a string or an integer that names the tenant, but got {tenant!r}")
+            raise TypeError(f"{name} must be a string or an integer that names the tenant, but is {tenant!r}")
         if tenant is None:
             try:
                 self.check_tenant_argument()
@@ -240,11 +240,11 @@ class Backend(BaseTaskBackend):
     def _run(self, job: Job) -> dict[str, Any]:
         payload = job.json()
         if not isinstance(payload, dict) or not payload.keys() >= {"task", "id", "args", "kwargs"}:
-            raise Permanent("expected a message that a task of Django has enqueued")
+            raise Permanent("the message is not a Django task")
         if payload["task"] not in _tasks:
             import_string(payload["task"])  # After an ImportError, a newer worker may get the next attempt.
         if payload["task"] not in _tasks:
-            raise Permanent(f"expected a task of this backend, but got {payload['task']}")
+            raise Permanent(f"{payload['task']} is not a task of this backend")
         task = _tasks[payload["task"]].using(queue_name=job.queue, backend=self.alias)
         now = timezone.now().timestamp()
         run = {
@@ -301,14 +301,14 @@ def _storable(value: Any, is_kept: bool) -> Any:
     if isinstance(value, BaseException):
         raise value
     if inspect.isgenerator(value) or inspect.isawaitable(value):
-        raise Permanent(f"expected a task that does its work before it returns, but it returned {value!r}")
+        raise Permanent(f"a task must finish its work before it returns, but this one returned {value!r}")
     if not is_kept:
         return None
     try:
         value = normalize_json(value)
         to_json("return value", value, _VALUE_BYTES_MAX)
     except (TypeError, ValueError) as error:  # A retry would only repeat the work.
-        raise Permanent(f"the task has run, but its return value cannot be stored: {error}") from None
+        raise Permanent(f"the task ran, but its return value cannot be stored: {error}") from None
     return value
 
 

@@ -21,16 +21,16 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("queues", nargs="*", metavar="QUEUE", help="default: all QUEUES of the backend")
-        parser.add_argument("--concurrency", type=int, default=10, help="threads for each queue (default: 10)")
-        parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="a key of the setting TASKS")
+        parser.add_argument("--concurrency", type=int, default=10, help="threads per queue (default: 10)")
+        parser.add_argument("--backend", default=DEFAULT_TASK_BACKEND_ALIAS, help="an alias in the TASKS setting")
 
     def handle(self, queues: list[str], concurrency: int, backend: str, **_: Any) -> None:
         found = task_backends[backend] if backend in task_backends.settings else None
         if not isinstance(found, Backend):
-            raise CommandError(f"Expected TASKS[{backend!r}]['BACKEND'] to be 'vez.django.Backend'")
+            raise CommandError(f"TASKS[{backend!r}]['BACKEND'] must be 'vez.django.Backend'")
         queues = queues or sorted(found.queues)
         if not found.queues.issuperset(queues):
-            raise CommandError(f"Expected some of the queues {sorted(found.queues)}, but got {queues}")
+            raise CommandError(f"Cannot run the queues {queues}; the backend has {sorted(found.queues)}")
         autodiscover_modules("tasks")
         try:
             found.check_tenant_argument()
@@ -72,7 +72,7 @@ class Command(BaseCommand):
             except VezError as error:
                 if error.code == "PERMISSION_DENIED":  # The key of a worker need not declare queues.
                     if queue in backend.options["queues"]:
-                        self.stderr.write(f"The settings of the queue {queue} are not declared: {error}")
+                        self.stderr.write(f"Cannot declare the settings of queue {queue}: {error}")
                     return
                 if error.code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
                     raise

@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures one call of a script, from the message headers to the verdict. The first script is the
- * first example in docs/hooks.md. It reads two headers and returns three fields. Targets: 5 us for
- * the median and 50 us for the 99th percentile.
+ * Measures one call of a script, from the message headers to the script's output. The first script
+ * is the first example in docs/hooks.md. It reads two headers and returns three fields. Targets: 5
+ * us for the median and 50 us for the 99th percentile.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
@@ -71,7 +71,7 @@ public class HookBenchmark {
     onFailure = hook(compiler.compileOnFailure(ON_FAILURE));
     if (!(onEnqueue.run(arrival) instanceof HookResult.Decided)
         || !(onFailure.run(failure) instanceof HookResult.Decided)) {
-      throw new IllegalStateException("A script returned no verdict");
+      throw new IllegalStateException("A script returned no output");
     }
   }
 

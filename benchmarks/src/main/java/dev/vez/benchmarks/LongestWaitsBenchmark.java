@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures for how long {@code vez top} and the web console keep the thread of the group busy, at
- * most once a second for each queue.
+ * Measures how long {@code vez top} and the web console keep the group thread busy, at most once a
+ * second for each queue.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -69,7 +69,7 @@ final class MachineUnderTest {
     declare(Target.ofQueue(NAME), Settings.of(Setting.FAIR_BY, unit));
   }
 
-  /** Enqueues a message of 1 KiB for each element. */
+  /** Publishes a message of 1 KiB for each element. */
   void publish(List<MessageKeys> keys) {
     apply(List.of(publishOf(keys)));
   }
@@ -81,7 +81,7 @@ final class MachineUnderTest {
   }
 
   /**
-   * Applies one entry that acks the previous deliveries, enqueues a message for each element, and
+   * Applies one entry that acks the previous deliveries, publishes a message for each element, and
    * grants credit for the same number of messages.
    *
    * @return number of messages delivered by this entry
@@ -102,7 +102,7 @@ final class MachineUnderTest {
     return delivered.size();
   }
 
-  /** Finds the {@code max} keys that have waited longest, and what they wait for. */
+  /** Finds the {@code max} tenants that have waited longest, and what they wait for. */
   DeliveryStatus longestWaiting(int max) {
     return machine.queries().longestWaiting(queue, max).orElseThrow();
   }
@@ -138,7 +138,7 @@ final class MachineUnderTest {
   }
 
   /**
-   * The keys of a message.
+   * The tenant and shared limits of a message.
    *
    * @param fairness tenant
    * @param throttle shared limits

@@ -29,7 +29,7 @@ final class NoStore implements StateReader {
   @Override
   public List<MessageRecord> readMessages(
       QueueId queue, String tenant, MessagePosition from, int limit) {
-    throw new IllegalStateException("Expected all messages in the cache");
+    throw new IllegalStateException("The benchmark read a message that is not cached");
   }
 
   @Override

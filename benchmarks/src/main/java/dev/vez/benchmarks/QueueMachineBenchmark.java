@@ -19,9 +19,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the whole life cycle of messages in the queue state machine: enqueue, scheduling,
+ * Measures the whole life cycle of messages in the queue state machine: publish, scheduling,
  * delivery and ack. All flows stay active, so the scheduling ring contains all of them. Their
- * messages are in the cache, as after an enqueue. Nothing is stored.
+ * messages are in the cache, as after a publish. Nothing is stored.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
@@ -47,7 +47,7 @@ public class QueueMachineBenchmark {
   private MessageKeys[] names;
   private int nextTenant;
 
-  /** Enqueues two messages per flow. */
+  /** Publishes two messages per flow. */
   @Setup(Level.Trial)
   public void setUp() {
     machine = new MachineUnderTest();
@@ -63,7 +63,7 @@ public class QueueMachineBenchmark {
   }
 
   /**
-   * Applies one entry with 64 acks, 64 enqueues and credit for 64 messages, which causes 64
+   * Applies one entry with 64 acks, 64 publishes and credit for 64 messages, which causes 64
    * deliveries.
    */
   @Benchmark

@@ -49,7 +49,7 @@ public class ThrottleBenchmark {
   private int nextTenant;
 
   /**
-   * Enqueues two messages per flow, and delivers until the buckets of the throttled flows are
+   * Publishes two messages per flow, and delivers until the buckets of the throttled flows are
    * empty.
    */
   @Setup(Level.Trial)
@@ -77,7 +77,7 @@ public class ThrottleBenchmark {
   }
 
   /**
-   * Applies one entry with 64 acks, 64 enqueues and credit for 64 messages, which causes 64
+   * Applies one entry with 64 acks, 64 publishes and credit for 64 messages, which causes 64
    * deliveries.
    */
   @Benchmark

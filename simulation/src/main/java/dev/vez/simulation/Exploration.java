@@ -84,7 +84,7 @@ public final class Exploration {
           "A simulation run failed with an exception", failure.getCause());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("Interrupted during the runs", interrupted);
+      throw new IllegalStateException("Interrupted while waiting for the runs", interrupted);
     }
     progress.accept(summary);
   }

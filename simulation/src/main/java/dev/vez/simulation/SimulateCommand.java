@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code vez simulate}: a program of its own, because the simulation is not part of the server. */
+/** {@code vez simulate}: a separate program, because the simulation is not part of the server. */
 @Command(
     name = "vez simulate",
     sortOptions = false,

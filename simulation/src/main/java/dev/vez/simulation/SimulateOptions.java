@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Options of the command line.
+ * Command-line options.
  *
  * @param seed the seed to replay; if absent, seeds are explored
  * @param events number of events after which faults end in a replay
@@ -44,22 +44,22 @@ public record SimulateOptions(
         seeds.isPresent() || minutes.isPresent() || firstSeed.isPresent() || threads.isPresent();
     if (seed.isPresent() && explores) {
       throw new IllegalArgumentException(
-          "--seed replays one run, and goes with none of --seeds, --first-seed, --minutes and"
+          "--seed replays one run and cannot be combined with --seeds, --first-seed, --minutes or"
               + " --threads");
     }
     if (seed.isEmpty() && (events.isPresent() || quiet)) {
-      throw new IllegalArgumentException("--events and --quiet need --seed");
+      throw new IllegalArgumentException("--events and --quiet require --seed");
     }
     requirePositive("--seeds", seeds.orElse(1));
     requirePositive("--minutes", minutes.orElse(1));
     requirePositive("--threads", threads.orElse(1));
     if (threads.orElse(1) > THREADS_MAX) {
       throw new IllegalArgumentException(
-          "--threads: expected at most " + THREADS_MAX + ", but got " + threads.getAsInt());
+          "--threads must be at most " + THREADS_MAX + ", but is " + threads.getAsInt());
     }
     if (events.orElse(0) < 0) {
       throw new IllegalArgumentException(
-          "--events: expected 0 or more, but got " + events.getAsLong());
+          "--events must be at least 0, but is " + events.getAsLong());
     }
   }
 
@@ -69,7 +69,7 @@ public record SimulateOptions(
 
   private static void requirePositive(String name, long value) {
     if (value < 1) {
-      throw new IllegalArgumentException(name + ": expected 1 or more, but got " + value);
+      throw new IllegalArgumentException(name + " must be at least 1, but is " + value);
     }
   }
 }

@@ -163,7 +163,8 @@ public final class Simulation {
           tellFailures();
           copySometimes();
           if (events >= EVENTS_MAX) {
-            world.happened(new Event.NotDrained("after " + events + " events there is no end"));
+            world.happened(
+                new Event.NotDrained("the run did not finish within " + events + " events"));
           }
           return isOver.getAsBoolean()
               || scheduler.nowNanos() >= endNanos

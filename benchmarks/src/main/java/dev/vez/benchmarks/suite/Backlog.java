@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Whole life cycles with one consumer, in an empty queue and behind a deep backlog, whose messages
- * come from the disk. The two take turns, because the speed of a machine varies.
+ * come from the disk. The two runs are interleaved because the speed of a machine varies.
  */
 final class Backlog implements Workload {
 

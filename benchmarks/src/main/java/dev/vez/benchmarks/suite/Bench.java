@@ -27,7 +27,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Shared functions of the workloads. */
+/** Helpers shared by the workloads. */
 final class Bench {
 
   /** Values of {@code cluster.consensus}. They are also part of the benchmark names. */
@@ -142,7 +142,7 @@ final class Bench {
     return new Program(command, newFolder().resolve("log"));
   }
 
-  /** Whether a requirement is installed. If not, tells the user that benchmarks are skipped. */
+  /** Whether a requirement is installed. If not, warns that benchmarks are skipped. */
   boolean has(String benchmarks, Requirement requirement) throws InterruptedException {
     boolean isInstalled;
     try (Program check = start(requirement.check())) {
@@ -186,7 +186,7 @@ final class Bench {
     return times;
   }
 
-  /** Enqueues one message. Returns the nanoseconds until the response. */
+  /** Publishes one message. Returns the nanoseconds until the response. */
   static long enqueueNanos(VezClient client, String queue, Map<String, String> headers) {
     long start = System.nanoTime();
     RawCalls.enqueue(client, queue, headers, payload()).join();
@@ -238,7 +238,7 @@ final class Bench {
     awaitAll(room, PRELOAD_IN_FLIGHT, failed);
   }
 
-  /** Enqueues {@code count} messages over a stream. */
+  /** Publishes {@code count} messages over a stream. */
   static void fill(VezClient client, String queue, int count, IntFunction<Map<String, String>> of) {
     publish(client, queue, count, i -> Message.of(payload()).headers(of.apply(i)));
   }

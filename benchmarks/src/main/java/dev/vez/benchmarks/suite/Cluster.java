@@ -40,10 +40,10 @@ final class Cluster implements Workload {
         long term = cluster.term();
         int leader = cluster.leaderOf("enqueue", 1);
         figures.perSecond(
-            "cluster_" + library + "_enqueue_stream", enqueueRate(cluster.client(leader)));
+            "cluster_" + library + "_enqueue_stream", publishRate(cluster.client(leader)));
         figures.perSecond(
             "cluster_" + library + "_enqueue_stream_forwarded",
-            enqueueRate(cluster.client(ClusterUnderTest.other(leader))));
+            publishRate(cluster.client(ClusterUnderTest.other(leader))));
         figures.perSecond(
             "cluster_" + library + "_lifecycle_stream", lifecycleRate(cluster.client(leader)));
         figures.add(
@@ -52,7 +52,7 @@ final class Cluster implements Workload {
     }
   }
 
-  private static double enqueueRate(VezClient client) throws InterruptedException {
+  private static double publishRate(VezClient client) throws InterruptedException {
     AtomicLong accepted = new AtomicLong();
     try (Feed _ =
         Feed.unbounded(client, ProducerOptions.DEFAULT, "enqueue", accepted::incrementAndGet)) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Influence of RocksDB's compactions on the latency of single calls (99th percentile). Other
- * messages, which are enqueued and consumed at the same time, cause the compactions.
+ * Effect of RocksDB's compactions on the latency of single calls (99th percentile). Other messages,
+ * which are published and consumed at the same time, cause the compactions.
  */
 final class Compaction implements Workload {
 

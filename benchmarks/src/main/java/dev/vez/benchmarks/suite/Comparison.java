@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The same workloads on Vez, RabbitMQ and Redis. The brokers take short turns, because the speed of
- * a machine can change within a minute. Brokers that are not installed are skipped.
+ * The same workloads on Vez, RabbitMQ and Redis. Short runs are interleaved because the speed of a
+ * machine can change within a minute. Brokers that are not installed are skipped.
  */
 final class Comparison implements Workload {
 
@@ -49,7 +49,7 @@ final class Comparison implements Workload {
 
   private static final double PER_SECOND = 500;
 
-  /** Enqueues at a time. */
+  /** Concurrent publishes. */
   private static final int IN_FLIGHT = 1_000;
 
   /** Messages at a time in their whole life cycles, enough to keep a consumer busy. */
@@ -185,7 +185,7 @@ final class Comparison implements Workload {
       rate = Bench.rate(ended, warmUpMillis, WINDOW_MILLIS);
     }
     if (!room.tryAcquire(AT_ONCE, 1, TimeUnit.MINUTES)) {
-      throw new IllegalStateException("Expected all messages within a minute");
+      throw new IllegalStateException("Not all messages arrived within a minute");
     }
     queue.endConsumers();
     return rate;

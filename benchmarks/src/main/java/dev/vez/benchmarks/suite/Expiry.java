@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Delay of lease expiry while enqueues saturate the broker. A consumer receives 10,000 messages and
- * settles none, so about 10,000 leases expire per second. The log entry that expires a lease also
- * leases the message again. So the delay is the time between two leases of a message minus the
+ * Delay of lease expiry while publishes saturate the broker. A consumer receives 10,000 messages
+ * and settles none, so about 10,000 leases expire per second. The log entry that expires a lease
+ * also leases the message again. So the delay is the time between two leases of a message minus the
  * visibility timeout.
  */
 final class Expiry implements Workload {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Interruption of enqueues in a cluster with three nodes under load, after the leader was killed
+ * Interruption of publishing in a cluster with three nodes under load, after the leader was killed
  * and during a leadership transfer. In the first case, the producers are connected to the other
  * nodes.
  */

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Latency from enqueue to delivery at 500 messages per second, and the CPU time that a message
- * costs all nodes together. At this rate, almost every message has a log entry of its own.
+ * Latency from publish to delivery at 500 messages per second, and the CPU time that a message
+ * costs all nodes together. At this rate, almost every message has its own log entry.
  */
 final class LightLoad implements Workload {
 

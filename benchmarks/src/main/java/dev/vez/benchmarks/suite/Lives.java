@@ -8,8 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends messages through their whole life cycle in one queue: enqueue, delivery and ack. The number
- * of messages at a time is limited: the next one is sent when another one is acked.
+ * Sends messages through their whole life cycle in one queue: publish, delivery and ack. The number
+ * of outstanding messages is limited: the next one is sent when another one is acked.
  */
 final class Lives {
 

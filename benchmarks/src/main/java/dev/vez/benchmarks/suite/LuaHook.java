@@ -7,7 +7,7 @@ import dev.vez.client.VezClient;
 import java.util.List;
 import java.util.Map;
 
-/** Additional time per enqueue for running a script. */
+/** Additional time per publish for running a script. */
 final class LuaHook implements Workload {
 
   private static final Map<String, String> HEADERS = Map.of("tenant", "acme", "weight", "2");

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The clients for Node.js and Python next to BullMQ and Celery, whose Redis syncs every write. The
- * libraries take turns. In each round, a program publishes jobs one at a time, then runs a backlog
- * of empty jobs at a concurrency of 10, and prints the two rates.
+ * The clients for Node.js and Python compared with BullMQ and Celery, whose Redis syncs every
+ * write. Runs are interleaved. In each round, a program publishes jobs one at a time, then runs a
+ * backlog of no-op jobs at a concurrency of 10, and prints the two rates.
  */
 final class Peers implements Workload {
 

@@ -50,14 +50,16 @@ final class Program implements AutoCloseable {
         .map(each -> each.resolve(FOLDER))
         .filter(Files::isDirectory)
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("Expected a source tree with " + FOLDER));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException("This benchmark needs a source tree with " + FOLDER));
   }
 
   /** Waits for the next line of output. Throws an exception if the program ends without one. */
   String readLine() throws IOException {
     String line = process.inputReader(StandardCharsets.UTF_8).readLine();
     if (line == null) {
-      throw new IllegalStateException(command + " has ended early:\n" + Files.readString(log));
+      throw new IllegalStateException(command + " exited early:\n" + Files.readString(log));
     }
     return line;
   }

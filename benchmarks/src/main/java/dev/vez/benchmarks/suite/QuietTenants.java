@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * How long a job of a quiet tenant waits from the publish call to its start, while a noisy tenant
  * keeps all handlers busy. Each client runs a {@link SleepingWorker} with default options, in a
- * process and on a queue of its own. The clients take turns.
+ * process and on its own queue. Runs are interleaved.
  */
 final class QuietTenants implements Workload {
 

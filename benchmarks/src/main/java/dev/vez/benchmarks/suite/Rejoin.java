@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A cluster of three nodes with 1,000 queues: resource usage per node, and the time until a node
- * has caught up after a crash. Measures the latter also after the node has missed many messages,
- * while more are enqueued.
+ * has caught up after a crash. Also measures catch-up after the node has missed many messages,
+ * while more are published.
  */
 final class Rejoin implements Workload {
 

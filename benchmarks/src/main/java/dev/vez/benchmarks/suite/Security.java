@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Streamed enqueues with TLS and an API key, compared with a broker that has neither. */
+/** Streamed publishes with TLS and an API key, compared with a broker that has neither. */
 final class Security implements Workload {
 
   private static final String RATIO = "enqueue_with_tls_and_key";

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Producers that enqueue as fast as the broker accepts messages. Measures the longest time without
+ * Producers that publish as fast as the broker accepts messages. Measures the longest time without
  * an accepted message.
  */
 final class SteadyLoad implements AutoCloseable {

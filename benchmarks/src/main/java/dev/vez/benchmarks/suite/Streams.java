@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Throughput and latency over the streams of {@code vez.v1}: enqueues as fast as they are accepted,
- * whole life cycles with different numbers of consumers, and latency at a fraction of the maximum
- * rate of one consumer.
+ * Throughput and latency over the streams of {@code vez.v1}: publishing at the maximum rate, whole
+ * life cycles with different numbers of consumers, and latency at a fraction of the maximum rate of
+ * one consumer.
  */
 final class Streams implements Workload {
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code vez bench}: a program of its own, because the benchmarks are not part of the server. Runs
+ * {@code vez bench}: a separate program, because the benchmarks are not part of the server. Runs
  * the requested workloads one after the other.
  */
 @Command(
@@ -186,7 +186,7 @@ public final class Suite extends BaseCommand {
 
   private void check(String option, int value, int min, int max) {
     if (value < min || value > max) {
-      throw usageError("%s: expected %d to %d, but got %d".formatted(option, min, max, value));
+      throw usageError("%s must be from %d to %d, but is %d".formatted(option, min, max, value));
     }
   }
 

@@ -77,7 +77,7 @@ final class UnaryCalls implements Workload {
   }
 
   /**
-   * Measures the time from enqueue to delivery for one message at a time. Sends the next message
+   * Measures the time from publish to delivery for one message at a time. Sends the next message
    * after the ack of the previous one has been confirmed.
    */
   private static Percentiles roundTrips(VezClient client, int count) throws Exception {

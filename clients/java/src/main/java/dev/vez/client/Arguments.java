@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-/** Validates and converts what a program passes to the client. Errors name the argument. */
+/** Validates and converts the client's arguments. Errors name the argument. */
 final class Arguments {
 
   /** Longer than any program runs, and short enough to add to {@link System#nanoTime}. */
@@ -21,8 +21,8 @@ final class Arguments {
   /** Checks that a number is from {@code min} to {@code max}. */
   static void range(String name, long value, long min, long max) {
     if (value < min || value > max) {
-      String expected = max >= Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
-      throw new IllegalArgumentException(name + ": expected " + expected + ", but got " + value);
+      String expected = max >= Integer.MAX_VALUE ? "at least " + min : "from " + min + " to " + max;
+      throw new IllegalArgumentException(name + " must be " + expected + ", but is " + value);
     }
   }
 
@@ -36,7 +36,7 @@ final class Arguments {
   static String limitName(String name, String limit) {
     if (text(name, limit).length() > LIMIT_NAME_MAX) {
       throw new IllegalArgumentException(
-          "%s: expected at most %d characters, but got %d"
+          "%s must be at most %d characters, but is %d"
               .formatted(name, LIMIT_NAME_MAX, limit.length()));
     }
     return limit;
@@ -52,7 +52,7 @@ final class Arguments {
       int codePoint = text.codePointAt(i);
       if (isSurrogate(codePoint)) {
         throw new IllegalArgumentException(
-            name + ": expected valid Unicode, but got an unpaired surrogate at index " + i);
+            name + " must be valid Unicode, but has an unpaired surrogate at index " + i);
       }
       i += Character.charCount(codePoint);
     }
@@ -64,7 +64,7 @@ final class Arguments {
     Objects.requireNonNull(headers, "headers")
         .forEach(
             (name, value) -> {
-              text("headers (a name)", name);
+              text("headers key", name);
               text("headers[" + name + "]", value);
             });
     return headers;
@@ -98,15 +98,14 @@ final class Arguments {
   static void upTo(String name, Duration duration, Duration max, String maxText) {
     if (Objects.requireNonNull(duration, name).isNegative() || duration.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          name + ": expected a duration from zero to " + maxText + ", but got " + duration);
+          name + " must be from zero to " + maxText + ", but is " + duration);
     }
   }
 
   /** Checks that a duration is greater than zero. */
   static void positive(String name, Duration duration) {
     if (Objects.requireNonNull(duration, name).isNegative() || duration.isZero()) {
-      throw new IllegalArgumentException(
-          name + ": expected a positive duration, but got " + duration);
+      throw new IllegalArgumentException(name + " must be positive, but is " + duration);
     }
   }
 

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Computes the delay before the next connection attempt. The delay doubles with each failure and
- * has random jitter, so that clients do not all reconnect at the same time. Not thread-safe.
+ * Exponential backoff with jitter between connection attempts, so that clients do not all reconnect
+ * at the same time. Not thread-safe.
  */
 final class Backoff {
 

@@ -22,7 +22,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
   public BrokerAddress {
     if (host.isBlank() || port < 1 || port > PORT_MAX) {
       throw new IllegalArgumentException(
-          "Expected a host and a port, but got " + host + ":" + port);
+          "Invalid address " + host + ":" + port + "; use a host and a port from 1 to 65535");
     }
   }
 
@@ -54,7 +54,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
     } catch (URISyntaxException notAnAddress) {
       // Reported below, like every other text that is not an address.
     }
-    throw new IllegalArgumentException("Expected http://HOST:PORT, but got " + text);
+    throw new IllegalArgumentException("Invalid address \"" + text + "\"; use http://HOST:PORT");
   }
 
   /**
@@ -85,7 +85,7 @@ public record BrokerAddress(String host, int port, boolean secure) {
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
-  /** Whether the host is this machine, as far as can be told without DNS. */
+  /** Whether the host is this machine, without a DNS lookup. */
   boolean isLoopback() {
     return host.matches("(?i)(.+\\.)?localhost\\.?|127(\\.\\d+){3}|[0:]+:0*1");
   }

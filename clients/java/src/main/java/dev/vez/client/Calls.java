@@ -8,7 +8,7 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Makes blocking calls, and repeats them until the timeout while a retry can help. */
+/** Makes blocking calls, and retries transient failures until the timeout. */
 final class Calls {
 
   private final ManagedChannel channel;

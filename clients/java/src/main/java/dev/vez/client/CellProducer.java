@@ -19,7 +19,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The stream, the buffer and the retries that a {@link Producer} has for one cell. Thread-safe. */
+/** The stream, the buffer and the retries of a {@link Producer} for one cell. Thread-safe. */
 final class CellProducer {
 
   /** Maximum time for which the sender thread sleeps. */
@@ -124,8 +124,8 @@ final class CellProducer {
       return rejected(
           queue.substring(0, Math.min(queue.length(), TEXT_MAX)),
           Failures.invalid(
-              ("expected a queue name of at most 255 characters, at most 128 headers and at most 16"
-                      + " limits, but got %d, %d and %d")
+              ("a message allows a queue name of at most 255 characters, at most 128 headers"
+                      + " and at most 16 limits, but has %d, %d and %d")
                   .formatted(queue.length(), encoded.getHeadersCount(), encoded.getLimitsCount())));
     }
     Map<String, String> trace = Tracing.headers();
@@ -170,7 +170,9 @@ final class CellProducer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return rejected(
-          queue, new CancellationException("Interrupted while waiting for unanswered messages"));
+          queue,
+          new CancellationException(
+              "Interrupted while waiting for the broker to confirm messages"));
     } finally {
       lock.unlock();
     }
@@ -267,7 +269,7 @@ final class CellProducer {
         stream.halfClose();
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("Expected that nobody interrupts this thread", e);
+      throw new IllegalStateException("The producer thread was interrupted", e);
     } finally {
       lock.unlock();
       ended.complete(null);
@@ -304,8 +306,8 @@ final class CellProducer {
       fail(
           first,
           Failures.invalid(
-              ("expected a message of at most %d bytes with its headers, but got %d (limit:"
-                      + " server.max_message_bytes, less what a delivery adds)")
+              ("the message must be at most %d bytes including headers, but is %d"
+                      + " (server.max_message_bytes minus delivery overhead)")
                   .formatted(bytesMax, first.bytes())));
       complete();
     } else if (unsent.isTooLate(batch)) {
@@ -337,7 +339,7 @@ final class CellProducer {
     List<Outgoing> silent = stream == null ? List.of() : stream.takeOverdue(now);
     if (!silent.isEmpty()) {
       VezException failure =
-          Failures.unknown("no answer within " + options.timeout().toMillis() + " ms", null);
+          Failures.unknown("no response within " + options.timeout().toMillis() + " ms", null);
       silent.forEach(each -> fail(each, failure));
     }
     complete();
@@ -345,7 +347,7 @@ final class CellProducer {
     long patienceNanos = timeoutNanos + PATIENCE_NANOS;
     if (current != null && current.isSilentSince(now - patienceNanos)) {
       stream = null;
-      outsideLock(() -> current.cancel("no answer in time"));
+      outsideLock(() -> current.cancel("no response in time"));
     }
   }
 

@@ -70,16 +70,16 @@ public final class Cells {
         int end = entry.lastIndexOf('=');
         String key = end < 0 ? "" : entry.substring("pin:".length(), end).strip();
         require(!key.isEmpty(), "pin:TENANT=CELL", entry);
-        require(!key.contains(","), "one pin for each tenant, and %2C for a comma", entry);
+        require(!key.contains(","), "one pin per tenant, and %2C for a comma", entry);
         String before = pins.put(decode(key), entry.substring(end + 1).strip());
-        require(before == null, "one pin for each tenant", entry);
+        require(before == null, "one pin per tenant", entry);
       } else if (!entry.isEmpty()) {
         String[] parts = entry.split("\\s*=\\s*", 2);
         require(parts.length == 2 && parts[0].matches("[\\w.-]{1,64}"), "CELL=ADDRESS", entry);
         require(!parts[0].matches("pin|consume"), "a colon after " + parts[0], entry);
         require(!parts[1].contains("="), "a semicolon between cells", entry);
         var before = nodes.put(parts[0], List.copyOf(BrokerAddress.parseAll(parts[1])));
-        require(before == null, "another name for each cell", entry);
+        require(before == null, "a unique name for each cell", entry);
       }
     }
     require(!nodes.isEmpty(), "CELL=ADDRESS", text);
@@ -102,7 +102,8 @@ public final class Cells {
 
   private static void require(boolean isValid, String expected, String text) {
     if (!isValid) {
-      throw new IllegalArgumentException("Expected " + expected + ", but got " + text);
+      throw new IllegalArgumentException(
+          "Invalid address: expected " + expected + ", but got " + text);
     }
   }
 
@@ -125,7 +126,7 @@ public final class Cells {
     List<BrokerAddress> found = nodes.get(cell);
     if (found == null) {
       throw new IllegalArgumentException(
-          "Expected one of the cells %s of the address, but got \"%s\"".formatted(names, cell));
+          "Unknown cell \"%s\"; the address lists %s".formatted(cell, names));
     }
     return found;
   }
@@ -192,7 +193,7 @@ public final class Cells {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "Expected %s=KEY in the list of API keys, separated by semicolons, but got none"
+                    "The semicolon-separated list of API keys has no entry %s=KEY"
                         .formatted(cell)));
   }
 

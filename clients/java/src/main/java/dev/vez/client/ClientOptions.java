@@ -44,7 +44,7 @@ public record ClientOptions(
     Arguments.range("maxMessageBytes", maxMessageBytes, 1, Integer.MAX_VALUE);
     if (!Objects.requireNonNull(apiKey, "apiKey").chars().allMatch(c -> c > ' ' && c <= '~')) {
       throw new IllegalArgumentException(
-          "Expected an API key of printable ASCII characters, but got another character");
+          "The API key must contain only printable ASCII characters");
     }
   }
 

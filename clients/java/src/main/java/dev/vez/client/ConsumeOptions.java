@@ -40,7 +40,7 @@ public record ConsumeOptions(
     Arguments.range("maxJobs", maxJobs, 0, Long.MAX_VALUE);
     if (Objects.requireNonNull(shutdownTimeout, "shutdownTimeout").isNegative()) {
       throw new IllegalArgumentException(
-          "shutdownTimeout: expected zero or more, but got " + shutdownTimeout);
+          "shutdownTimeout must not be negative, but is " + shutdownTimeout);
     }
   }
 

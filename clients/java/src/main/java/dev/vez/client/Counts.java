@@ -3,7 +3,7 @@ package dev.vez.client;
 import dev.vez.protos.vez.v1.BatchCounts;
 
 /**
- * How many members of a batch have which outcome.
+ * The number of batch members with each outcome.
  *
  * @param unfinished scheduled, pending, running or retrying
  * @param succeeded acked

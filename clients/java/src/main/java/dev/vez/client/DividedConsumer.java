@@ -35,7 +35,7 @@ final class DividedConsumer implements Consumer {
     checkShare("prefetch", isAdaptive ? cells : options.prefetch(), cells);
     if (cells > 1 && options.maxJobs() > 0) {
       throw new IllegalArgumentException(
-          "maxJobs: requires one cell. Choose it with consume:NAME in the address");
+          "maxJobs requires a single cell. Choose one with consume:NAME in the address");
     }
     List<ConsumeOptions> shares = new ArrayList<>();
     for (int i = 0; i < cells; i++) {
@@ -51,7 +51,7 @@ final class DividedConsumer implements Consumer {
   private static void checkShare(String name, int total, int cells) {
     if (total < cells) {
       throw new IllegalArgumentException(
-          ("%s: expected at least %d, one for each cell, but got %d. Raise it, or choose cells with"
+          ("%s must be at least %d, one per cell, but is %d. Raise it, or choose cells with"
                   + " consume:NAME in the address")
               .formatted(name, cells, total));
     }

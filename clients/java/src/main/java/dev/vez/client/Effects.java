@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler tells the broker: its progress, its result, and the messages to publish with its
- * ack. Thread-safe.
+ * What a handler reports to the broker: its progress, its result, and the messages to publish with
+ * its ack. Thread-safe.
  */
 final class Effects {
 
@@ -41,11 +41,11 @@ final class Effects {
   synchronized void add(List<Added> added) {
     if (hasEnded) {
       throw new IllegalStateException(
-          "The message is not published, because the handler has ended");
+          "The message was not published because the handler has ended");
     }
     if (messages.size() + added.size() > MESSAGES_MAX) {
       throw new IllegalStateException(
-          "A job can publish at most %d messages. Let one of them publish the rest"
+          "A job can publish at most %d messages. Publish the rest from a follow-on job"
               .formatted(MESSAGES_MAX));
     }
     messages.addAll(added);
@@ -94,7 +94,7 @@ final class Effects {
     try {
       done.setResult(kept == null ? ByteString.EMPTY : encode("result", kept, RESULT_BYTES_MAX));
     } catch (IllegalArgumentException e) {
-      throw new Permanent("cannot store what the handler has returned: " + e.getMessage(), e);
+      throw new Permanent("cannot store the handler's result: " + e.getMessage(), e);
     }
     String queue = null;
     for (Added each : messages) {
@@ -111,8 +111,7 @@ final class Effects {
     ByteString json = Arguments.json(name, value, codec);
     if (json.size() > bytesMax) {
       throw new IllegalArgumentException(
-          "%s: expected at most %d bytes of JSON, but got %d"
-              .formatted(name, bytesMax, json.size()));
+          "%s must be at most %d bytes of JSON, but is %d".formatted(name, bytesMax, json.size()));
     }
     return json;
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the exceptions that callers get, and interprets the reasons of the broker. */
+/** Creates the exceptions thrown to callers, and interprets the broker's error reasons. */
 final class Failures {
 
   static final String NOT_LEADER = "NOT_LEADER";
@@ -84,7 +84,7 @@ final class Failures {
     }
     Status.Code code =
         status.isOk() || isBroken(status) ? Status.Code.UNAVAILABLE : status.getCode();
-    String description = status.isOk() ? "the node has ended the stream" : status.getDescription();
+    String description = status.isOk() ? "the node closed the stream" : status.getDescription();
     if (description != null
         && status.getCause() instanceof IOException cause
         && cause.getMessage() != null) {
@@ -109,7 +109,8 @@ final class Failures {
   }
 
   static VezException unreachable(Channel channel, Throwable cause) {
-    return of(Status.Code.UNAVAILABLE, "no broker answers at " + channel.authority(), "", cause);
+    return of(
+        Status.Code.UNAVAILABLE, "no broker is responding at " + channel.authority(), "", cause);
   }
 
   /**
@@ -119,7 +120,7 @@ final class Failures {
   static VezException unknown(String why, @Nullable Throwable cause) {
     return of(
         Status.Code.UNAVAILABLE,
-        "outcome unknown, the request may have been executed: " + why,
+        "outcome unknown; the request may have been executed: " + why,
         OUTCOME_UNKNOWN,
         cause);
   }
@@ -139,7 +140,7 @@ final class Failures {
   /** Returns the failure of a message that does not fit into the buffer of an unresponsive cell. */
   static VezException stalled(Channel channel) {
     String text =
-        "not sent, because the cell at %s accepts nothing, and too many messages wait"
+        "not sent: the cell at %s is not responding and its buffer is full"
             .formatted(channel.authority());
     return of(Status.Code.UNAVAILABLE, text, "", null);
   }

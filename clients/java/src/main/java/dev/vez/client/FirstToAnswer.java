@@ -108,7 +108,7 @@ final class FirstToAnswer extends LoadBalancer {
 
   private void tryNext() {
     if (untried.isEmpty()) {
-      fail(Status.UNAVAILABLE.withDescription("no node answers"));
+      fail(Status.UNAVAILABLE.withDescription("no node is responding"));
       return;
     }
     Subchannel connection =

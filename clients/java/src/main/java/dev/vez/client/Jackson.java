@@ -53,7 +53,7 @@ final class Jackson implements JsonCodec {
                 instance.getClass().getMethod("readValue", byte[].class, Class.class));
       } catch (ReflectiveOperationException absent) {
         throw new UnsupportedOperationException(
-            "JSON payloads require a library. Add jackson-databind to the program, or set a"
+            "JSON payloads require a JSON library. Add jackson-databind to the classpath, or set a"
                 + " JsonCodec with ClientOptions.withJson",
             absent);
       }

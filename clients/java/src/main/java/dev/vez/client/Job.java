@@ -146,7 +146,7 @@ public final class Job {
     try {
       Arguments.range("amount", amount, 0, Arguments.AMOUNT_MAX);
       if (Arguments.limitName("limit", limit).isEmpty()) {
-        throw new IllegalArgumentException("limit: expected a name, but got an empty text");
+        throw new IllegalArgumentException("limit must not be empty");
       }
       Map<String, Long> changed = new HashMap<>(used);
       changed.put(limit, amount);
@@ -156,7 +156,7 @@ public final class Job {
       used = Map.copyOf(changed);
     } catch (IllegalArgumentException | NullPointerException invalid) {
       Warnings.log(
-          "Queue %s: the usage of message %s is not reported: %s"
+          "Queue %s: the usage of message %s was not reported: %s"
               .formatted(queue(), id(), invalid.getMessage()));
     }
   }
@@ -235,7 +235,7 @@ public final class Job {
         next.within(tenant(), codec).clearTenant().putAllHeaders(Tracing.headers());
     if (!encoded.getIdempotencyKey().isEmpty()) {
       throw new IllegalArgumentException(
-          "idempotencyKey: not allowed, because the ack publishes the message exactly once");
+          "idempotencyKey is not allowed because the ack publishes the message exactly once");
     }
     // A schedule never ends, so the job's batch cannot wait for it.
     if (batch != null && !(encoded.hasRepeat() && batch.equals(delivery.getBatch()))) {

@@ -2,7 +2,7 @@ package dev.vez.client;
 
 /**
  * Converts payloads to and from JSON. Must be thread-safe. Set one with {@link
- * ClientOptions#withJson} to use another library than Jackson, or a mapper of your own.
+ * ClientOptions#withJson} to use a library other than Jackson, or a custom mapper.
  */
 public interface JsonCodec {
 

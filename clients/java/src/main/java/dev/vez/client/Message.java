@@ -64,10 +64,10 @@ public final class Message {
     } else if (payload instanceof CharSequence text) {
       fields.setPayload(ByteString.copyFromUtf8(Arguments.text("payload", text.toString())));
     } else if (payload instanceof Message) {
-      throw new IllegalArgumentException("payload: expected a payload, but got a Message");
+      throw new IllegalArgumentException("payload must not be a Message");
     } else if (payload.getClass().isSynthetic()) { // Jackson would encode it as {}.
       throw new IllegalArgumentException(
-          "payload: expected data, but got a lambda. The worker's handler contains the code");
+          "payload must be data, not a lambda. Put the code in the worker's handler");
     } else {
       return new Message(fields, payload, null);
     }
@@ -126,14 +126,14 @@ public final class Message {
    */
   public Message at(Instant time) {
     if (Objects.requireNonNull(time, "at").isAfter(Instant.now().plus(TEN_YEARS))) {
-      throw new IllegalArgumentException("at: expected a time within ten years, but got " + time);
+      throw new IllegalArgumentException("at must be within ten years, but is " + time);
     }
     return new Message(fields.toBuilder().clearDelayMs(), json, time);
   }
 
   /**
    * Sets for how long the message can be delivered once its delay has ended: up to ten years, or
-   * zero for ever. By default, the queue's {@link Settings#ttl} applies.
+   * zero for no expiry. By default, the queue's {@link Settings#ttl} applies.
    */
   public Message ttl(Duration ttl) {
     return with(fields.toBuilder().setTtlMs(millis("ttl", ttl)));
@@ -195,8 +195,7 @@ public final class Message {
 
   private static long secondOrMore(String name, Duration duration) {
     if (millis(name, duration) < 1_000) {
-      throw new IllegalArgumentException(
-          name + ": expected at least a second, but got " + duration);
+      throw new IllegalArgumentException(name + " must be at least 1 second, but is " + duration);
     }
     return millis(name, duration);
   }
@@ -221,7 +220,7 @@ public final class Message {
     if (needsName) {
       if (fields.hasRepeat() || !fields.getIdempotencyKey().isEmpty()) {
         throw new IllegalArgumentException(
-            "name: required for a schedule, and for a message with both keep and idempotencyKey");
+            "name is required for a schedule, and for a message with both keep and idempotencyKey");
       }
       encoded.setName(UUID.randomUUID().toString());
     }
@@ -262,7 +261,7 @@ public final class Message {
   private static void checkSize(String name, String unit, int size, int max) {
     if (size > max) {
       throw Failures.invalid(
-          "%s: expected at most %d %s, but got %d".formatted(name, max, unit, size));
+          "%s must have at most %d %s, but has %d".formatted(name, max, unit, size));
     }
   }
 
@@ -270,7 +269,7 @@ public final class Message {
   NewMessage.Builder within(String tenant, JsonCodec codec) {
     if (!fields.getTenant().isEmpty() && !fields.getTenant().equals(tenant)) {
       throw new IllegalArgumentException(
-          "tenant: expected \"%s\", the tenant of the job or batch, but got \"%s\""
+          "tenant must be \"%s\", the tenant of the job or batch, but is \"%s\""
               .formatted(tenant, fields.getTenant()));
     }
     Message now = deliverAt == null ? this : delay(Duration.between(Instant.now(), deliverAt));
@@ -281,7 +280,8 @@ public final class Message {
   Message followUp(Duration timeout) {
     if (!fields.getIdempotencyKey().isEmpty() || deliverAt != null) {
       throw new IllegalArgumentException(
-          "followUp: expected no idempotencyKey and no time. With a name, a new batch replaces the old one");
+          "followUp cannot set idempotencyKey or at. Use name, so that a new batch replaces the"
+              + " old one");
     }
     String name = fields.getName().isEmpty() ? UUID.randomUUID().toString() : fields.getName();
     return with(

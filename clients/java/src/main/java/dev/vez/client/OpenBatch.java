@@ -137,7 +137,7 @@ final class OpenBatch implements Batch {
       }
     } catch (VezException e) {
       Warnings.log(
-          "Queue %s: cannot cancel the batch %s, so it will time out: %s"
+          "Queue %s: cannot cancel batch %s, so it will time out: %s"
               .formatted(queue, reference.getName(), e.getMessage()));
     } finally {
       if (isInterrupted) {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a handler has ended in a test; see {@link HandlerTester} and {@link TemporaryBroker#drain}.
+ * How a handler ended in a test; see {@link HandlerTester} and {@link TemporaryBroker#drain}.
  *
  * @param job the job, with the amounts that the handler has {@linkplain Job#used() used}
  * @param failure what the handler has thrown; null if it has returned

@@ -3,7 +3,7 @@ package dev.vez.client;
 import dev.vez.protos.vez.v1.Nack;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the message a dead letter at once, because a retry cannot succeed. */
+/** Dead-letters the message immediately, because a retry cannot succeed. */
 public final class Permanent extends Verdict {
 
   private static final long serialVersionUID = 1L;

@@ -50,7 +50,7 @@ public final class PrivateKeyFile {
     } catch (IOException e) {
       throw new IllegalArgumentException(problem + e, e);
     }
-    String expected = "expected an RSA or EC key in PEM format (PKCS#8, PKCS#1 or SEC1)";
+    String expected = "it is not an RSA or EC key in PEM format (PKCS#8, PKCS#1 or SEC1)";
     if (!block.find()) {
       throw new IllegalArgumentException(problem + expected);
     }

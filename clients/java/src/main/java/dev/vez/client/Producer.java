@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Publishes messages to any number of queues, in batches over one stream. Thread-safe. A {@link
- * VezClient} has one built in; create another with {@link VezClient#producer} for other options.
+ * Publishes messages to any number of queues over one stream, several per request. Thread-safe. A
+ * {@link VezClient} has one built in; create another with {@link VezClient#producer} for other
+ * options.
  *
  * <p>Each message succeeds or fails on its own. Its stage completes once the message is durable, or
  * fails with a {@link VezException}. Failures are also logged, at most one every 10 seconds. If the

@@ -26,7 +26,7 @@ public record ProducerOptions(
     Arguments.positive("timeout", timeout);
     if (batchesInFlight < 1 || unansweredMessages < 1) {
       throw new IllegalArgumentException(
-          "Expected batchesInFlight and unansweredMessages of 1 or more, but got %d and %d"
+          "batchesInFlight and unansweredMessages must be at least 1, but are %d and %d"
               .formatted(batchesInFlight, unansweredMessages));
     }
   }

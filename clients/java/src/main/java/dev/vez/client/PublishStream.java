@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One gRPC call of a {@link Producer}, and the batches sent over it. Decides for each message
+ * One gRPC call of a {@link Producer}, and the requests sent over it. Decides for each message
  * whether it has succeeded, has failed, or must be sent again.
  *
  * <p>Guarded by the producer's lock, except for {@link #start}, {@link #send}, {@link #halfClose}
@@ -79,7 +79,9 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
         : DEFAULT_MESSAGE_BYTES;
   }
 
-  /** Opens the stream. If this fails at once, the producer is told before the method returns. */
+  /**
+   * Opens the stream. If this fails at once, the producer is notified before the method returns.
+   */
   void start() {
     call.start(this, new Metadata());
     call.request(Integer.MAX_VALUE);

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Publishes messages. Let your code depend on this interface, so that a test can give it a {@link
- * HandlerTester} instead of a {@link VezClient}.
+ * Publishes messages. Depend on this interface, so that a test can inject a {@link HandlerTester}
+ * instead of a {@link VezClient}.
  *
  * <p>All methods throw an {@link IllegalArgumentException} if a payload cannot be encoded, and an
  * {@link IllegalStateException} if the client is closed.

@@ -4,7 +4,9 @@ import dev.vez.protos.vez.v1.Nack;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Retries the job after a delay. The attempt counts, so the last one makes a dead letter. */
+/**
+ * Retries the job after a delay. The attempt counts, so the last attempt dead-letters the message.
+ */
 public final class RetryAfter extends Verdict {
 
   private static final long serialVersionUID = 1L;

@@ -111,7 +111,7 @@ public final class Settings {
     return new Settings(copy().setDelayMs(millis("delay", delay)));
   }
 
-  /** Queue: the time to live of messages that set none; zero (default) for ever. */
+  /** Queue: the time to live of messages that set none; zero (default) for no expiry. */
   public Settings ttl(Duration ttl) {
     return new Settings(copy().setTtlMs(millis("ttl", ttl)));
   }
@@ -160,7 +160,7 @@ public final class Settings {
   }
 
   /**
-   * Queue: Lua source that defines {@code on_enqueue(msg)}. An empty text removes the script. By
+   * Queue: Lua source that defines {@code on_enqueue(msg)}. An empty string removes the script. By
    * default, the queue keeps its script.
    */
   public Settings onEnqueue(String script) {

@@ -46,7 +46,9 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
             CallOptions.DEFAULT.withOnReadyThreshold(1));
   }
 
-  /** Opens the stream. If this fails at once, the subscriber is told before the method returns. */
+  /**
+   * Opens the stream. If this fails at once, the subscriber is notified before the method returns.
+   */
   void open(SubscribeOpen.Builder open) {
     call.start(this, new Metadata());
     call.request(2);

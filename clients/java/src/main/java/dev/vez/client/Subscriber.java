@@ -25,9 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription, which opens a new stream whenever the current one breaks. Handlers run on threads
- * of their own. Settlements are collected and sent in batches, after a few milliseconds at the
- * latest.
+ * A subscription, which opens a new stream whenever the current one breaks. Handlers run on their
+ * own threads. Settlements are collected and sent together, within a few milliseconds.
  *
  * <p>With a fixed prefetch, a message counts from its delivery until it is settled. With adaptive
  * prefetch, {@link PrefetchWindow} decides how many messages may wait for handlers. A request that
@@ -36,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message stays leased as long as a handler works on it. When a stream ends, the subscriber
  * drops the messages that no handler has started, because the broker takes them back. The next
- * stream begins with extensions for those that handlers are working on. If the broker delivers such
- * a message again, because its lease has expired nevertheless, the handler goes on under the new
- * lease. Leases of messages that wait for a handler are not extended: others may be faster. A job
+ * stream begins with extensions for the running jobs. If the broker delivers such a message again,
+ * because its lease expired anyway, the handler continues under the new lease. Leases of messages
+ * that wait for a handler are not extended, because another worker may get to them sooner. A job
  * starts only if its lease is known to be valid, which may take an extension.
  *
  * <p>The stop signal interrupts a handler. If the handler ignores it, the subscriber settles the
@@ -341,7 +340,7 @@ final class Subscriber implements Consumer {
     List<String> unconfirmed =
         settlings.stream().filter(Settling::isAck).map(ack -> ack.delivery().id()).toList();
     if (!unconfirmed.isEmpty()) {
-      warn("the broker has not confirmed the acks of " + unconfirmed + ", so they may run again");
+      warn("the broker did not confirm the acks of " + unconfirmed + ", so they may run again");
     }
     looking.cancel(false);
     closing = true;
@@ -415,8 +414,8 @@ final class Subscriber implements Consumer {
     if (!delivery.isSettled()) {
       if (failure == null && delivery.stopReason() != null) {
         warn(
-            ("the handler of message %s has returned after the stop signal (%s), so the job counts"
-                    + " as done. A handler that gives up must throw an exception")
+            ("the handler of message %s returned after the stop signal (%s), so the job counts"
+                    + " as done. To abort a job, throw an exception")
                 .formatted(delivery.id(), delivery.stopReason()));
       }
       if (failure != null && delivery.hasNewProgress()) {
@@ -460,7 +459,7 @@ final class Subscriber implements Consumer {
     idle.signalAll();
     if (!closing && delivery.stopReason() != StopReason.CANCELLED) {
       warn(
-          "skipped message %s, because its lease could not be confirmed before the job started"
+          "skipped message %s because its lease could not be confirmed before the job started"
               .formatted(delivery.id()));
     }
     if (!delivery.isSettled()) {
@@ -568,8 +567,8 @@ final class Subscriber implements Consumer {
 
   private void warnOfIgnoredStop(Delivery delivery) {
     warn(
-        ("the handler of message %s ignores the stop signal (%s), so it may overlap with the next"
-                + " delivery. Let it react to interrupts, or call job.checkStop()")
+        ("the handler of message %s ignores the stop signal (%s) and may overlap with the next"
+                + " delivery. Handle interrupts, or call job.checkStop()")
             .formatted(delivery.id(), delivery.stopReason()));
   }
 
@@ -584,7 +583,7 @@ final class Subscriber implements Consumer {
       // The broker would end the stream.
       reject(
           settling,
-          "expected at most %d bytes together (server.max_message_bytes), but got %d"
+          "the total size must be at most %d bytes (server.max_message_bytes), but is %d"
               .formatted(requestBytesMax, settling.bytes()));
       return;
     }
@@ -605,7 +604,7 @@ final class Subscriber implements Consumer {
   /** Fails a job whose ack cannot be applied. */
   private void reject(Settling ack, @Nullable String why) {
     String error = "cannot publish the job's messages or store its result: " + why;
-    warn("message " + ack.delivery().id() + " has failed: " + error);
+    warn("message " + ack.delivery().id() + " failed: " + error);
     acked.remove(ack.delivery());
     settle(ack.delivery().reject(ack, error));
   }
@@ -714,7 +713,7 @@ final class Subscriber implements Consumer {
     stalledMillis += LOOK_MILLIS;
     if (stalledMillis >= stallMillisMax) {
       warn(
-          "reconnecting, because the broker has answered no ack or extension for "
+          "reconnecting because the broker has not responded to acks or lease extensions for "
               + stalledMillis
               + " ms");
       stalledMillis = 0;
@@ -868,7 +867,7 @@ final class Subscriber implements Consumer {
       reject(settling, failure.getMessage());
     } else if (settling.verdict() != null && failure.code() == VezException.Code.INVALID_ARGUMENT) {
       warn(
-          "the verdict for message %s is invalid, so the attempt fails without it: %s"
+          "the verdict for message %s is invalid, so this is an ordinary failure: %s"
               .formatted(delivery.id(), failure.getMessage()));
       settle(settling.withoutVerdict());
     } else if (settling.kind() != Settling.Kind.EXTEND) {
@@ -942,7 +941,7 @@ final class Subscriber implements Consumer {
     if (isComplete || isFinal || channel.isShutdown() || (isFinishing() && settlings.isEmpty())) {
       boolean isNormal = status.isOk() || (closing && !isFinal);
       if (!isNormal) {
-        warn("the worker has ended and takes no more jobs: " + failure.getMessage());
+        warn("the worker stopped and will take no more jobs: " + failure.getMessage());
       }
       end(isNormal ? null : failure);
     } else {
@@ -963,14 +962,14 @@ final class Subscriber implements Consumer {
     failedNanos = now;
     if (failure.code() == VezException.Code.NOT_FOUND) {
       if (!isQueueMissing) {
-        warn("the queue does not exist. The worker starts as soon as it is created");
+        warn("the queue does not exist. The worker will start once the queue is declared");
       }
       isQueueMissing = true;
       failuresInARow = 0;
     } else if (failure.code() == VezException.Code.INTERNAL) {
-      warn("reconnecting, because " + failure.getMessage());
+      warn("reconnecting because " + failure.getMessage());
     } else if (failuresInARow == FAILURES_TO_WARN) {
-      warn("cannot receive messages, trying again: " + failure.getMessage());
+      warn("cannot receive messages, retrying: " + failure.getMessage());
     }
   }
 }

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A real broker for tests, on free ports and with data that is removed at its end. It runs {@code
- * vez server --temporary}, and ends at the latest with this process. Starting takes a few seconds,
- * so share it between tests; in JUnit, as a static field with {@code @AutoClose}.
+ * A real broker for tests, on free ports and with a temporary data directory. It runs {@code vez
+ * server --temporary}, and never outlives this process. Starting takes a few seconds, so share it
+ * between tests; in JUnit, as a static field with {@code @AutoClose}.
  */
 public final class TemporaryBroker implements AutoCloseable {
 
@@ -78,7 +78,7 @@ public final class TemporaryBroker implements AutoCloseable {
     } catch (RuntimeException e) {
       process.destroy();
       throw new IllegalStateException(
-          "'" + program + " server --temporary' has not started; see its standard error", e);
+          "'" + program + " server --temporary' did not start a broker; see its standard error", e);
     }
   }
 
@@ -90,7 +90,7 @@ public final class TemporaryBroker implements AutoCloseable {
           return line.substring(ADDRESS.length());
         }
       }
-      throw new IOException("The program has ended without printing its address");
+      throw new IOException("The broker exited without printing its address");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

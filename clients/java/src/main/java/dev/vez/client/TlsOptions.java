@@ -26,7 +26,7 @@ public record TlsOptions(
   public TlsOptions {
     if ((certificate == null) != (key == null)) {
       throw new IllegalArgumentException(
-          "Expected a client certificate and its private key, but got only one of them");
+          "A client certificate and its private key must be set together");
     }
   }
 

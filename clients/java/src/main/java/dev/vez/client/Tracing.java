@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the current trace on to consumers, in the message header {@code traceparent}. Does nothing
- * without the API of OpenTelemetry, which is an optional dependency.
+ * Propagates the current trace to consumers in the message header {@code traceparent}. Does nothing
+ * without the OpenTelemetry API, which is an optional dependency.
  */
 final class Tracing {
 

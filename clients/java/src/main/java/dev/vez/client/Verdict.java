@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exception with which a handler says what its failure means. The queue's {@code on_failure}
+ * An exception that a handler throws to say what its failure means. The queue's {@code on_failure}
  * script does not run. A message that has been cancelled or replaced is dropped, whatever the
  * verdict.
  *
@@ -24,7 +24,12 @@ public abstract sealed class Verdict extends RuntimeException
 
   static Duration bounded(String name, Duration duration) {
     if (Objects.requireNonNull(duration, name).compareTo(DURATION_MAX) > 0) {
-      Warnings.log("A verdict's " + name + " of " + duration + " is cut to the maximum of 7 days");
+      Warnings.log(
+          "The verdict's "
+              + name
+              + " was shortened from "
+              + duration
+              + " to the maximum of 7 days");
       return DURATION_MAX;
     }
     return duration.isNegative() ? Duration.ZERO : duration;

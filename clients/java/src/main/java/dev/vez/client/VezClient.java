@@ -59,17 +59,16 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The client connects with its first call. Calls block until the broker has answered. They are
- * repeated while a broker restarts or a cluster elects a leader, and throw a {@link VezException}
- * if they fail or exceed {@link ClientOptions#timeout}. {@link Producer} describes when a message
- * is sent again.
+ * <p>The client connects lazily. Calls block until the broker has answered. They are retried while
+ * a broker restarts or a cluster elects a leader, and throw a {@link VezException} if they fail or
+ * exceed {@link ClientOptions#timeout}. {@link Producer} describes when a message is sent again.
  *
  * <p>An argument that is null, out of range or not valid Unicode is rejected at once, with a {@link
  * NullPointerException} or {@link IllegalArgumentException} that names it.
  *
- * <p>The threads of the client do not keep a program running. If the program ends before it has
- * closed the client, a shutdown hook closes the consumers, which lets running jobs finish, and
- * waits for the messages that were sent.
+ * <p>The client's threads do not keep the JVM alive. If the program ends before it has closed the
+ * client, a shutdown hook closes the consumers, which lets running jobs finish, and waits for the
+ * messages that were sent.
  */
 public final class VezClient implements Publisher, AutoCloseable {
 
@@ -213,9 +212,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Creates a client of a cluster. It connects with the first call, to one of the nodes, and
-   * continues at another one if that node fails. Connections use TLS if the addresses or the
-   * options require it.
+   * Creates a client of a cluster. It connects lazily to one of the nodes, and fails over to
+   * another if that node goes down. Connections use TLS if the addresses or the options require it.
    *
    * @param addresses of some or all nodes; see {@link BrokerAddress#parseAll}
    * @throws IllegalArgumentException if only some addresses require TLS, or if a file of the TLS
@@ -235,8 +233,7 @@ public final class VezClient implements Publisher, AutoCloseable {
       List<BrokerAddress> addresses = cells.nodes(name);
       if (addresses.stream().map(BrokerAddress::secure).distinct().count() != 1) {
         throw new IllegalArgumentException(
-            "Expected addresses that all begin with http://, or all with https://, but got "
-                + addresses);
+            "Cannot mix http:// and https:// addresses: " + addresses);
       }
       if (!cells.apiKey(name, options.apiKey()).isEmpty()
           && (options.tls() == null || cells.hasTls())
@@ -327,7 +324,7 @@ public final class VezClient implements Publisher, AutoCloseable {
    */
   public <T> T unwrap(Class<T> type) {
     if (type != Channel.class) {
-      throw new IllegalArgumentException("type: expected io.grpc.Channel, but got " + type);
+      throw new IllegalArgumentException("type must be io.grpc.Channel, but is " + type);
     }
     if (connections.size() > 1) {
       throw new IllegalStateException("The client has several cells. Choose one with forCell");
@@ -388,7 +385,7 @@ public final class VezClient implements Publisher, AutoCloseable {
     }
     VezException first = failures.values().iterator().next();
     String text =
-        "Not %s in cells %s (repeating the call is safe): "
+        "Not %s in cells %s (safe to retry): "
             .formatted(participle, String.join(", ", failures.keySet()));
     throw answers.size() == 1 ? first : Failures.prefixed(text, first);
   }
@@ -767,8 +764,7 @@ public final class VezClient implements Publisher, AutoCloseable {
    */
   public void run() {
     if (!hasConsumed) {
-      Warnings.log(
-          "run() was called before consume(), so this worker has no queue and runs no jobs");
+      Warnings.log("run() was called before consume(), so this worker has no queue to consume yet");
     }
     try {
       do {

@@ -35,7 +35,7 @@ final class Warnings {
 
   /** Logs why a call has been waiting for about a second. */
   static void unavailable(VezException failure) {
-    log("No broker is available, trying again: " + failure.getMessage());
+    log("No broker is available, retrying: " + failure.getMessage());
   }
 
   /**
@@ -58,7 +58,7 @@ final class Warnings {
     long now = System.nanoTime();
     if (now - nextStallNanos >= 0) {
       nextStallNanos = now + INTERVAL_NANOS;
-      log("Queue " + queue + ": publishing is stalled, trying again: " + failure.getMessage());
+      log("Queue " + queue + ": publishing is stalled, retrying: " + failure.getMessage());
     }
   }
 

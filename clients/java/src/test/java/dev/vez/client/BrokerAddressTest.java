@@ -42,7 +42,7 @@ final class BrokerAddressTest {
   void shouldRefuseWhatIsNoAddress(String text) {
     assertThatThrownBy(() -> BrokerAddress.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("Expected ");
+        .hasMessageStartingWith("Invalid address ");
   }
 
   @ParameterizedTest
@@ -65,7 +65,7 @@ final class BrokerAddressTest {
   void shouldRefuseAListWithSomethingElse(String text) {
     assertThatThrownBy(() -> BrokerAddress.parseAll(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("Expected ");
+        .hasMessageStartingWith("Invalid address ");
   }
 
   @Test

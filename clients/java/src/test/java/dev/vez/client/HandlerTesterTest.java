@@ -88,10 +88,10 @@ final class HandlerTesterTest {
     Message next = Message.of("x");
     Map<String, JobHandler> mistakes =
         Map.of(
-            "tenant: expected", job -> job.then("q", next.tenant("other")),
-            "idempotencyKey: not allowed", job -> job.then("q", next.idempotencyKey("k")),
-            "name: required", job -> job.then("q", next.every(Duration.ofHours(1))),
-            "every: expected at least a second",
+            "tenant must be", job -> job.then("q", next.tenant("other")),
+            "idempotencyKey is not allowed", job -> job.then("q", next.idempotencyKey("k")),
+            "name is required", job -> job.then("q", next.every(Duration.ofHours(1))),
+            "every must be at least 1 second",
                 job -> job.then("q", next.every(Duration.ofMillis(60))),
             "at most 1024 messages",
                 job ->
@@ -152,7 +152,7 @@ final class HandlerTesterTest {
   void shouldRejectALambdaAsPayload() {
     Runnable code = () -> {};
 
-    assertThatThrownBy(() -> Message.of(code)).hasMessageContaining("but got a lambda");
+    assertThatThrownBy(() -> Message.of(code)).hasMessageContaining("not a lambda");
   }
 
   @Test
@@ -251,6 +251,6 @@ final class HandlerTesterTest {
     assertThatThrownBy(() -> TemporaryBroker.start("/missing/vez", ClientOptions.DEFAULT))
         .hasMessageContainingAll("/missing/vez", "PATH", "VEZ");
     assertThatThrownBy(() -> TemporaryBroker.start("false", ClientOptions.DEFAULT))
-        .hasMessageContaining("has not started");
+        .hasMessageContaining("did not start a broker");
   }
 }

@@ -93,7 +93,8 @@ final class ProducerFaultsTest {
     Producer producer = client.producer(ProducerOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)));
     long start = System.nanoTime();
 
-    assertThatThrownBy(send(producer, NOW)::join).hasMessageContaining("no answer within 1000 ms");
+    assertThatThrownBy(send(producer, NOW)::join)
+        .hasMessageContaining("no response within 1000 ms");
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
 
     // The message that has timed out is not counted again when its stream ends.

@@ -68,7 +68,7 @@ final class SeveralCellsTest {
 
       assertThatThrownBy(() -> producer.publish("q", Message.of("2").tenant("bob")))
           .hasMessageStartingWith("Cell b: ")
-          .hasMessageContaining("accepts nothing");
+          .hasMessageContaining("its buffer is full");
       assertThat(producer.publish("q", Message.of("3").tenant("ann")).id()).isEqualTo("id-of-3");
 
       assertThat(waiting.toCompletableFuture()).isNotDone();

@@ -188,7 +188,7 @@ final class StopSignalTest {
     consumer.close();
 
     assertThat(broker.acked()).containsExactly("a");
-    assertThat(warnings.containing("id-of-a has returned after the stop signal")).hasSize(1);
+    assertThat(warnings.containing("id-of-a returned after the stop signal")).hasSize(1);
   }
 
   @Test

@@ -79,7 +79,7 @@ final class UnacceptableMessageTest {
       assertThat(join(producer.send("q", Message.of(largest)))).isEqualTo("id-of-" + largest);
       assertThat(failureOf(producer.send("q", Message.of(largest + "x"))))
           .hasMessageContaining("at most 50000 bytes")
-          .hasMessageContaining("but got 50001");
+          .hasMessageContaining("but is 50001");
     }
   }
 

@@ -102,7 +102,7 @@ final class WorkerFaultsTest {
 
     until(() -> broker.done().size() == 1);
     assertThat(broker.done().getFirst().getUsedMap()).containsOnlyKeys("valid");
-    assertThat(warnings.containing("is not reported")).hasSize(4);
+    assertThat(warnings.containing("was not reported")).hasSize(4);
   }
 
   @Test

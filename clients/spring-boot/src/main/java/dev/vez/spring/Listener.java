@@ -35,7 +35,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** A method with {@link VezListener}, and the bean on which it is called. */
+/** A method annotated with {@link VezListener}, and the bean on which it is called. */
 record Listener(String queue, ConsumeOptions options, Object bean, Method method) {
 
   /**
@@ -64,7 +64,8 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
                   Listener other = byQueue.put(listener.queue, listener);
                   require(
                       other == null,
-                      "one listener for each queue, which gets all kinds of its messages");
+                      "the queue already has a listener; one listener must handle all of its"
+                          + " messages");
                 } catch (IllegalArgumentException | IllegalStateException e) {
                   throw new IllegalStateException(
                       "Invalid @VezListener %s: %s"
@@ -83,7 +84,7 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
       ConsumeOptions defaults) {
     String queue = resolve(beans, annotation.value());
     String concurrency = resolve(beans, annotation.concurrency());
-    require(concurrency.matches("\\d{1,9}"), "a number as concurrency, but got " + concurrency);
+    require(concurrency.matches("\\d{1,9}"), "concurrency must be a number, but is " + concurrency);
     Object bean = beans.getBean(name);
     Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
@@ -93,26 +94,27 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
 
   private static String resolve(ConfigurableListableBeanFactory beans, String text) {
     String value = String.valueOf(beans.resolveEmbeddedValue(text));
-    require(!value.isEmpty() && !value.contains("${"), "a value for \"" + text + "\"");
+    require(
+        !value.isEmpty() && !value.contains("${"), "\"" + text + "\" does not resolve to a value");
     return value;
   }
 
   private static void check(Method method) {
     List<Type> payloads =
         Arrays.stream(method.getGenericParameterTypes()).filter(type -> type != Job.class).toList();
-    require(payloads.size() <= 1, "at most one parameter for the payload, besides the Job");
+    require(payloads.size() <= 1, "the method can take at most one parameter besides the Job");
     for (Parameter parameter : method.getParameters()) {
       for (Annotation annotation : parameter.getAnnotations()) {
         require(
             !annotation.annotationType().getSimpleName().startsWith("Header"),
-            "no @Header. Take a Job, which has the headers");
+            "@Header is not supported. Add a Job parameter and call headers()");
       }
     }
     for (Type payload : payloads) {
       require(
           payload instanceof Class<?>
               || payload.getTypeName().equals("java.util.Map<java.lang.String, java.lang.Object>"),
-          "a payload without type parameters, such as a record that contains the "
+          "the payload type cannot be generic. Use a record that wraps the "
               + payload.getTypeName());
     }
     Class<?> result = method.getReturnType();
@@ -120,8 +122,10 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
         MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(Async.class)
             || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
     require(
-        Future.class.isAssignableFrom(result) || CompletionStage.class.isAssignableFrom(result) || !(isAsync || isLazy(result)),
-        "a method that finishes its work before it returns, or that returns a Future. Otherwise,"
+        Future.class.isAssignableFrom(result)
+            || CompletionStage.class.isAssignableFrom(result)
+            || !(isAsync || isLazy(result)),
+        "the method must finish its work before it returns, or return a Future. Otherwise,"
             + " the message would be acked too early");
   }
 
@@ -136,9 +140,9 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
         || BaseStream.class.isAssignableFrom(type);
   }
 
-  private static void require(boolean condition, String expected) {
+  private static void require(boolean condition, String problem) {
     if (!condition) {
-      throw new IllegalStateException("expected " + expected);
+      throw new IllegalStateException(problem);
     }
   }
 

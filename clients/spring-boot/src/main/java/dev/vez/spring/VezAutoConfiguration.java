@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Creates the beans of Vez. The application may define its own client or {@link JsonCodec}. */
+/** Creates the Vez beans. The application may define its own client or {@link JsonCodec}. */
 @AutoConfiguration(
     afterName = {
       "org.springframework.boot.autoconfigure.jackson.JacksonAutoConfiguration",
@@ -64,7 +64,7 @@ public final class VezAutoConfiguration {
               new TlsOptions(properties.tlsCaCert(), properties.tlsCert(), properties.tlsKey()));
     } else if (hasTlsProperties(properties, environment)) {
       throw new IllegalArgumentException(
-          "vez.addr: expected an address that begins with https://, because vez.tls-* is set");
+          "vez.addr must start with https:// because vez.tls-* is set");
     }
     return VezClient.of(cells, options.withApiKey(properties.apiKey()));
   }

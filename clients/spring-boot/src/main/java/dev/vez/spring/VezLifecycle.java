@@ -1,6 +1,5 @@
 package dev.vez.spring;
 
-import java.util.Set;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Settings;
@@ -10,6 +9,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,9 +25,9 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Declares the queues and starts the listeners. If the broker is unreachable or rejects the API
- * key, the application starts anyway, and a thread tries again. A cell that is down gets its
- * declarations later, and delays no listener. At shutdown, running jobs finish
- * before any bean is destroyed.
+ * key, the application starts anyway, and a background thread retries. A cell that is down gets its
+ * declarations later, and delays no listener. At shutdown, running jobs finish before any bean is
+ * destroyed.
  */
 final class VezLifecycle implements SmartLifecycle {
 
@@ -78,7 +78,7 @@ final class VezLifecycle implements SmartLifecycle {
     for (Listener each : listeners) {
       if (each.options().concurrency() < cells) {
         throw new IllegalStateException(
-            "The listener of queue %s needs a concurrency of at least %d, one for each cell"
+            "The listener of queue %s needs a concurrency of at least %d, one per cell"
                 .formatted(each.queue(), cells));
       }
     }
@@ -87,7 +87,8 @@ final class VezLifecycle implements SmartLifecycle {
     attempt(listeners, current);
     VezException first = failure;
     if (first != null && first.code() == VezException.Code.INVALID_ARGUMENT) {
-      throw new IllegalStateException("Vez has rejected a queue or a limit: " + first.getMessage());
+      throw new IllegalStateException(
+          "The broker rejected the declaration of a queue or limit: " + first.getMessage());
     }
     Thread thread = new Thread(() -> supervise(listeners, current), "vez-listeners");
     // Keeps a worker without a web server alive.
@@ -125,7 +126,7 @@ final class VezLifecycle implements SmartLifecycle {
       VezException before = failure;
       failure = e;
       if (current.getCount() > 0 && (before == null || before.code() != e.code())) {
-        LOG.error("Cannot use Vez, and will keep trying: {}", e.getMessage());
+        LOG.error("Cannot connect to Vez, retrying: {}", e.getMessage());
       }
     }
   }
@@ -159,7 +160,7 @@ final class VezLifecycle implements SmartLifecycle {
         if (!isDown || missing.size() == cells.size()) {
           throw e;
         }
-        LOG.warn("Cannot declare the queues in cell {}, and will keep trying: {}", cell, e.getMessage());
+        LOG.warn("Cannot declare the queues in cell {}, retrying: {}", cell, e.getMessage());
       }
     }
   }
@@ -205,7 +206,9 @@ final class VezLifecycle implements SmartLifecycle {
   Optional<String> problem() {
     try {
       await(client.connect());
-      consumers.values().stream().filter(VezLifecycle::hasEnded).forEach(each -> await(each.ended()));
+      consumers.values().stream()
+          .filter(VezLifecycle::hasEnded)
+          .forEach(each -> await(each.ended()));
     } catch (VezException e) {
       return Optional.ofNullable(e.getMessage());
     }
@@ -218,7 +221,9 @@ final class VezLifecycle implements SmartLifecycle {
     // In parallel, so that their timeouts do not add up.
     CompletableFuture.allOf(
             consumers.values().stream()
-                .map(each -> CompletableFuture.runAsync(each::close, task -> new Thread(task).start()))
+                .map(
+                    each ->
+                        CompletableFuture.runAsync(each::close, task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
     consumers.clear();

@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
  * attempt. The method is called through the bean's proxy, so {@code @Transactional} commits before
  * the ack.
  *
- * <p>The method may take a {@link dev.vez.client.Job} and a payload, in any order. A payload of
- * another type than {@code byte[]} or {@code String} is decoded from JSON. The application fails to
+ * <p>The method may take a {@link dev.vez.client.Job} and a payload, in any order. A payload of a
+ * type other than {@code byte[]} or {@code String} is decoded from JSON. The application fails to
  * start if the method could not run a job, or could return before its work is done.
  */
 @Documented

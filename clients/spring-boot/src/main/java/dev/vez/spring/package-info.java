@@ -1,6 +1,6 @@
 /**
  * The starter for Spring Boot 3.5 and 4. It creates a {@link dev.vez.client.VezClient} from {@link
- * dev.vez.spring.VezProperties}, declares queues, and runs the methods that have {@link
+ * dev.vez.spring.VezProperties}, declares queues, and runs the methods annotated with {@link
  * dev.vez.spring.VezListener}.
  */
 @NullMarked

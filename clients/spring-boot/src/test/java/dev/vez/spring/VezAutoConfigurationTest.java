@@ -134,9 +134,9 @@ final class VezAutoConfigurationTest {
         Arguments.of(Asynchronous.class, "acked too early"),
         Arguments.of(Reactive.class, "acked too early"),
         Arguments.of(TwoPayloads.class, "at most one parameter"),
-        Arguments.of(GenericPayload.class, "without type parameters"),
-        Arguments.of(SameQueue.class, "one listener for each queue"),
-        Arguments.of(Reports.class, "a value for \"${queue}\""));
+        Arguments.of(GenericPayload.class, "cannot be generic"),
+        Arguments.of(SameQueue.class, "already has a listener"),
+        Arguments.of(Reports.class, "\"${queue}\" does not resolve"));
   }
 
   @ParameterizedTest

@@ -208,7 +208,7 @@ public final class Auditor {
       case Event.StopUnreported(var lease) ->
           findings.breach(
               Invariant.STOPPED_JOB_ENDS,
-              "The worker with lease " + lease + " was not told to stop");
+              "The worker with lease " + lease + " did not get the stop signal");
       case Event.Redriven(var call, var moved) -> onRedriven(call, moved);
       case Event.ConfigListed(var entries) -> config.listed(entries);
       case Event.StoreFailed(_, var incarnation) -> stores.failed(incarnation);
@@ -443,7 +443,7 @@ public final class Auditor {
     }
   }
 
-  /** Whatever fails or is overloaded, a message has the key and the limits of its script. */
+  /** Whatever fails or is overloaded, a message has the tenant and limits that its script chose. */
   private boolean isAsChosen(MessageStory message, Delivered event) {
     PublishCalled call = message.call;
     return event.key().equals(call.key())
@@ -609,7 +609,7 @@ public final class Auditor {
 
     private Totals() {}
 
-    /** Returns the number of messages whose enqueue was accepted. */
+    /** Returns the number of messages whose publish was accepted. */
     public long accepted() {
       return accepted;
     }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Limits by name. A shared limit without a limit of its own has that of its pattern. */
+/** Limits by name. A shared limit without its own settings inherits them from its pattern. */
 final class ConfiguredLimits<L> {
 
   private final Map<String, L> byName = new HashMap<>();

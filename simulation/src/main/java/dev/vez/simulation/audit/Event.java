@@ -54,7 +54,7 @@ public sealed interface Event {
   record DeleteCalled(long call, int incarnation, String queue) implements Called {}
 
   /**
-   * Enqueues a message.
+   * Publishes a message.
    *
    * @param origin the connection
    * @param key the tenant that the queue's script should choose
@@ -247,14 +247,15 @@ public sealed interface Event {
    *
    * @param logTimeMicros log time of the entry
    * @param limits changes of shared limits and their contents, in order, before any lease began
-   * @param pauses keys and lanes that the entry has paused, in order, before any lease began
+   * @param pauses tenants, shared limits and lanes that the entry has paused, in order, before any
+   *     lease began
    * @param tenantSettings settings of tenants that it has changed, in order
    * @param slots concurrency limits of shared limits that it has changed, in order
    * @param endedLeases leases that it has ended, except those of deleted queues
    * @param deletedQueues queues that it has deleted
    * @param leases leases that it has started, in order, after everything else
-   * @param backlogs number of messages after the entry, for each key that it has changed
-   * @param waiting keys that wait for several limits after the entry, of those that it has changed
+   * @param backlogs number of messages after the entry, for each tenant that it changed
+   * @param waiting the changed tenants that wait for several limits after the entry
    * @param missteps invalid changes of messages
    * @param keySteps changes that idempotency keys depend on, in order
    * @param configuredQueues names of the queues whose settings the entry creates or changes
@@ -337,7 +338,7 @@ public sealed interface Event {
    * A shared limit, a tenant of a queue, or one of its lanes was paused.
    *
    * @param queue {@link QueueId#NONE} for a shared limit
-   * @param lane empty for the whole key
+   * @param lane empty for the whole tenant
    * @param isReplacing whether an administrator has set the pause, which may shorten an earlier one
    */
   record Paused(QueueId queue, String key, String lane, long untilMicros, boolean isReplacing) {}
@@ -357,7 +358,7 @@ public sealed interface Event {
       boolean isLastAttempt) {}
 
   /**
-   * Number of messages of a key that are pending, whether throttled or not, and of its leases.
+   * Number of messages of a tenant that are pending, whether throttled or not, and of its leases.
    *
    * @param isPurged whether the entry has removed pending messages that it has not leased, or may
    *     have returned some to their lanes
@@ -365,7 +366,7 @@ public sealed interface Event {
   record Backlog(
       QueueId queue, String key, long pending, long leased, boolean isPurged, LaneCounts lanes) {}
 
-  /** The next message of a key waits, and needs the limits of these shared limits. */
+  /** The next message of a tenant waits, and needs these shared limits. */
   record Waiting(QueueId queue, String key, List<String> sharedLimits) {}
 
   /** An invalid change of a message by an entry. */

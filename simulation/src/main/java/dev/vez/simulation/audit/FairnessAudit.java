@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Checks fair scheduling over all leases, across leader changes: a new leader continues each visit
- * and the order of the keys where its predecessor stopped.
+ * and the order of the tenants where its predecessor stopped.
  */
 final class FairnessAudit extends EntryAudit {
 
@@ -26,12 +26,12 @@ final class FairnessAudit extends EntryAudit {
   private final Map<FlowId, Integer> weights = new HashMap<>();
 
   /**
-   * Keys with throttled messages, or that workers or scripts pause. It cannot be known from outside
-   * when these are eligible, so they are not checked.
+   * Tenants with throttled messages, or that workers or scripts pause. It cannot be known from
+   * outside when these are eligible, so they are not checked.
    */
   private final Set<FlowId> throttled = new HashSet<>();
 
-  /** Queues in which every retry may pause a key. */
+  /** Queues in which every retry may pause a tenant. */
   private final Set<String> ordered = new HashSet<>();
 
   private final Map<QueueId, String> names = new HashMap<>();
@@ -41,7 +41,7 @@ final class FairnessAudit extends EntryAudit {
     this.findings = findings;
   }
 
-  /** A message is being enqueued. */
+  /** A message is being published. */
   void sent(Event.PublishCalled call) {
     FlowId tenant = new FlowId(call.queue(), call.key());
     weights.put(tenant, call.weight());
@@ -51,7 +51,7 @@ final class FairnessAudit extends EntryAudit {
     }
   }
 
-  /** A worker may pause a key. */
+  /** A worker may pause a tenant. */
   void paused(String queue, String tenant) {
     throttled.add(new FlowId(queue, tenant));
   }
@@ -93,7 +93,7 @@ final class FairnessAudit extends EntryAudit {
           (queue, ofQueue) -> {
             String name = names.get(queue);
             // Messages also leave a dead-letter queue through redrives. Concurrency limits make
-            // keys miss turns, and weights can change: a model covers these queues.
+            // tenants miss turns, and weights can change: a model covers these queues.
             if (name != null
                 && !changed.contains(queue)
                 && !ordered.contains(name)
@@ -107,11 +107,11 @@ final class FairnessAudit extends EntryAudit {
     }
   }
 
-  /** One queue: its pending keys, and how much the service of each two of them differs. */
+  /** One queue: its pending tenants, and the difference in service between each pair. */
   private final class Turns {
 
     /**
-     * Current difference in service per weight between two keys while both are pending, with its
+     * Current difference in service per weight between two tenants while both are pending, with its
      * minimum and maximum.
      */
     private static final class Pair {
@@ -131,7 +131,7 @@ final class FairnessAudit extends EntryAudit {
     /**
      * Evaluates an entry. Leases start after all its other changes.
      *
-     * @param backlogs number of pending messages after the entry, for each key that it has changed
+     * @param backlogs number of pending messages after the entry, for each tenant that it changed
      * @param leases leases that it has started, in order
      */
     void follow(List<Backlog> backlogs, List<LeaseBegun> leases) {
@@ -141,7 +141,7 @@ final class FairnessAudit extends EntryAudit {
               .toList();
       for (Backlog backlog : followed) {
         long started = leases.stream().filter(lease -> lease.key().equals(backlog.key())).count();
-        // For a moment, a purged key may have had no message. An expired message took a turn.
+        // For a moment, a purged tenant may have had no message. An expired message took a turn.
         setWaiting(backlog.key(), backlog.isPurged() ? 0 : backlog.pending() + started);
       }
       for (LeaseBegun lease : leases) {
@@ -175,8 +175,9 @@ final class FairnessAudit extends EntryAudit {
 
     /**
      * With a cost of 1 per message, a complete visit serves exactly weight times quantum messages,
-     * and between two visits of one key there is exactly one visit of each other pending key. Over
-     * any period, the service per weight of two keys therefore differs by at most one quantum.
+     * and between two visits of one tenant there is exactly one visit of each other pending tenant.
+     * Over any period, the service per weight of two tenants therefore differs by at most one
+     * quantum.
      */
     private void served(LeaseBegun lease, String other) {
       boolean isFirst = lease.key().compareTo(other) < 0;
@@ -196,7 +197,7 @@ final class FairnessAudit extends EntryAudit {
                 + queue
                 + ", at lease "
                 + lease.lease()
-                + ", keys "
+                + ", tenants "
                 + left
                 + " and "
                 + right

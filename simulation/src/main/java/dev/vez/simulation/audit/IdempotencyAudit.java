@@ -41,7 +41,7 @@ final class IdempotencyAudit extends EntryAudit {
     this.findings = findings;
   }
 
-  /** A message is being enqueued. */
+  /** A message is being published. */
   void sent(Event.PublishCalled call) {
     if (!call.idempotencyKey().isEmpty()) {
       keys.put(call.call(), call.idempotencyKey());

@@ -13,65 +13,76 @@ public enum Invariant {
           + " lease IDs only increase."),
   LEASE_DELIVERED_ONCE("Each lease is delivered at most once."),
   STALE_LEASE_REFUSED(
-      "A call with a lease ID is rejected if the message has a later lease or is settled. Only an ack"
-          + " also counts while nobody has the message."),
+      "A call with a lease ID is rejected if the message has a later lease or is settled. The"
+          + " exception is a late ack, which counts while no worker holds the message."),
   NO_LEASE_TAKEN_BEFORE_DEADLINE(
-      "A lease that nobody has ended is honoured until its deadline, or for 30 seconds after its"
+      "A lease that is not settled is honoured until its deadline, or for 30 seconds after its"
           + " job was stopped or cancelled."),
   ATTEMPTS_ONLY_GROW(
       "A nack, and a failure that the leader has counted, increase the attempts of a message,"
-          + " also after a leader change; only a redrive resets them to 0. A snooze and the pause of a shared limit do not count."),
+          + " even after a leader change; only a redrive resets them to 0. A snooze and the pause"
+          + " of a shared limit do not count."),
   DELAY_KEPT(
-      "In log time, a message with a delay of its own or of a retry is not leased before the delay"
-          + " has passed, also after a leader change. Replacing a message again and again does not"
-          + " delay it longer than allowed."),
+      "In log time, a scheduled or retrying message is not leased before its delay has passed,"
+          + " even after a leader change. Repeated replacement does not postpone a message beyond"
+          + " its maximum delay."),
   EXPIRED_NOT_DELIVERED(
-      "In log time, no lease of a message begins after its time to live has ended, also after a"
+      "In log time, no lease of a message begins after its time to live has ended, even after a"
           + " leader change."),
   NAME_OF_NEWEST(
-      "A name belongs to the newest message that its tenant has published with it. A message that was replaced"
-          + " or cancelled is not leased again, also after a leader change."),
+      "A name belongs to the newest message that its tenant has published with it. A message that"
+          + " was replaced or cancelled is not leased again, even after a leader change."),
   DEAD_LETTERS_MOVE(
-      "A message with too many failed attempts, or one that its worker or script gives up, moves to"
-          + " the dead-letter queue and returns only by a redrive."),
+      "A message with too many failed attempts, or one that its worker or script gives up on,"
+          + " moves to the dead-letter queue and returns only through a redrive."),
   DEAD_LETTERS_FIND_THEIR_WAY(
       "A dead letter moves to the queue that the settings name, or stays if that queue is missing."
           + " It remembers its source, and a redrive moves it nowhere else."),
   LAST_ATTEMPT_ANNOUNCED(
-      "A delivery is marked as the last attempt if and only if a failure would use up the attempts of"
-          + " its message, and the dead-letter queue exists."),
+      "A delivery is marked as the last attempt if and only if a failure would exhaust the"
+          + " message's attempts, and the dead-letter queue exists."),
   INVALID_VERDICT_REJECTED(
-      "A nack is rejected if its duration is out of range, or if it pauses a shared limit that its message does not have."),
+      "A nack is rejected if its duration is out of range, or if it pauses a shared limit that"
+          + " its message does not have."),
   ORDER_KEPT(
       "In a queue with keep_order, a message that is retried or snoozed keeps its position."),
   LANE_ORDER_KEPT(
-      "A message joins the end of the lane that its producer or its script has chosen. It keeps its position when it is released or replaced. Each delivery is the oldest pending message of its lane."),
+      "A message joins the end of the lane that its producer or its script has chosen. It keeps"
+          + " its position when it is released or replaced. Each delivery is the oldest pending"
+          + " message of its lane."),
   LANE_LIMITS_KEPT(
-      "No lease begins in a lane that is paused, or at its concurrency limit or rate limit, also after a leader change. A pause lasts as long as it was asked for, until an administrator replaces it."),
+      "No lease begins in a lane that is paused, or at its concurrency limit or rate limit, even"
+          + " after a leader change. A pause lasts for the requested duration, unless an"
+          + " administrator replaces it."),
   LANES_ADVANCE(
-      "A lane with pending messages has exactly one of them in the flow, or a timer, or is at its concurrency limit. Meanwhile, no other lane of its tenant passes it more than twice. An empty lane has a timer that removes it."),
+      "A lane with pending messages has exactly one of them in the flow, or a timer, or is at its"
+          + " concurrency limit. Meanwhile, no other lane of its tenant passes it more than"
+          + " twice. An empty lane has a timer that removes it."),
   PURGE_EXACT(
-      "A purge removes the ready and delayed messages that it concerns, also after a leader"
-          + " change, and no others."),
+      "A purge removes the pending, scheduled and retrying messages that it matches, even after a"
+          + " leader change, and no others."),
   STOPPED_JOB_ENDS(
-      "The worker of a stopped or cancelled job is told when it extends the lease, and the lease"
-          + " ends within 30 seconds of log time. No message of a cancelled tenant is leased"
-          + " again, also after a leader change."),
+      "The worker of a stopped or cancelled job gets the stop signal when it extends the lease,"
+          + " and the lease ends within 30 seconds of log time. No message of a cancelled tenant"
+          + " is leased again, even after a leader change."),
 
   CHAINS_EXACT(
-      "An ack succeeds if and only if all of its messages are enqueued, once and under the current lease."
-          + " A cancelled job publishes nothing, and a replaced job does not take its name back."),
+      "An ack succeeds if and only if all of its messages are published, once and under the"
+          + " current lease. A cancelled job publishes nothing, and a replaced job does not take"
+          + " its name back."),
 
   BATCHES_EXACT(
-      "A follow-up is released once, after the close and all members, with exact counts. No complete"
-          + " batch waits after an entry, and none times out early or after its cancellation."),
+      "A follow-up is released once, after the close and all members, with exact counts. No"
+          + " complete batch waits after an entry, and none times out early or after its"
+          + " cancellation."),
   SCHEDULES_ON_TIME(
-      "In log time, the runs of a schedule are never early, doubled, overlapping or postponed, also if it is"
-          + " published again. Each has the newest content, and none starts after a cancellation."),
+      "In log time, the runs of a schedule are never early, doubled, overlapping or postponed,"
+          + " even if it is published again. Each has the newest content, and none starts after a"
+          + " cancellation."),
 
   OUTCOME_KEPT(
       "A lookup shows the newest message of a name, with its own progress and result. An outcome is"
-          + " kept for as long as its producer has asked, and no longer."),
+          + " kept for as long as its producer requested, and no longer."),
 
   ONE_MESSAGE_PER_KEY(
       "In log time, an idempotency key adds one message to its queue until its window ends and the"
@@ -79,31 +90,32 @@ public enum Invariant {
           + " after that, the key can be used again. A position of a retry key adds one message"
           + " within its window."),
   FIFO_WITHIN_TENANT(
-      "Messages of one connection to one queue are stored in the order of their calls, except those"
-          + " with an unknown outcome. Messages of one key are first delivered in the order in which"
-          + " they are stored, except those with a delay or a name."),
+      "Messages of one connection to one queue are stored in the order of their calls, except"
+          + " those with an unknown outcome. Messages of one tenant are first delivered in the"
+          + " order in which they are stored, except those with a delay or a name."),
   FAIRNESS_BOUND(
-      "While two keys of a queue have pending messages, their service per weight differs by"
-          + " at most the quantum, also after a leader change."),
+      "While two tenants of a queue have pending messages, their service per weight differs by"
+          + " at most the quantum, even after a leader change."),
   THROTTLE_NEVER_EXCEEDED(
       "In any period of log time, no more is taken from a shared limit than its rate and burst"
-          + " allow, except by the last message, which leaves a debt; a change of the rate does not"
-          + " return tokens. Each key under a pattern has the limit of its pattern. Tenants with"
-          + " a rate are limited in the same way."),
+          + " allow, except by the last message, which leaves a debt; a change of the rate does"
+          + " not return tokens. Each shared limit that matches a pattern inherits the pattern's"
+          + " settings. Tenants with a rate are limited in the same way."),
   CONCURRENCY_NEVER_EXCEEDED(
-      "No lease of a tenant or shared limit begins while the key is paused or has reached"
-          + " its concurrency limit, also after a leader change."),
+      "No lease of a tenant or shared limit begins while that tenant or limit is paused or has"
+          + " reached its concurrency limit, even after a leader change."),
   PAUSE_KEPT(
       "In log time, a tenant, lane or shared limit that was paused delivers nothing until"
-          + " the pause has ended, also after a leader change."),
+          + " the pause has ended, even after a leader change."),
   PAUSE_BOUNDED(
-      "A worker pauses a shared limit for ten minutes at most. In the queue of an admin of only some"
-          + " queues, workers and scripts do so for a minute at most."),
+      "A worker pauses a shared limit for at most ten minutes. In the queue of a restricted admin"
+          + ", workers and scripts pause it for at most a minute."),
   ACCEPTED_CONFIG_STAYS(
-      "The broker lists and applies only configuration that was set, and an accepted value"
+      "The broker lists and applies only configuration that was set, and keeps an accepted value"
           + " until the next change."),
   OVERRIDES_WIN(
-      "A declaration replaces the previous one and leaves all overrides. An override takes precedence over a declaration, for a tenant and for each tenant."),
+      "A declaration replaces the previous one and preserves all overrides. Overrides take"
+          + " precedence, both for a single tenant and in per_tenant."),
   LOG_TIME_MONOTONIC("Log index and log time never decrease."),
   LOG_TIME_KEEPS_PACE(
       "Log time counts real time, including downtime, but no step of a running node's clock, even"
@@ -115,12 +127,12 @@ public enum Invariant {
           + " or a change of settings that an earlier entry has applied."),
   DIGEST_EQUALS_RECOUNT("The stored digest matches the records in the store."),
   MESSAGE_IN_EXACTLY_ONE_PLACE(
-      "After every entry, each message is in exactly one state in one queue and has got"
+      "After every entry, each message is in exactly one state in one queue and got"
           + " there by a valid transition; each payload belongs to one message, and all counts are"
           + " correct."),
   MESSAGE_UNCHANGED(
-      "A delivery has the body, headers, queue and keys with which the message was stored. Its keys"
-          + " are those that its script, its tenant and its queue's shared limits give it."),
+      "A delivery has the body, headers, queue, tenant and shared limits that were stored. The"
+          + " last two follow from the script, the requested tenant and the queue's settings."),
   SCRIPT_FAILURE_REFUSED(
       "If so configured, a message on which its script fails is rejected, so that a"
           + " defective script cannot disable rate limits."),
@@ -132,23 +144,24 @@ public enum Invariant {
       "If an entry leaves no scheduling work, then no queue has a deliverable message, a"
           + " consumer with credit and capacity for another lease."),
   NO_TENANT_STARVES(
-      "A tenant whose messages need several limits gets its turn, also next to keys that need"
+      "A tenant whose messages need several limits gets its turn, even alongside tenants that need"
           + " only one of these, if each of the limits frees capacity at least once a second."),
   WORKER_TIME_CHARGED(
       "If a queue is fair by time, a message is charged to its tenant while it runs, and a"
-          + " key that has used more than its turn waits for a later round."),
+          + " tenant that has used more than its turn waits for a later round."),
   BLOCKED_TENANTS_COST_NOTHING(
       "The work for scheduling grows with the number of messages and changes of limits, but not"
           + " with the number of tenants that are at their limits."),
   WAITING_EXPLAINED(
-      "The broker reports the same reason why a tenant waits as the one it acts on, and wants no workers for keys that are paused or at their concurrency limit."),
+      "The broker reports the actual reason why a tenant waits, and requests no workers for"
+          + " tenants that are paused or at their concurrency limit."),
   JOB_DONE_ONCE(
-      "A job whose worker stays alive is done once, also if the worker or the broker is suspended"
+      "A job whose worker stays alive is done once, even if the worker or the broker is suspended"
           + " for a while, or the connection breaks."),
   FAILING_JOB_GIVEN_UP(
       "A job that always fails becomes a dead letter after the configured number of attempts."),
   WORKING_JOB_KEPT(
-      "No other job becomes a dead letter, also if all jobs fail during an outage: an attempt only"
+      "No other job becomes a dead letter, even if all jobs fail during an outage: an attempt only"
           + " counts if it has failed."),
   REPLICAS_AGREE("At the same log index, all nodes have the same entry and the same digest."),
   SNAPSHOT_EQUALS_REPLAY(

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks what becomes of the jobs of honest workers. They use the default number of attempts. */
+/** Checks what happens to the jobs of honest workers. They use the default number of attempts. */
 final class JobAudit {
 
   private static final int ATTEMPTS_MAX = GroupSettings.DEFAULT.maxAttempts();

@@ -99,7 +99,7 @@ final class LeaseAudit {
     if (message.answer != null && message.answer.isFailure()) {
       findings.breach(
           Invariant.UNKNOWN_NEVER_REPORTED_AS_FAILURE,
-          "The enqueue of "
+          "The publish of "
               + message
               + " was answered "
               + message.answer
@@ -382,7 +382,7 @@ final class LeaseAudit {
           !lease.isDeadLetter
               && message.call.amounts().stream()
                   .anyMatch(each -> each.sharedLimit().equals(plan.paused()));
-      // A paused shared limit delays the message only as long as the key has a limit. PauseAudit
+      // A paused shared limit delays the message only as long as it is configured. PauseAudit
       // checks that.
       lease.retryMicros =
           lease.isExcused ? 0 : calledAtMicros + millis(plan.delayMillisMin(lease.attempts + 1));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the order of messages: the positions of a stream's messages, and the order in which
- * messages of a key are first delivered. The latter can only be checked if all leases were
+ * messages of a tenant are first delivered. Delivery order can only be checked if all leases were
  * observed, so only within the term of one leader, and until a consumer leaves.
  */
 final class OrderAudit {
@@ -31,11 +31,11 @@ final class OrderAudit {
   /** Delivered messages of each stream, in the order of their calls. */
   private final Map<Sender, NavigableMap<Long, First>> sent = new LinkedHashMap<>();
 
-  /** Position of the message that was first delivered last, by key. */
+  /** Position of the message that was first delivered last, by tenant. */
   private final Map<Stretch, Map<String, MessagePosition>> lastPlaces = new HashMap<>();
 
   /**
-   * First deliveries of each key, sorted by lease. Used if deliveries pass through several nodes
+   * First deliveries of each tenant, sorted by lease. Used if deliveries pass through several nodes
    * and may arrive in another order.
    */
   private final Map<Stretch, Map<String, NavigableMap<LeaseId, First>>> firsts =
@@ -114,7 +114,7 @@ final class OrderAudit {
           first.message()
               + " lies at "
               + first.position()
-              + ", but was first delivered after one of its key at "
+              + ", but was first delivered after a message of its tenant at "
               + before);
     }
   }

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that paused keys and lanes deliver nothing until the pause has ended. A later failure
- * never shortens a pause, but removing a limit of a shared limit ends it, and so does resuming a
- * tenant. An administrator can replace the pause of a lane.
+ * Checks that paused tenants, shared limits and lanes deliver nothing until the pause has ended. A
+ * later failure never shortens a pause, but removing a limit of a shared limit ends it, and so does
+ * resuming a tenant. An administrator can replace the pause of a lane.
  */
 final class PauseAudit extends EntryAudit {
 
-  /** A key, or one of its lanes. */
+  /** A tenant or shared limit, or a tenant's lane. */
   private record FlowId(QueueId queue, String key, String lane) {
     FlowId(QueueId queue, String key) {
       this(queue, key, "");

@@ -4,7 +4,7 @@ package dev.vez.simulation.audit;
  * Settings of a run that the auditor's checks depend on.
  *
  * @param quantum of deficit round robin
- * @param rotation most messages that the keys of a queue deliver if each has one turn
+ * @param rotation most messages that the tenants of a queue deliver if each has one turn
  * @param isReplicated whether several nodes share each log
  * @param isRouted whether nodes forward calls to each other
  * @param driftPpmMax maximum speed deviation of clocks, in millionths

@@ -6,18 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that scheduling costs nothing for tenants that cannot deliver. A key is written when its
- * messages or leases change. Apart from that, it is written a few times for each lease, for example
- * when it reaches a limit, and when limits change.
+ * Checks that scheduling costs nothing for tenants that cannot deliver. A tenant is written when
+ * its messages or leases change. Apart from that, it is written a few times for each lease, for
+ * example when it reaches a limit, and when limits change.
  */
 final class SchedulingCostAudit {
 
   private record FlowId(Object queue, String tenant) {}
 
-  /** Writes that a lease, or a change of the messages of a key, may cause in addition. */
+  /** Writes that a lease, or a change of the messages of a tenant, may cause in addition. */
   private static final int MOVES_PER_CHANGE = 20;
 
-  /** Writes that a change of limits may cause: a few for each key of a run. */
+  /** Writes that a change of limits may cause: a few for each tenant of a run. */
   private static final int MOVES_PER_SETTING = 200;
 
   private final Findings findings;
@@ -43,7 +43,7 @@ final class SchedulingCostAudit {
     if (moves > allowed) {
       findings.breach(
           Invariant.BLOCKED_TENANTS_COST_NOTHING,
-          "Until entry %d, tenants were written %d times without a change"
+          "Up to entry %d, tenants were written %d times without a change"
               .formatted(event.index(), moves));
     }
   }

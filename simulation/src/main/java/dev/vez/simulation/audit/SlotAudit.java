@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the concurrency limits of shared limits over all leases. Leases that started before a key
- * had a limit do not count. An entry starts its leases after everything else, so no key for which
- * it has started one may be above its limit after the entry.
+ * Checks the concurrency limits of shared limits over all leases. Leases that started before the
+ * limit was set do not count. An entry starts its leases after everything else, so no shared limit
+ * under which it started a lease may be exceeded after the entry.
  */
 final class SlotAudit extends EntryAudit {
 

@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks that messages which need several limits do not starve next to others of their queue that
- * need only some of them.
+ * Checks that messages which need several limits do not starve behind messages of the same queue
+ * that need only some of those limits.
  *
- * <p>Limits keep capacity for such messages only while the limits that these lack free some at
- * least once a second. If one of their limits has delivered nothing for longer, the count starts
- * anew. Nothing is counted while shared limits have concurrency limits, because these can keep
- * capacity for other messages for a long time.
+ * <p>Limits keep capacity for such messages only while each missing limit frees capacity at least
+ * once a second. If one of their limits has delivered nothing for longer, the count restarts.
+ * Nothing is counted while shared limits have concurrency limits, because these can keep capacity
+ * for other messages for a long time.
  */
 final class StarvationAudit extends EntryAudit {
 
@@ -36,15 +36,15 @@ final class StarvationAudit extends EntryAudit {
 
   private record FlowId(QueueId queue, String tenant) {}
 
-  /** What the next messages of some keys of a queue need. */
+  /** What the next messages of some tenants of a queue need. */
   private record Needs(QueueId queue, List<String> sharedLimits) {}
 
   private final int mostOvertaking;
   private final Findings findings;
 
   /**
-   * @param rotation messages that all keys of a queue deliver if each has a turn. Some keys may
-   *     have waited for longer than those that starve.
+   * @param rotation messages that all tenants of a queue deliver if each has a turn. Some tenants
+   *     may have waited for longer than those that starve.
    */
   StarvationAudit(int rotation, Findings findings) {
     this.mostOvertaking = 2 * rotation + OVERTAKING_MAX;
@@ -61,7 +61,7 @@ final class StarvationAudit extends EntryAudit {
             if (counts.rounds > mostOvertaking) {
               findings.breach(
                   Invariant.NO_TENANT_STARVES,
-                  "Until entry %d, messages of queue %s that need %s have waited while each of these limits has delivered others %d times"
+                  "Up to entry %d, messages of queue %s that need %s have waited while each of these limits has delivered others %d times"
                       .formatted(event.index(), needs.queue, needs.sharedLimits, counts.rounds));
             }
           });
@@ -84,12 +84,12 @@ final class StarvationAudit extends EntryAudit {
     }
   }
 
-  /** The keys that wait for several limits. The order of its maps has no effect. */
+  /** The tenants that wait for several limits. The order of its maps has no effect. */
   private static final class WaitingTenants {
 
     private final Map<FlowId, Needs> needs = new HashMap<>();
 
-    /** What their limits have delivered to other keys since they began to wait. */
+    /** What their limits have delivered to other tenants since they began to wait. */
     final Map<Needs, Overtaking> overtaking = new HashMap<>();
 
     /** Log time of the last delivery, by shared limit. */

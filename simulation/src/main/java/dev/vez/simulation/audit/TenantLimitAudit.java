@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the limits of tenants over all leases: concurrency, rate, and pauses. An entry starts its
- * leases after everything else, so no key for which it has started one may be above its concurrency
- * limit after the entry. A key may be above its limit if the limit was lowered.
+ * leases after everything else, so no tenant for which it started a lease may be above its
+ * concurrency limit after the entry. A tenant may be above its limit if the limit was lowered.
  */
 final class TenantLimitAudit extends EntryAudit {
 
@@ -63,7 +63,7 @@ final class TenantLimitAudit extends EntryAudit {
                 .take(1, event.logTimeMicros())) {
           findings.breach(
               Invariant.THROTTLE_NEVER_EXCEEDED,
-              "Entry %d, at %d us, started more leases of key %s in queue %s than %s allows"
+              "Entry %d, at %d us, started more leases of tenant %s in queue %s than %s allows"
                   .formatted(
                       event.index(), event.logTimeMicros(), tenant.tenant(), tenant.queue(), rate));
         }
@@ -74,7 +74,7 @@ final class TenantLimitAudit extends EntryAudit {
         if (served.contains(tenant) && backlog.leased() > limit) {
           findings.breach(
               Invariant.CONCURRENCY_NEVER_EXCEEDED,
-              "Entry %d started a lease of key %s in queue %s, which now has %d, but its limit is %d"
+              "Entry %d started a lease of tenant %s in queue %s, which now has %d, but its limit is %d"
                   .formatted(
                       event.index(), tenant.tenant(), tenant.queue(), backlog.leased(), limit));
         }

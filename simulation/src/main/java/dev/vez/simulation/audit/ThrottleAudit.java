@@ -105,7 +105,7 @@ final class ThrottleAudit {
       }
     }
 
-    /** A key is created full, since it has taken nothing before. */
+    /** A bucket starts full, since it has taken nothing before. */
     private TokenAllowance allowance(String name, Scheduled event) {
       return allowances.computeIfAbsent(
           name,

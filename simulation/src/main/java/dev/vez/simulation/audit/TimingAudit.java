@@ -81,7 +81,7 @@ final class TimingAudit {
               .formatted(
                   message, lease.id, message.calledMicros + delayMicros - lease.beginMicros));
     }
-    // Dead letters have neither an expiry nor a name, also after a redrive.
+    // Dead letters have neither an expiry nor a name, even after a redrive.
     if (message.answer != AuditedAnswer.ACCEPTED
         || queues.mayBeRedriven(message, message.calledAt)) {
       return;

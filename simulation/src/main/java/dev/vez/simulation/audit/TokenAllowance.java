@@ -22,7 +22,7 @@ final class TokenAllowance {
 
   /**
    * The highest rate and the lowest burst since {@link #atMicros}. The broker applies a changed
-   * pattern to each of its keys later, but before the key is used again.
+   * pattern to each matching shared limit later, but before that limit is used again.
    */
   private long rateMicrosMax;
 
@@ -31,12 +31,12 @@ final class TokenAllowance {
   /** Log index since which there is a limit. */
   private long limitedSince;
 
-  /** Log index since which the limit is that of the key itself, or that of its pattern. */
+  /** Log index since which the shared limit's own rate, or its pattern's rate, has applied. */
   private long sourceSince;
 
   private boolean isInherited;
 
-  /** Creates the allowance of a key that has taken nothing yet. */
+  /** Creates the allowance of a shared limit that has taken nothing yet. */
   static TokenAllowance full(RateLimit limits, long nowMicros) {
     TokenAllowance created = new TokenAllowance();
     created.set(limits, 0, nowMicros);
@@ -44,13 +44,13 @@ final class TokenAllowance {
   }
 
   /**
-   * Changes the limit of the key itself. A new bucket starts full; an existing one keeps its
+   * Changes the shared limit's own rate. A new bucket starts full; an existing one keeps its
    * tokens.
    */
   void set(@Nullable RateLimit newLimits, long index, long nowMicros) {
     refill(nowMicros);
     RateLimit pattern = isInherited ? limits : null;
-    // The broker has no bucket for a key that has the limit of its pattern and lacks no tokens.
+    // The broker has no bucket for a shared limit that inherits its rate and lacks no tokens.
     boolean isNew = pattern != null && units >= pattern.burstMicros() * UNITS_PER_MICRO;
     change(newLimits, index, false);
     if (newLimits != null && isNew) {
@@ -61,7 +61,7 @@ final class TokenAllowance {
     startRefill(nowMicros);
   }
 
-  /** Changes the limit that the key has because of its pattern. */
+  /** Changes the rate inherited from the pattern. */
   void inherit(@Nullable RateLimit newLimits, long index, long nowMicros) {
     boolean isNew = limits == null;
     change(newLimits, index, true);

@@ -3,7 +3,7 @@
  * broker's internals. It knows only the invariants, each listed in {@link
  * dev.vez.simulation.audit.Invariant}, and the history of the run.
  *
- * <p>More than 25 classes, because each group of invariants has a check of its own.
+ * <p>More than 25 classes, because each group of invariants has its own audit.
  */
 @NullMarked
 package dev.vez.simulation.audit;

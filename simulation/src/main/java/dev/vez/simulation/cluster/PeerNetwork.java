@@ -35,7 +35,7 @@ final class PeerNetwork {
   /**
    * One incarnation of a node, or a node that has not joined yet, which never ends.
    *
-   * @param caller ID of the node, also if it has not joined
+   * @param caller ID of the node, even if it has not joined
    */
   private record End(int id, int caller, @Nullable SimulatedNode node, int incarnation) {
 

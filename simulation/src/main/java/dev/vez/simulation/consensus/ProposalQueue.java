@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Proposals to one member that are in flight. Those that arrive do so in order. */
+/** Proposals in flight to one member. They may be lost, but are never reordered. */
 final class ProposalQueue {
 
   private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(3);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's part of a member: replicates its log and commits entries that a majority has. */
+/** The leader role of a member: replicates its log and commits entries that a majority has. */
 final class SimulatedLeader {
 
   private static final int ENTRIES_PER_MESSAGE_MAX = 64;

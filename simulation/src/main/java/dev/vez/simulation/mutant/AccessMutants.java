@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Defects by which a node accepts an API key after its revocation. */
+/** Defects that let a node accept an API key after its revocation. */
 final class AccessMutants {
 
   private static final String ACCESS = "dev.vez.engine.access.AccessControl";
@@ -31,7 +31,7 @@ final class AccessMutants {
     return List.of(
         new Mutant(
                 "calls-without-read-index",
-                "A node answers calls that only read without learning of revoked keys first.",
+                "A node answers read-only calls without first catching up on revoked API keys.",
                 "",
                 new PatchedBroker(
                     ClassPatch.bodyOf(

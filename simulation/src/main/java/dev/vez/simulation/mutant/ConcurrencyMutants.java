@@ -12,7 +12,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Defects in limits on messages in flight. */
+/** Defects in concurrency limits. */
 final class ConcurrencyMutants {
 
   private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
@@ -57,7 +57,7 @@ final class ConcurrencyMutants {
             .foundBy(Invariant.WORK_CONSERVING),
         new Mutant(
                 "raised-limit-without-effect",
-                "Raising the concurrency limit of each key does not release the keys that wait.",
+                "Raising the concurrency limit in per_tenant does not wake the waiting tenants.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(

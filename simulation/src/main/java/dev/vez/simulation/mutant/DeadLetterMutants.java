@@ -60,7 +60,8 @@ final class DeadLetterMutants {
                 .foundBy(Invariant.DEAD_LETTERS_FIND_THEIR_WAY),
             new Mutant(
                     "shared-queue-deleted-with-source",
-                    "The deletion of a queue hits the dead-letter queue that it shares with others.",
+                    "Deleting a queue also deletes the dead-letter queue that it shares with"
+                        + " others.",
                     "",
                     Patches.commands(
                         command ->

@@ -116,7 +116,7 @@ final class EntryMutants {
                         : command)),
         new Mutant(
             "weight-ignored",
-            "All keys have the same weight.",
+            "All tenants have the same weight.",
             "",
             publishing(
                 message ->
@@ -131,7 +131,7 @@ final class EntryMutants {
                         message.publication()))),
         new Mutant(
             "verdict-lost",
-            "A message is not stored under the key that its script chose.",
+            "A message is not stored under the tenant that its script chose.",
             "",
             publishing(
                 message ->
@@ -143,7 +143,7 @@ final class EntryMutants {
                         message.publication()))),
         new Mutant(
             "enqueue-applied-twice",
-            "An enqueue is applied twice.",
+            "A publish is applied twice.",
             "",
             Patches.commands(
                 command ->

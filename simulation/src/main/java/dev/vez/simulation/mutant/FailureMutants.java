@@ -33,7 +33,7 @@ final class FailureMutants {
     return List.of(
         new Mutant(
                 "delays-ended-by-new-leader",
-                "A leader change, and so a restart, ends all retry delays.",
+                "A leader change or restart ends all retry delays.",
                 "",
                 PatchedBroker.atTakeOver("endDelays"))
             .foundBy(Invariant.DELAY_KEPT),
@@ -46,7 +46,7 @@ final class FailureMutants {
             .foundBy(Invariant.DELAY_KEPT),
         new Mutant(
                 "dead-letters-stay",
-                "A message that its script gives up is retried.",
+                "A message that its script dead-letters is retried.",
                 "",
                 Patches.commands(
                     command ->
@@ -57,7 +57,7 @@ final class FailureMutants {
             .foundBy(Invariant.DEAD_LETTERS_MOVE),
         new Mutant(
                 "attempts-without-limit",
-                "The limit on attempts has no effect.",
+                "The attempt limit has no effect.",
                 "rabbitmq-server#12141",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -71,7 +71,7 @@ final class FailureMutants {
             .foundBy(Invariant.DEAD_LETTERS_MOVE),
         new Mutant(
                 "attempt-limit-not-carried-out",
-                "Changes of the limit on attempts have no effect.",
+                "Changes to the attempt limit have no effect.",
                 "",
                 EntryMutants.changing(
                     Setting.MAX_ATTEMPTS,
@@ -85,13 +85,14 @@ final class FailureMutants {
             .foundBy(Invariant.ATTEMPTS_ONLY_GROW),
         new Mutant(
                 "crashing-job-never-given-up",
-                "A job that crashes its worker is retried for ever.",
+                "A job that crashes its worker is retried forever.",
                 "",
                 Patches.commands(FailureMutants::releaseDisconnected))
             .foundBy(Invariant.FAILING_JOB_GIVEN_UP),
         new Mutant(
                 "jobs-taken-by-broken-connection",
-                "When a connection breaks, others get the messages that its consumer works on.",
+                "When a connection breaks, other consumers get the messages that are still"
+                    + " running.",
                 "",
                 Patches.commands(
                     command ->

@@ -12,13 +12,13 @@ final class FairnessMutants {
     return List.of(
         new Mutant(
                 "deficits-forgotten-by-new-leader",
-                "A leader change, and so a restart, resets all deficits.",
+                "A leader change or restart resets all deficits.",
                 "Temporal",
                 PatchedBroker.atTakeOver("forgetDeficits"))
             .foundBy(Invariant.FAIRNESS_BOUND),
         new Mutant(
                 "turns-forgotten-by-new-leader",
-                "A leader change, and so a restart, sorts the active keys by name.",
+                "A leader change or restart sorts the active tenants by name.",
                 "Temporal",
                 PatchedBroker.atTakeOver("forgetTurns"))
             .foundBy(Invariant.FAIRNESS_BOUND));

@@ -9,7 +9,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Defects that only show if a task runs on the thread that submits it. */
+/** Defects that only appear when a task runs on the thread that submits it. */
 final class FastPathMutants {
 
   private static final String INBOX = "dev.vez.engine.group.Inbox";

@@ -24,7 +24,7 @@ class ForwardingGroup implements ConsensusGroup {
   ConsensusListener listener() {
     ConsensusListener current = listener;
     if (current == null) {
-      throw new IllegalStateException("Expected a group that was started");
+      throw new IllegalStateException("The group has not been started");
     }
     return current;
   }

@@ -54,7 +54,8 @@ final class IdempotencyMutants {
             .foundBy(Invariant.ONE_MESSAGE_PER_KEY),
         new Mutant(
                 "key-forgotten-before-message",
-                "An idempotency key is forgotten after its window, although its message waits.",
+                "An idempotency key is forgotten after its window, although its message is still"
+                    + " queued.",
                 "Azure/azure-service-bus#266",
                 new PatchedBroker(
                     ClassPatch.body(

@@ -27,12 +27,13 @@ final class LaneMutants {
     return List.of(
         lanes(
                 "lane-front-not-reported",
-                "A lane is not told that its front has expired or was cancelled.",
+                "A lane is not notified that its front has expired or was cancelled.",
                 ClassPatch.body(LANES, "dropFirst", CodeBuilder::return_))
             .foundBy(Invariant.LANES_ADVANCE),
         lanes(
                 "cancel-keeps-front",
-                "A lane is not told that its front was cancelled by name, purged or acked late.",
+                "A lane is not notified that its front was cancelled by name, purged or acked"
+                    + " late.",
                 ClassPatch.call(LANES, "remove", "clearFront", CodeBuilder::pop))
             .foundBy(Invariant.LANES_ADVANCE),
         lanes(

@@ -52,9 +52,9 @@ public final class Mutants {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "Expected the name of a mutant, but got "
+                    "Unknown mutant "
                         + name
-                        + "; there are "
+                        + "; choose one of "
                         + all.stream().map(Mutant::name).collect(Collectors.joining(", "))));
   }
 }

@@ -42,7 +42,7 @@ final class ScheduleMutants {
             returning(SCHEDULES, "isRunning", false)),
         ofSchedules(
             "skipped-run-forgets-run",
-            "A skipped run forgets which run is still going, so the next one overlaps it.",
+            "A skipped run forgets which run is still active, so the next one overlaps it.",
             ClassPatch.call(
                 SCHEDULES, "run", "afterSkip", code -> code.pop().getstatic(RUNS, "NONE", RUNS))),
         ofSchedules(

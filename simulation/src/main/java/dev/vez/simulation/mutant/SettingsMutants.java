@@ -39,7 +39,7 @@ final class SettingsMutants {
                         change.target(), change.settings().with(Setting.ON_ENQUEUE, ""))),
             new Mutant(
                 "tenant-escapes-override",
-                "The declared limit of a tenant wins over a later override for each tenant.",
+                "The declared limit of a tenant wins over a later per_tenant override.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(

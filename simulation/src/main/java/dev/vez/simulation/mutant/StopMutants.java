@@ -22,7 +22,7 @@ final class StopMutants {
     return List.of(
         new Mutant(
                 "stop-unreported",
-                "The extension of a stopped job does not tell its worker to stop.",
+                "The extension of a stopped job carries no stop signal.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(

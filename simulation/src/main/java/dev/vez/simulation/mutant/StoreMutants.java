@@ -87,7 +87,7 @@ final class StoreMutants {
         forgotten("flows", "nats-server#7556", RecordKey.Type.FLOW),
         new Mutant(
             "page-skips-a-message",
-            "A page of a flow lacks its first message.",
+            "A page of a flow omits its first message.",
             "Redpanda 21.10.1",
             Patches.store(
                 store ->

@@ -99,7 +99,7 @@ final class TenantMutants {
             .foundBy(Invariant.MESSAGE_UNCHANGED),
         new Mutant(
                 "tenant-not-inserted",
-                "All tenants share the limit that each should have for itself.",
+                "All tenants share a limit that should be per tenant.",
                 "",
                 with(SHARED_LIMITS, "nameOf", code -> code.aload(0).areturn()))
             .foundBy(Invariant.MESSAGE_UNCHANGED),

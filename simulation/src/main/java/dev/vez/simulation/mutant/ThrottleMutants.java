@@ -57,14 +57,14 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "reports-ignored",
-                "What a message has used in addition to its amounts is not charged.",
+                "Usage beyond a message's estimated amounts is not charged.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body("queue.limit.Throttler", "correct", code -> code.return_())))
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "patterns-without-effect",
-                "Shared limits do not have the limit of their pattern.",
+                "Shared limits do not inherit the settings of their pattern.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(
@@ -72,7 +72,7 @@ final class ThrottleMutants {
             .foundBy(Invariant.THROTTLE_NEVER_EXCEEDED),
         new Mutant(
                 "pauses-ended-by-new-leader",
-                "A leader change, and so a restart, ends the pauses of tenants.",
+                "A leader change or restart ends the pauses of tenants.",
                 "",
                 PatchedBroker.atTakeOver("endPauses"))
             .foundBy(Invariant.PAUSE_KEPT),

@@ -25,7 +25,7 @@ final class TimingMutants {
     return List.of(
         new Mutant(
                 "replaced-message-retried",
-                "A message that was replaced while a consumer had it is retried.",
+                "A message that was replaced while it was running is retried.",
                 "oban#635",
                 new PatchedBroker(
                     ClassPatch.body("queue.state.Lease", "supersede", code -> code.return_())))
@@ -47,7 +47,7 @@ final class TimingMutants {
                             .ifThen(Opcode.IFEQ, moved -> moved.return_())))),
         new Mutant(
                 "name-unknown-within-entry",
-                "A message does not replace one that the same log entry has enqueued.",
+                "A message does not replace one that the same log entry published.",
                 "",
                 new PatchedBroker(
                     ClassPatch.before(
@@ -85,7 +85,7 @@ final class TimingMutants {
             .foundBy(Invariant.EXPIRED_NOT_DELIVERED),
         new Mutant(
                 "max-delay-ignored",
-                "A message that is replaced again and again is never delivered.",
+                "A message that is replaced repeatedly is never delivered.",
                 "graphile/worker#583",
                 EntryMutants.publishing(
                     message ->

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Defects in the verdicts of workers, in queues that keep the order, and in the workers wanted. */
+/**
+ * Defects in the verdicts of workers, in queues with keep_order, and in the number of workers
+ * wanted.
+ */
 final class VerdictMutants {
 
   private static final String VERDICTS = "dev.vez.engine.messaging.Verdicts";
@@ -158,7 +161,7 @@ final class VerdictMutants {
             .foundBy(Invariant.DELAY_KEPT),
         new Mutant(
                 "workers-wanted-beyond-limits",
-                "The workers wanted are the depth of the queue, whatever its limits.",
+                "The number of workers wanted is the queue depth, regardless of limits.",
                 "",
                 new PatchedBroker(
                     ClassPatch.body(

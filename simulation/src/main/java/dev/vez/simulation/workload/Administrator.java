@@ -88,7 +88,7 @@ final class Administrator {
     }
   }
 
-  /** Redrives all or some messages, of all keys or one, immediately or at a limited rate. */
+  /** Redrives all or some messages, of all tenants or one, immediately or at a limited rate. */
   private void redrive(QueuePlan queue) {
     SimulatedNode node = cluster.nodeToCall();
     if (node != null) {

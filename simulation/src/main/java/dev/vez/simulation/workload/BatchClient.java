@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, fills and closes batches under a few shared names, and works on their jobs with acks that
- * publish further jobs and batches. It also cancels, replaces, purges and redrives them. It has
- * queues of its own. The ledgers check the log entries; this client checks the answers to its acks.
+ * publish further jobs and batches. It also cancels, replaces, purges and redrives them. It has its
+ * own queues. The ledgers check the log entries; this client checks the answers to its acks.
  */
 final class BatchClient {
   private static final String PREFIX = "batched-";
@@ -333,7 +333,7 @@ final class BatchClient {
     return scenario.has(Feature.RESULTS) && !name.isEmpty() ? chance().skewed(0L, 3_000L) : 0;
   }
 
-  /** Each payload is unique, also if an ack is repeated. */
+  /** Each payload is unique, even if an ack is repeated. */
   private MessageContent content(String tenant) {
     byte[] payload = ("step " + world.nextNumber()).getBytes(StandardCharsets.UTF_8);
     return LaneAdministrator.inAnyLane(

@@ -7,7 +7,7 @@ import dev.vez.domain.message.WorkReport;
 import java.util.List;
 
 /**
- * A message that a consumer holds, or believes to hold.
+ * A message that a consumer holds, or believes it holds.
  *
  * @param queue name of its queue
  * @param number of the message in the run

@@ -14,7 +14,7 @@ import dev.vez.simulation.world.World;
 import java.util.List;
 
 /**
- * Does what users of SQS do, until faults end: lets queues share a dead-letter queue, which it also
+ * Behaves like an SQS user, until faults end: lets queues share a dead-letter queue, which it also
  * redrives, deletes and creates again, and gives them a fixed window for idempotency keys.
  */
 final class DeadLetterAdministrator {

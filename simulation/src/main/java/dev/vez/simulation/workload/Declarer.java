@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An application that is deployed again and again, and declares other limits each time. The {@link
+ * An application that is redeployed repeatedly, and declares different limits each time. The {@link
  * TenantSettingAdministrator} overrides the same settings. Declares no limits when faults end.
  */
 final class Declarer {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A tenant that producers use.
  *
- * @param tenant the key
+ * @param tenant the tenant's name
  * @param weight its weight, the same in all messages
  * @param sharedLimits token buckets that most of its messages use
  */

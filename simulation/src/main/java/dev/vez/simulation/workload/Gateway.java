@@ -32,8 +32,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of the transport: passes calls and answers between clients and a node, and
- * records both as the node sees them. If a request or an answer is lost, the client gets no answer.
+ * Stands in for the transport: passes calls and answers between clients and a node, and records
+ * both as the node sees them. If a request or an answer is lost, the client gets no answer.
  */
 final class Gateway {
 

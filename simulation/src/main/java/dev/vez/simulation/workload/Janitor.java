@@ -98,7 +98,7 @@ final class Janitor {
     }
   }
 
-  /** Runs the script again for all messages. They get the keys that they have. */
+  /** Runs the script again for all messages. They keep their tenants and limits. */
   private void rekey(QueuePlan queue) {
     SimulatedNode node = cluster.nodeToCall();
     if (node != null) {
@@ -106,7 +106,7 @@ final class Janitor {
     }
   }
 
-  /** Removes all messages, or those of a key or an age. */
+  /** Removes all messages, or filters them by tenant or age. */
   private void purge(QueuePlan queue) {
     SimulatedNode node = cluster.nodeToCall();
     SeededRandom chance = world.chance();

@@ -36,7 +36,7 @@ import java.util.Map;
 
 /**
  * Publishes schedules and jobs that keep their outcome under a few shared names, works on them, and
- * looks them up. It has a queue of its own, because the runs of a schedule share their content. It
+ * looks them up. It has its own queue, because the runs of a schedule share their content. It
  * checks the answers of lookups itself; the ledgers check the log entries.
  */
 final class NamedJobClient {

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends messages in bursts and with pauses. A message that was not accepted is sent again as a new
  * message, so it can arrive twice, as with any retry. A message with an idempotency key is repeated
- * with the same key if its outcome is unknown, and sometimes also if it is not. In some runs, there
- * are messages with a delay, an expiry or a name. Producers share the names. In some queues without
- * a script, messages have tenants and limits.
+ * with the same key if its outcome is unknown, and sometimes even if the outcome is known. In some
+ * runs, there are messages with a delay, an expiry or a name. Producers share the names. In some
+ * queues without a script, messages have tenants and limits.
  */
 final class ProducerClient {
 
   private static final int RETRY_PERCENT = 50;
 
-  /** Share of throttled messages among those whose key has shared limits. */
+  /** Share of throttled messages among those whose tenant has shared limits. */
   private static final int THROTTLED_PERCENT = 85;
 
   private static final long RETRY_MICROS_MAX = 1_000_000;
@@ -42,7 +42,7 @@ final class ProducerClient {
   private static final int BURST_MAX = 60;
   private static final long DELAY_MILLIS_MAX = 30_000;
 
-  /** Share of failures after which a key pauses, if messages use shared limits. */
+  /** Share of failures after which a tenant or limit pauses, if messages use shared limits. */
   private static final int PAUSE_PERCENT = 30;
 
   private static final long PAUSE_MILLIS_MAX = 10_000;
@@ -228,7 +228,7 @@ final class ProducerClient {
         });
   }
 
-  /** Draws amounts, and keys whose limits are those of a pattern. */
+  /** Draws amounts, and shared limits that inherit from a pattern. */
   private List<LimitAmount> drawAmounts(List<String> sharedLimits) {
     if (!scenario.hasSharedLimits()) {
       return sharedLimits.stream().map(key -> new LimitAmount(key, 1)).toList();

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name
  * @param visibilityMillis duration of its leases
- * @param hasScript whether a script chooses keys and weights
+ * @param hasScript whether a script chooses tenants and weights
  * @param hasFailureScript whether a script decides on failed attempts
  * @param keepsOrder whether it has the setting keep_order
  * @param flows tenants that producers use
- * @param tenants how producers name the keys as tenants; null if a script chooses them, or if there
- *     is only the default key
- * @param lanes number of lanes that the messages of each key use
+ * @param tenants how producers name tenants; null if a script chooses them, or if there is only the
+ *     default tenant
+ * @param lanes number of lanes that the messages of each tenant use
  */
 record QueuePlan(
     String name,
@@ -90,7 +90,9 @@ record QueuePlan(
         tenants == null ? null : TenantPlan.PLAIN);
   }
 
-  /** Returns a similar queue with keys that need both limits, and others that need one of them. */
+  /**
+   * Returns a similar queue with tenants that need both limits, and others that need one of them.
+   */
   QueuePlan withLimits(List<String> both) {
     List<List<String>> needs = List.of(both, both.subList(0, 1), both.subList(1, 2));
     return new QueuePlan(
@@ -105,7 +107,7 @@ record QueuePlan(
         /* tenants= */ null);
   }
 
-  /** Returns the same queue with lanes. Few keys let messages meet in a lane more often. */
+  /** Returns the same queue with lanes. Few tenants let messages meet in a lane more often. */
   QueuePlan withLanes(SeededRandom chance) {
     List<FlowPlan> fewer = flows.subList(0, Math.min(flows.size(), chance.skewed(1, 12)));
     return new QueuePlan(
@@ -129,7 +131,7 @@ record QueuePlan(
     return "lane-" + lane;
   }
 
-  /** Draws one or two keys, sometimes the same one twice. */
+  /** Draws one or two shared limits, sometimes the same one twice. */
   private static List<String> some(SeededRandom chance, List<String> sharedLimits) {
     String first = chance.any(sharedLimits);
     return chance.percent(60) ? List.of(first) : List.of(first, chance.any(sharedLimits));

@@ -30,7 +30,7 @@ final class RateAdministrator {
   private final Gateway gateway;
   private final Scenario scenario;
 
-  /** Keys that have their final value. */
+  /** Shared limits that have their final value. */
   private final Set<String> calm = new HashSet<>();
 
   RateAdministrator(World world, SimulatedCluster cluster, Gateway gateway, Scenario scenario) {
@@ -50,7 +50,10 @@ final class RateAdministrator {
     changeLater();
   }
 
-  /** Sets final values that let all queues drain: for some keys a high rate, for others none. */
+  /**
+   * Sets final values that let all queues drain: a high rate for some shared limits, none for
+   * others.
+   */
   void calmDown() {
     scenario.limitNames().forEach(name -> calmDown(name, chance().percent(60)));
   }

@@ -294,14 +294,14 @@ public record Scenario(
   }
 
   /**
-   * Whether messages take amounts from their limits, keys have the limits of patterns, and scripts
-   * pause keys.
+   * Whether messages take amounts from their limits, shared limits inherit from patterns, and
+   * scripts request pauses.
    */
   boolean hasSharedLimits() {
     return !sharedLimits.isEmpty() && millis / 54 % 2 == 0; // Random, like isRouted().
   }
 
-  /** Returns a shared limit whose limit is that of the pattern {@code key:*}. */
+  /** Returns a shared limit that inherits from the pattern {@code key:*}. */
   static String underPattern(String key, int number) {
     return key + LimitName.PREFIX_END + number;
   }
@@ -356,7 +356,7 @@ public record Scenario(
         has(Feature.SHARED_DEAD_LETTERS));
   }
 
-  /** Returns the greatest sum of the weights of a queue's keys. */
+  /** Returns the greatest sum of the weights of a queue's tenants. */
   private int weightsMax() {
     int configured = hasTenantSettings() ? TenantSettingAdministrator.VALUE_MAX : 1;
     return queues.stream()

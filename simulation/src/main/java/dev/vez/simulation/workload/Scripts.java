@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Scripts for the queues of a run. They return what the headers of a message tell them to. */
+/** Scripts for the queues of a run. A message's headers dictate what they return. */
 public final class Scripts implements HookCompiler {
 
   static final String BY_HEADERS = "return what the headers key, weight, throttle and amounts say";

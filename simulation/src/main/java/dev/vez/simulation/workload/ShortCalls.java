@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Calls of a client that has queues of its own and checks its answers itself, so that the auditor
- * does not see them. Each call goes to any node over a new connection, and may get no answer.
+ * Calls of a client that has its own queues and checks its answers itself, so that the auditor does
+ * not see them. Each call goes to any node over a new connection, and may get no answer.
  */
 final class ShortCalls {
   private static final int RECEIVE_MESSAGES = 8;

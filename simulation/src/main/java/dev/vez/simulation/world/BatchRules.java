@@ -95,7 +95,7 @@ final class BatchRules {
 
   /**
    * Adds what each successful {@link AckAndPublish} consists of, so that the other checks see
-   * ordinary acks and enqueues.
+   * ordinary acks and publishes.
    */
   static List<Executed> expand(List<Executed> commands, List<Mutation> mutations) {
     List<Executed> expanded = new ArrayList<>();

@@ -29,10 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derives the effects of each entry from the log and from the batches that are written to the
- * store.
- */
+/** Derives the effects of each entry from the log and from the store writes. */
 final class EntryReading {
 
   private final LogWatch watch;
@@ -168,7 +165,7 @@ final class EntryReading {
     return queues;
   }
 
-  /** Returns the keys that have lost pending messages otherwise than by a lease. */
+  /** Returns the tenants that lost pending messages other than through a lease. */
   private static Set<RecordKey.OfFlow> purged(
       List<Mutation> mutations, long index, LaneRules lanes) {
     Set<RecordKey.OfMessage> removed = new HashSet<>();

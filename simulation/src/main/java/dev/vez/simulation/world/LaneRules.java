@@ -47,7 +47,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks for the {@link MessageLedger} the order, the limits and the progress of lanes. */
+/** Checks the order, limits and progress of lanes for the {@link MessageLedger}. */
 final class LaneRules {
   private static final int DELIVERIES_KEPT = 50;
 

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks both layers of the settings of queues and tenants against a model of its own: the stored
+ * Checks both layers of the settings of queues and tenants against an independent model: the stored
  * layers must follow from the commands in the log, and the limits that the scheduler stores must
  * follow from the layers.
  */

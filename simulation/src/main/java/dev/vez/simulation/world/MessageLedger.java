@@ -154,7 +154,7 @@ final class MessageLedger {
   /** The queues whose scripts and shared limits an admin of only some queues has chosen. */
   private final Set<QueueId> restricted = new HashSet<>();
 
-  /** The contents of all messages, by the position at which they were enqueued. */
+  /** The contents of all messages, by the position at which they were published. */
   private final Map<MessagePosition, Bytes> contents = new HashMap<>();
 
   private final Map<QueueId, Sweep> redrives = new HashMap<>();
@@ -316,7 +316,7 @@ final class MessageLedger {
     return stops.mayBeForcedToEnd(leased, micros);
   }
 
-  /** Returns a message that is in flight, or null. */
+  /** Returns a leased message, or null. */
   @Nullable Standing leased(MessageId message) {
     for (Standing standing : standings.getOrDefault(message, Map.of()).values()) {
       if (standing.state() == State.LEASED) {
@@ -689,7 +689,7 @@ final class MessageLedger {
   }
 
   /**
-   * Checks that a counted failure increases the attempts, also after a leader change. Exempts
+   * Checks that a counted failure increases the attempts, even after a leader change. Exempts
    * leases that ended earlier in the same entry, or that their consumers have extended meanwhile.
    */
   private void judgeCounted(
@@ -827,7 +827,7 @@ final class MessageLedger {
     }
     if (before.state() == State.DELAYED
         && now.state() != State.DELAYED
-        // A message that waits for a new key returns as soon as it has one.
+        // A message that waits for a new tenant returns as soon as it has one.
         && before.untilMicros() != Long.MAX_VALUE
         && nowMicros < before.untilMicros()) {
       misstep(Invariant.DELAY_KEPT, before, now);

@@ -71,7 +71,7 @@ final class Recount {
   /**
    * A message with a name.
    *
-   * @param waiting its flow, due time and position; null if it is in flight
+   * @param waiting its flow, due time and position; null if it is leased
    */
   private record Named(MessageId message, @Nullable Waiting waiting) {}
 
@@ -88,7 +88,7 @@ final class Recount {
   private final Map<Published, Integer> copies = new HashMap<>();
 
   /**
-   * Queue by the position of a message's enqueue. The message keeps that position when it moves.
+   * Queue by the position of a message's publish. The message keeps that position when it moves.
    */
   private final Map<MessagePosition, QueueId> homes = new HashMap<>();
 
@@ -172,7 +172,7 @@ final class Recount {
           && flow.round() != 0
           && flow.deficit() < -DEBT_MICROS_MAX * settled.settings().quantum()) {
         uncharged.add(
-            "key %s of queue %s owes %d us, but waits for no later round"
+            "tenant %s of queue %s owes %d us, but waits for no later round"
                 .formatted(flow.tenant(), flow.queue(), -flow.deficit()));
       }
     }
@@ -185,7 +185,7 @@ final class Recount {
     return each != null && each.settings().isFairByTime() && index >= each.rounds().sinceIndex();
   }
 
-  /** Compares what the broker says about waiting keys with their records. */
+  /** Compares what the broker says about waiting tenants with their records. */
   private List<String> misexplained(StateReader store) {
     List<String> misexplained = new ArrayList<>();
     GroupRecord current = group;
@@ -381,7 +381,10 @@ final class Recount {
         && ofQueue < settings.leasesPerQueueMax();
   }
 
-  /** Returns the pending messages that are not throttled and whose keys may have another lease. */
+  /**
+   * Returns the pending messages that are not throttled and whose tenants are below their
+   * concurrency limit.
+   */
   private Map<FlowOf, Long> deliverable() {
     Map<FlowOf, Long> result = new HashMap<>(waiting);
     result
@@ -504,7 +507,7 @@ final class Recount {
               || flow.lanes().lanes() != lanes.getOrDefault(key, 0L)
               || flow.lanes().waiting() != inLanes.getOrDefault(key, 0L)
               || flow.delayed() != delayed.getOrDefault(key, 0L)) {
-            misplaced.add("a flow of queue " + key.queue() + " counts wrongly");
+            misplaced.add("a flow of queue " + key.queue() + " has wrong counts");
           }
         });
     Set<FlowOf> unknown = new HashSet<>(waiting.keySet());

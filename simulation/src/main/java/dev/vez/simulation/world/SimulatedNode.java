@@ -529,7 +529,7 @@ public final class SimulatedNode {
   private Life current() {
     Life current = life;
     if (current == null) {
-      throw new IllegalStateException("Expected node " + id() + " to live");
+      throw new IllegalStateException("Node " + id() + " is not running");
     }
     return current;
   }

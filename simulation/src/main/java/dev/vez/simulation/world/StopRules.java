@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks for the {@link MessageLedger} what stops and cancellations do to leases and messages. */
+/** Checks how stops and cancellations affect leases and messages, for the {@link MessageLedger}. */
 final class StopRules {
 
   private static final long GRACE_MICROS = 30_000_000;

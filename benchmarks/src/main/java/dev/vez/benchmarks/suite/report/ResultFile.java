@@ -62,7 +62,7 @@ public final class ResultFile {
       Content content = GSON.fromJson(Files.readString(file), Content.class);
       if (content == null || content.benchmarks() == null) {
         throw new IllegalArgumentException(
-            "Expected results of vez bench in " + file + ", but it has no \"benchmarks\"");
+            "Cannot compare with " + file + ": it has no \"benchmarks\"");
       }
       Map<String, Measurement> byName = new LinkedHashMap<>();
       for (Measurement measurement : content.benchmarks()) {
@@ -70,10 +70,9 @@ public final class ResultFile {
       }
       return byName;
     } catch (JsonParseException e) {
-      throw new IllegalArgumentException("Expected results of vez bench in " + file, e);
+      throw new IllegalArgumentException("Invalid vez bench results in " + file, e);
     } catch (NoSuchFileException e) {
-      throw new IllegalArgumentException(
-          "Expected results of vez bench in " + file + ", which is missing", e);
+      throw new IllegalArgumentException("Cannot compare with " + file + ": no such file", e);
     } catch (IOException e) {
       throw new IllegalArgumentException("Cannot read " + file + ": " + e.getMessage(), e);
     }

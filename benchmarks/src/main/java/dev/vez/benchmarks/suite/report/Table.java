@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
 
-/** Prints results in columns, next to those of an earlier run if there is one. */
+/** Prints results in columns, next to the results of an earlier run if there is one. */
 public final class Table {
 
   private final PrintWriter out;

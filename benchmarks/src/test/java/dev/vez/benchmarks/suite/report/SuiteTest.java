@@ -119,7 +119,7 @@ class SuiteTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {"'{}' | has no \"benchmarks\"", "'not json' | Expected results of vez bench in"})
+      value = {"'{}' | has no \"benchmarks\"", "'not json' | Invalid vez bench results in"})
   void shouldRefuseToCompareWithWhatIsNoResult(String content, String told) throws IOException {
     Path file = Files.writeString(folder.resolve("other.json"), content);
 
@@ -130,20 +130,19 @@ class SuiteTest {
   void shouldRefuseToCompareWithAFileThatIsMissing() {
     Path file = folder.resolve("missing.json");
 
-    assertThat(refusal("--only", "floor", "--compare", file.toString()))
-        .contains("which is missing");
+    assertThat(refusal("--only", "floor", "--compare", file.toString())).contains("no such file");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "--depth, 99999, 'expected 100000 to 2147483647, but got 99999'",
-    "--rounds, 0, 'expected 1 to 1000, but got 0'",
-    "--rounds, 1001, 'expected 1 to 1000, but got 1001'",
-    "--minutes, 0, 'expected 1 to 1000, but got 0'",
-    "--minutes, 1001, 'expected 1 to 1000, but got 1001'"
+    "--depth, 99999, 'must be from 100000 to 2147483647, but is 99999'",
+    "--rounds, 0, 'must be from 1 to 1000, but is 0'",
+    "--rounds, 1001, 'must be from 1 to 1000, but is 1001'",
+    "--minutes, 0, 'must be from 1 to 1000, but is 0'",
+    "--minutes, 1001, 'must be from 1 to 1000, but is 1001'"
   })
   void shouldRefuseWhatIsOutOfRange(String option, String value, String told) {
-    assertThat(refusal(option, value)).startsWith("Error: " + option + ": " + told);
+    assertThat(refusal(option, value)).startsWith("Error: " + option + " " + told);
   }
 
   @Test
