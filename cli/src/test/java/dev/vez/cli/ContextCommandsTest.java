@@ -186,7 +186,7 @@ final class ContextCommandsTest {
         .contains("\"staging\" is in use, so VEZ_API_KEY is ignored");
 
     environment.put("VEZ_ADDR", "5555");
-    assertThat(vez("queue", "list").err()).contains("but got 5555 (using VEZ_ADDR)");
+    assertThat(vez("queue", "list").err()).contains("but is 5555 (using VEZ_ADDR)");
   }
 
   @Test

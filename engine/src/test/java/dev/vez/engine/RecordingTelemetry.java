@@ -27,7 +27,7 @@ public final class RecordingTelemetry implements Telemetry {
     return commitNanos;
   }
 
-  /** Sums of counts, by names such as {@code orders ENQUEUED}. */
+  /** Sums of counts, by names such as {@code orders PUBLISHED}. */
   public Map<String, Long> sums() {
     return sums;
   }

@@ -103,7 +103,7 @@ class LuaLimitsTest {
     assertThatThrownBy(() -> new LuaLimits(10, 1 << 20, 0, 1_024, 32))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new LuaLimits(10, 1 << 20, 1 << 16, 255, 32))
-        .hasMessageContaining("keyBytesMax from 256");
+        .hasMessageContaining("nameBytesMax from 256");
   }
 
   @Test

@@ -173,7 +173,7 @@ class DamagedRowTest {
     try (var maintenance = new StoreMaintenance(folder, TestStores.LIBRARY_FOLDER)) {
       assertThatThrownBy(() -> maintenance.salvage(GROUP, folder.resolve("new"), _ -> {}))
           .isInstanceOf(DamagedStoreException.class)
-          .hasMessageContaining("KEY_SETTINGS");
+          .hasMessageContaining("TENANT_SETTINGS");
     }
   }
 

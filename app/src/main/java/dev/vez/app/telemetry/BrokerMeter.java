@@ -73,7 +73,6 @@ final class BrokerMeter implements Telemetry {
     for (QueueEvent event : QueueEvent.values()) {
       String name =
           switch (event) {
-            case PUBLISHED -> "vez.messages.published";
             case LEASED -> "vez.messages.delivered";
             case RELEASED -> "vez.batches.released";
             case TIMED_OUT -> "vez.batches.timed_out";

@@ -142,9 +142,9 @@ final class ServerCertificateTest {
         "broker.key|-----BEGIN ENCRYPTED PRIVATE KEY-----\\nAAAA\\n-----END ENCRYPTED PRIVATE KEY-----|is encrypted",
         "broker.key|-----BEGIN RSA PRIVATE KEY-----\\nProc-Type: 4,ENCRYPTED\\n-----END RSA PRIVATE KEY-----|is encrypted",
         "broker.key|-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|RSA or EC key",
-        "broker.pem|hello|certificates",
-        "broker.pem|-----BEGIN CERTIFICATE-----\\nAAAA\\n-----END CERTIFICATE-----|certificates",
-        "ca.pem|''|certificates"
+        "broker.pem|hello|as a PEM certificate file",
+        "broker.pem|-----BEGIN CERTIFICATE-----\\nAAAA\\n-----END CERTIFICATE-----|as a PEM certificate file",
+        "ca.pem|''|as a PEM certificate file"
       })
   void shouldNameTheFileThatItCannotUse(String file, String content, String problem)
       throws IOException {

@@ -142,7 +142,7 @@ final class LaneService {
         case PauseLane.TooManyTenants() ->
             refused(
                 new Rejection.ResourceExhausted(
-                    "fairness_key_bytes",
+                    "tenant_bytes",
                     "queue \"%s\" has too many different tenants to accept a new one"
                         .formatted(queue.name()),
                     RETRY_AFTER_MILLIS));

@@ -365,7 +365,7 @@ public final class RequestValidator {
     return count > limits.sharedLimitsMax()
         ? exceeded(
             "limits",
-            "shared limits from the message, the queue and its script together",
+            "shared limits (from the message, the queue and its script together)",
             limits.sharedLimitsMax(),
             count)
         : null;

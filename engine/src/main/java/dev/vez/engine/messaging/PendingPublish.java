@@ -339,7 +339,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
 
   Rejection tooManyTenants() {
     return new Rejection.ResourceExhausted(
-        "fairness_key_bytes",
+        "tenant_bytes",
         "queue \"%s\" and its dead-letter queue have too many different tenants to accept a new one: the tenants of all queues are limited to %d bytes of memory"
             .formatted(queue.name(), tenantBytesMax),
         BACKLOG_RETRY_AFTER_MILLIS);

@@ -26,7 +26,7 @@ class QueueMetricsTest {
     node.scheduler.runReady();
 
     assertThat(node.telemetry.sums())
-        .containsEntry("orders ENQUEUED", 2L)
+        .containsEntry("orders PUBLISHED", 2L)
         .containsEntry("orders LEASED", 3L)
         .containsEntry("orders ACKED", 1L)
         .containsEntry("orders NACKED", 1L);
@@ -90,7 +90,7 @@ class QueueMetricsTest {
 
     node.crashAndRestart();
 
-    assertThat(node.telemetry.sums()).containsOnlyKeys("orders ENQUEUED");
-    assertThat(node.telemetry.sums()).containsEntry("orders ENQUEUED", 1L);
+    assertThat(node.telemetry.sums()).containsOnlyKeys("orders PUBLISHED");
+    assertThat(node.telemetry.sums()).containsEntry("orders PUBLISHED", 1L);
   }
 }

@@ -60,7 +60,7 @@ class BatchesTest {
     assertThat(take("mail").tenant()).isEqualTo("of acme");
     assertThat(node.telemetry.sums())
         .containsEntry("rows ACKED", 1L)
-        .containsEntry("mail ENQUEUED", 20L);
+        .containsEntry("mail PUBLISHED", 20L);
     assertThat(ack(job, List.of(next("mail", NONE))))
         .isEqualTo(
             Result.rejected(new Rejection.LeaseNotFound("rows", job.message().id().toString())));

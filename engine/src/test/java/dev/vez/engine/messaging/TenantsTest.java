@@ -224,7 +224,7 @@ class TenantsTest {
         .contains("at most 1024 bytes");
     assertThat(problem(of("a", endpoints(17))))
         .isEqualTo("limits: at most 16 shared limits are allowed, but got 17");
-    assertThat(problem(of("a", endpoints(15)))).contains("together, but got 17");
+    assertThat(problem(of("a", endpoints(15)))).contains("together) are allowed, but got 17");
     assertThat(node.summary(QUEUE).depth()).isZero();
     publish(of("\u00e9".repeat(64), endpoints(14)));
   }

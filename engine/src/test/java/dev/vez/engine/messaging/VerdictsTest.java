@@ -155,7 +155,7 @@ class VerdictsTest {
             Rejection.InvalidArgument.class,
             invalid -> {
               assertThat(invalid.field()).isEqualTo(field);
-              assertThat(invalid.problem()).startsWith(expected).hasSizeLessThan(2_000);
+              assertThat(invalid.problem()).contains(expected).hasSizeLessThan(2_000);
             });
     assertThat(results).endsWith(SETTLED, SETTLED);
     assertThat(settle(new Settlement.Nack(leased(first), "")))

@@ -121,7 +121,7 @@ final class LogLinesIT {
     assertThat(linesOnceStopped())
         .singleElement()
         .asString()
-        .startsWith("Delivery from queue orders pauses");
+        .startsWith("Delivery from queue orders is paused");
   }
 
   @Test

@@ -258,7 +258,7 @@ public final class GrpcServer implements AutoCloseable {
       throw new UncheckedIOException("cannot listen on " + settings.listenAddress(), e);
     }
     inProcess.start();
-    LOG.debug("Serving fila.v1 on {}", server.getListenSockets());
+    LOG.debug("Serving gRPC on {}", server.getListenSockets());
   }
 
   /** Returns the services, for tests. */

@@ -229,7 +229,7 @@ public final class WaitSampler {
   /**
    * Wait of a flow.
    *
-   * @param first {@link Flow#nextPosition} when its first message was found
+   * @param first {@link FlowReader#nextPosition} when its first message was found
    */
   private record Found(Flow flow, MessagePosition first, long sinceMillis) {
     FlowWait toWait() {
