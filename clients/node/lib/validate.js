@@ -132,7 +132,7 @@ const bytes = (value) => {
 /** Returns undefined if the queue decides. */
 const delay = ({ delayMs, at }) => {
   if (at !== undefined && (!types.isDate(at) || Number.isNaN(at.getTime()) || delayMs !== undefined)) {
-    fail('at', 'a valid Date and cannot be combined with delayMs', at);
+    fail('at', 'a valid Date, without delayMs', at);
   }
   const ms = at === undefined ? delayMs : at.getTime() - Date.now();
   return ms === undefined

@@ -55,7 +55,7 @@ test('delivers any message unchanged or rejects it, and the worker survives any 
     outcome = next;
     const { payload, ...options } = message;
     const { id, duplicate } = await client.publish(queue, payload, options).catch((error) => {
-      assert.match(`${error}`, /^(Type|Range)Error: (.+ must be |name is required|Unknown property)/);
+      assert.match(`${error}`, /^(Type|Range)Error: (.+ must be |name is required|Unknown property)/s);
       return {};
     });
     if (!id || duplicate) {
