@@ -63,9 +63,9 @@ final class Expiry implements Workload {
       client.declareQueue("others");
       Bench.fill(client, "leased", LEASES, _ -> Map.of());
       AtomicBoolean going = new AtomicBoolean(true);
-      AtomicLong enqueued = new AtomicLong();
+      AtomicLong published = new AtomicLong();
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(() -> saturate(others, going, enqueued));
+          CompletableFuture.runAsync(() -> saturate(others, going, published));
       List<Long> lateMicros = new ArrayList<>();
       long from;
       long to;
@@ -74,9 +74,9 @@ final class Expiry implements Workload {
         synchronized (lateMicros) {
           lateMicros.clear();
         }
-        from = enqueued.get();
+        from = published.get();
         Thread.sleep(MILLIS);
-        to = enqueued.get();
+        to = published.get();
       } finally {
         going.set(false);
       }
@@ -128,14 +128,14 @@ final class Expiry implements Workload {
     return () -> call.cancel("the measurement has ended", null);
   }
 
-  private static void saturate(VezClient client, AtomicBoolean going, AtomicLong enqueued) {
+  private static void saturate(VezClient client, AtomicBoolean going, AtomicLong published) {
     try {
       while (going.get()) {
         Bench.load(
             1_000,
             _ ->
                 RawCalls.enqueue(client, "others", Map.of(), Bench.payload())
-                    .thenRun(enqueued::incrementAndGet));
+                    .thenRun(published::incrementAndGet));
       }
     } catch (Exception e) {
       throw new IllegalStateException(e);

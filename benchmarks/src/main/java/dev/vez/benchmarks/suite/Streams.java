@@ -62,7 +62,7 @@ final class Streams implements Workload {
   public void run(Bench bench, Figures figures) throws Exception {
     try (BrokerUnderTest broker = bench.startBroker();
         VezClient client = broker.connect()) {
-      enqueue(broker, client, figures);
+      publish(broker, client, figures);
       client.declareQueue("keyed");
       figures.perSecond("enqueue_stream_1kb_keyed", keyedRate(client));
       RawCalls.deleteQueue(client, "keyed").join();
@@ -87,7 +87,7 @@ final class Streams implements Workload {
     }
   }
 
-  private static void enqueue(BrokerUnderTest broker, VezClient client, Figures figures)
+  private static void publish(BrokerUnderTest broker, VezClient client, Figures figures)
       throws InterruptedException {
     client.declareQueue("enqueue");
     AtomicLong accepted = new AtomicLong();
