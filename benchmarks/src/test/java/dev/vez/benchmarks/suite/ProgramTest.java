@@ -32,7 +32,7 @@ class ProgramTest {
   void shouldShowTheErrorsOfAProgramThatEndsEarly() throws Exception {
     try (Program program = bench().start(List.of("sh", "-c", "echo 1; echo $((6 * 7)) >&2"))) {
       assertThat(program.readLine()).isEqualTo("1");
-      assertThatThrownBy(program::readLine).hasMessageContaining("has ended early:\n42");
+      assertThatThrownBy(program::readLine).hasMessageContaining("exited early:\n42");
     }
   }
 

@@ -185,7 +185,10 @@ final class WorkerFaultsTest {
     Consumer consumer = subscribe(ConsumeOptions.DEFAULT, _ -> {});
 
     assertThat(consumer.ended()).failsWithin(Duration.ofSeconds(30));
-    assertThat(warnings.containing("take no more jobs")).singleElement().asString().contains("revoked");
+    assertThat(warnings.containing("take no more jobs"))
+        .singleElement()
+        .asString()
+        .contains("revoked");
     assertThatThrownBy(client::run).isInstanceOf(VezException.class).hasMessage("revoked");
   }
 
