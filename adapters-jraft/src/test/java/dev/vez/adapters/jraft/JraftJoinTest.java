@@ -25,6 +25,7 @@ import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ class JraftJoinTest {
 
   private static final int GROUP = 3;
 
+  /** Long, because these tests need a leader that stays, also on a busy machine. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
   @TempDir private Path folder;
   private final TestListener listener1 = new TestListener();
   private final TestListener listener2 = new TestListener();
@@ -52,8 +56,8 @@ class JraftJoinTest {
   @BeforeEach
   void start() {
     nodes = new TestNodes(folder);
-    groups1 = nodes.open(1);
-    groups2 = nodes.open(2);
+    groups1 = nodes.open(nodes.settings(1).withElectionTimeout(ELECTION_TIMEOUT));
+    groups2 = nodes.open(nodes.settings(2).withElectionTimeout(ELECTION_TIMEOUT));
     founder = groups1.open(GROUP, AppliedPosition.NONE, List.of(nodes.voter(1)));
     joining = groups2.open(GROUP, AppliedPosition.NONE, List.of());
     founder.start(0, listener1);
@@ -127,10 +131,10 @@ class JraftJoinTest {
     change(new AddVoter(nodes.voter(2)));
     joining.stop("killed before its log had the next entry");
     long before = founder.view().lastIndex();
-    var _ = founder.propose(listener1.leaderTerm(), "applied by both".getBytes(UTF_8));
+    long term = listener1.leaderTerm();
+    var _ = founder.propose(term, "applied by both".getBytes(UTF_8));
     Conditions.await(() -> founder.view().lastIndex() > before);
-    AppliedPosition applied =
-        new AppliedPosition(founder.view().lastIndex(), listener1.leaderTerm());
+    AppliedPosition applied = new AppliedPosition(founder.view().lastIndex(), term);
 
     joining = groups2.open(GROUP, applied, List.of());
     TestListener restarted = new TestListener();

@@ -37,11 +37,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failures of a single node. */
 @Tag("long")
+@Isolated("Interrupts and counts the threads of the whole process")
 class RatisFailureTest {
 
   private static final int GROUP = 3;

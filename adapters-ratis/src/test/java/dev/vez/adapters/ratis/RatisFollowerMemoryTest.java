@@ -29,7 +29,8 @@ class RatisFollowerMemoryTest {
 
   @Test
   void shouldKeepNoEntriesInMemoryThatAFollowerHasYetToApply() throws IOException {
-    RatisNodes nodes = new RatisNodes(folder);
+    // The leader must not change, also on a busy machine.
+    RatisNodes nodes = new RatisNodes(folder, /* electionMillis= */ 3_000);
     List<GroupMember> voters = nodes.voters(2);
     List<CallbackListener> listeners = List.of(new CallbackListener(), new CallbackListener());
     List<RatisConsensusGroups> servers = List.of(nodes.open(1), nodes.open(2));

@@ -7,6 +7,7 @@ import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.MembershipChange;
+import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -35,11 +37,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that join a group of one, and the replication to them. */
 @Tag("long")
+@Isolated("Injects faults into all Ratis nodes of the process")
 class RatisMembersTest {
 
   private static final int GROUP = 1;
@@ -47,9 +51,12 @@ class RatisMembersTest {
   /** Name of the code injection point in Ratis for received entries. */
   private static final String ENTRIES = "RaftServerImpl.appendEntries";
 
+  private record Opened(long node, CallbackListener listener) {}
+
   @TempDir private Path folder;
   private final List<RatisConsensusGroups> servers = new ArrayList<>();
   private final List<ConsensusGroup> members = new ArrayList<>();
+  private final List<Opened> opened = new ArrayList<>();
   private final CallbackListener leading = new CallbackListener();
   private RatisNodes nodes = new RatisNodes(Path.of("unset"));
 
@@ -225,7 +232,7 @@ class RatisMembersTest {
     RaftServer.Division late = servers.getLast().division(GROUP);
     Conditions.await(() -> late.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING);
     change(new MembershipChange.AddVoter(member(2, Role.VOTER)));
-    propose(first.leaderTerm.get(), "the last entry");
+    propose("the last entry");
     Conditions.await(() -> second.entries.contains("the last entry"));
 
     Candidacy.hold(servers.get(1).division(GROUP), true);
@@ -255,12 +262,12 @@ class RatisMembersTest {
                 && founder.getRaftConf().getPreviousPeers().isEmpty()
                 && !founder.getInfo().isLeader());
     end(members.size() - 1);
+    long before = leading.leaderTerm.get();
     CodeInjectionForTesting.remove(ENTRIES);
 
     CallbackListener back = new CallbackListener();
     open(2, second.applied, List.of(), back);
 
-    long before = leading.leaderTerm.get();
     Conditions.await(() -> leading.leaderTerm.get() > before || back.leaderTerm.get() > 0);
   }
 
@@ -283,6 +290,7 @@ class RatisMembersTest {
   }
 
   private ChangeResult add(long node) {
+    awaitFirstLeads();
     return members
         .getFirst()
         .changeMembers(new MembershipChange.AddVoter(member(node, Role.VOTER)))
@@ -331,6 +339,7 @@ class RatisMembersTest {
   private void end(int index) {
     members.remove(index).stop("stopped by the test");
     servers.remove(index).close();
+    opened.remove(index);
   }
 
   private void open(long node, List<GroupMember> initialMembers, CallbackListener listener) {
@@ -342,6 +351,7 @@ class RatisMembersTest {
       AppliedPosition applied,
       List<GroupMember> initialMembers,
       CallbackListener listener) {
+    opened.add(new Opened(node, listener));
     servers.add(nodes.open(node));
     members.add(servers.getLast().open(GROUP, applied, initialMembers));
     members.getLast().start(applied.index(), listener);
@@ -352,19 +362,49 @@ class RatisMembersTest {
   }
 
   private void change(MembershipChange change) {
-    assertThat(members.getFirst().changeMembers(change).toCompletableFuture().join())
-        .isInstanceOf(ChangeResult.Done.class);
+    Conditions.await(
+        () -> {
+          long term = awaitFirstLeads();
+          ChangeResult result =
+              members.getFirst().changeMembers(change).toCompletableFuture().join();
+          if (!(result instanceof ChangeResult.Done) && !commits(term, "still the leader")) {
+            // Lets the next leader commit both steps of the change, if it has inherited it.
+            propose("first step");
+            propose("second step");
+            return false;
+          }
+          assertThat(result).isInstanceOf(ChangeResult.Done.class);
+          return true;
+        });
+  }
+
+  /**
+   * Returns the term in which the first open node leads. If it has lost the leadership, as on a
+   * busy machine, it gets it back.
+   */
+  private long awaitFirstLeads() {
+    Opened first = opened.getFirst();
+    AtomicLong term = new AtomicLong();
+    Conditions.await(
+        () -> {
+          term.set(first.listener().leaderTerm.get());
+          if (term.get() == 0) {
+            members.stream()
+                .skip(1)
+                .forEach(it -> it.transferLeadership(first.node()).toCompletableFuture().join());
+          }
+          return term.get() > 0;
+        });
+    return term.get();
   }
 
   private void propose(String text) {
-    propose(leading.leaderTerm.get(), text);
+    Conditions.await(() -> commits(awaitFirstLeads(), text));
   }
 
-  private void propose(long term, String text) {
-    members
-        .getFirst()
-        .propose(term, text.getBytes(StandardCharsets.UTF_8))
-        .toCompletableFuture()
-        .join();
+  private boolean commits(long term, String text) {
+    byte[] entry = text.getBytes(StandardCharsets.UTF_8);
+    ProposalResult result = members.getFirst().propose(term, entry).toCompletableFuture().join();
+    return result instanceof ProposalResult.Committed committed && committed.term() == term;
   }
 }

@@ -19,12 +19,19 @@ import java.util.stream.LongStream;
 final class RatisNodes {
 
   static final int ENTRY_BYTES_MAX = 16 << 20;
-  static final int SNAPSHOT_THRESHOLD = 300;
+  static final int SNAPSHOT_THRESHOLD = 600;
   static final int SNAPSHOT_BYTES = 2 << 20;
 
   private static final String HOST = "127.0.0.1";
 
+  /**
+   * The default of a server. Ratis deposes a leader, even a single one, that stalls for 1.5 times
+   * as long.
+   */
+  private static final int ELECTION_MILLIS = 1_000;
+
   private final Path folder;
+  private final int electionMillis;
   private final Map<Long, Integer> ports = new ConcurrentHashMap<>();
   private final Map<Long, Integer> replaced = new ConcurrentHashMap<>();
 
@@ -33,7 +40,12 @@ final class RatisNodes {
           Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("wire").factory()));
 
   RatisNodes(Path folder) {
+    this(folder, ELECTION_MILLIS);
+  }
+
+  RatisNodes(Path folder, int electionMillis) {
     this.folder = folder;
+    this.electionMillis = electionMillis;
   }
 
   RatisConsensusGroups open(long nodeId) {
@@ -100,7 +112,7 @@ final class RatisNodes {
   }
 
   RatisSettings settings(long nodeId) {
-    return settings(nodeId, 300, SNAPSHOT_THRESHOLD, SNAPSHOT_BYTES);
+    return settings(nodeId, electionMillis, SNAPSHOT_THRESHOLD, SNAPSHOT_BYTES);
   }
 
   private RatisSettings settings(

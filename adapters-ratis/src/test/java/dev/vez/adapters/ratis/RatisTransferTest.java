@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupMember;
-import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.ports.storage.AppliedPosition;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ class RatisTransferTest {
 
   @Test
   void shouldNotBeGivenUpWhenTheTimeOfAnEarlierOneIsOver() {
-    RatisNodes nodes = new RatisNodes(folder);
+    RatisNodes nodes = new RatisNodes(folder, /* electionMillis= */ 300);
     // The third node is not started.
     List<GroupMember> voters = nodes.voters(3);
     List<CallbackListener> listeners = List.of(new CallbackListener(), new CallbackListener());
@@ -45,7 +45,7 @@ class RatisTransferTest {
           () -> {
             handOver(members, listeners, 1 - leader);
             handOver(members, listeners, leader);
-            return hasItsTime(members.get(leader), leader + 1);
+            return hasItsTime(members.get(leader));
           });
     } finally {
       members.forEach(member -> member.stop("end of the test"));
@@ -71,13 +71,15 @@ class RatisTransferTest {
    * Tries to transfer leadership to a node that is down. Returns false if the leader changed
    * meanwhile.
    */
-  private static boolean hasItsTime(ConsensusGroup leader, long leaderNodeId) {
+  private static boolean hasItsTime(ConsensusGroup leader) {
     long term = leader.view().term();
     long start = System.nanoTime();
     ChangeResult result = transfer(leader, 3);
     long nanos = System.nanoTime() - start;
-    GroupView after = leader.view();
-    if (after.term() != term || after.leaderNodeId() != leaderNodeId) {
+    // Ratis fails the requests of a deposed leader before its view shows the change.
+    ProposalResult probe = leader.propose(term, new byte[1]).toCompletableFuture().join();
+    if (result instanceof ChangeResult.NotLeader
+        || !(probe instanceof ProposalResult.Committed committed && committed.term() == term)) {
       return false;
     }
     assertThat(result).isInstanceOf(ChangeResult.Failed.class);

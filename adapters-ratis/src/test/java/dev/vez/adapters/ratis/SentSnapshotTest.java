@@ -56,7 +56,8 @@ class SentSnapshotTest {
 
   @Test
   void shouldSendTheMembersWithTheFirstAndTheLastPartOnly() throws IOException {
-    RatisNodes nodes = new RatisNodes(folder);
+    // The leader must not change, also on a busy machine.
+    RatisNodes nodes = new RatisNodes(folder, /* electionMillis= */ 3_000);
     // Other tests in this process may be sending snapshots too.
     RaftGroupIdProto group =
         ProtoUtils.toRaftGroupIdProtoBuilder(

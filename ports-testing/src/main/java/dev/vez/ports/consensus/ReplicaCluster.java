@@ -8,20 +8,30 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /** The nodes of one group in a test, and the entries that they have acknowledged. */
 final class ReplicaCluster {
 
+  /** A leader and its term. It can lose the leadership at any time. */
+  record Leadership(Replica leader, long term) {}
+
   private static final int GROUP = 1;
+
+  /** A busy machine disturbs some attempts. If all are disturbed, the cause is a bug. */
+  private static final int ATTEMPTS_MAX = 10;
 
   private final LongFunction<ConsensusGroupFactory> opener;
   private final LongFunction<String> addresses;
@@ -110,22 +120,73 @@ final class ReplicaCluster {
    * highest term.
    */
   Replica awaitLeader() {
-    await(() -> running().stream().anyMatch(it -> it.leaderTerm() > 0));
-    return running().stream()
-        .max((a, b) -> Long.compare(a.leaderTerm(), b.leaderTerm()))
-        .orElseThrow();
+    return awaitLeadership().leader();
   }
 
-  /** Waits until {@code replica} is the only leader. */
-  void awaitLeader(Replica replica) {
+  Leadership awaitLeadership() {
+    return awaitLeadershipAfter(0);
+  }
+
+  /** Waits until a running node is the leader in a term after {@code term}. */
+  Leadership awaitLeadershipAfter(long term) {
+    List<Leadership> found = new ArrayList<>();
     await(
-        () ->
-            running().stream().filter(it -> it.leaderTerm() > 0).toList().equals(List.of(replica)));
+        () -> {
+          running().stream()
+              .map(it -> new Leadership(it, it.leaderTerm()))
+              .filter(it -> it.term() > term)
+              .forEach(found::add);
+          return !found.isEmpty();
+        });
+    return Collections.max(found, Comparator.comparingLong(Leadership::term));
+  }
+
+  /**
+   * Whether a leadership has lasted until now. Only a commit in its term proves this: a library may
+   * fail the requests of a deposed leader before it tells the listener.
+   */
+  boolean hasLasted(Leadership leadership) {
+    return propose(leadership.leader(), leadership.term(), 1, 0) == 1;
+  }
+
+  /**
+   * Repeats an attempt that an election has disturbed. Failed assertions are never repeated.
+   *
+   * @param attempt returns nothing if it was disturbed
+   */
+  <T> T untilUndisturbed(Function<Leadership, Optional<T>> attempt) {
+    for (int i = 0; i < ATTEMPTS_MAX; i++) {
+      Optional<T> result = attempt.apply(awaitLeadership());
+      if (result.isPresent()) {
+        return result.get();
+      }
+      finishInheritedChange();
+    }
+    throw new AssertionError(
+        "The leader changed in each of " + ATTEMPTS_MAX + " attempts; nodes:" + describe());
+  }
+
+  /** Returns an observation during which the leader did not change. */
+  <T> T underOneLeader(Function<Leadership, T> observation) {
+    return untilUndisturbed(it -> Optional.of(observation.apply(it)).filter(_ -> hasLasted(it)));
+  }
+
+  /**
+   * A new leader rejects membership changes until it has committed both steps of one that its
+   * predecessor began.
+   */
+  void finishInheritedChange() {
+    write(1);
+    write(1);
   }
 
   List<Replica> followers() {
-    Replica leader = awaitLeader();
-    return running().stream().filter(it -> it != leader).toList();
+    return others(awaitLeader());
+  }
+
+  /** Returns all running nodes but one. */
+  List<Replica> others(Replica replica) {
+    return running().stream().filter(it -> it != replica).toList();
   }
 
   /**
@@ -145,11 +206,18 @@ final class ReplicaCluster {
   void write(int count, int bytes) {
     int missing = count;
     while (missing > 0) {
-      Replica leader = awaitLeader();
-      long term = leader.leaderTerm();
-      if (term > 0) {
-        missing -= propose(leader, term, missing, bytes);
-      }
+      Leadership current = awaitLeadership();
+      missing -= propose(current.leader(), current.term(), missing, bytes);
+    }
+  }
+
+  /**
+   * Like {@link #write}, for tests that depend on the length of the log: a leader change adds at
+   * most one entry with an unknown outcome.
+   */
+  void writeOneByOne(int count, int bytes) {
+    for (int i = 0; i < count; i++) {
+      write(1, bytes);
     }
   }
 

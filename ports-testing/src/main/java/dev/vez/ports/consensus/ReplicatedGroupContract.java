@@ -12,15 +12,15 @@ import dev.vez.ports.consensus.ProposalResult.Committed;
 import dev.vez.ports.consensus.ProposalResult.NotLeader;
 import dev.vez.ports.consensus.ProposalResult.Unknown;
 import dev.vez.ports.consensus.RecordingListener.Heard;
+import dev.vez.ports.consensus.ReplicaCluster.Leadership;
 import dev.vez.ports.runtime.Conditions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +30,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Requirements for every {@link ConsensusGroup} with several members. Nodes are stopped and
  * restarted. The listeners never block.
+ *
+ * <p>On a busy machine, the leader can change at any time. A test that needs a stable leader uses
+ * {@code ReplicaCluster.underOneLeader}.
  */
 public abstract class ReplicatedGroupContract {
 
@@ -112,15 +115,18 @@ public abstract class ReplicatedGroupContract {
 
   @Test
   void shouldRefuseProposalsAtAFollower() {
-    long term = cluster.awaitLeader().leaderTerm();
-    Replica follower = cluster.followers().getFirst();
-
-    ProposalResult answer = cluster.await(follower.propose(term, "at a follower"));
+    ProposalResult answer =
+        cluster.underOneLeader(
+            it ->
+                cluster.await(
+                    cluster
+                        .others(it.leader())
+                        .getFirst()
+                        .propose(it.term(), cluster.nextText(0))));
 
     assertThat(answer).isInstanceOf(NotLeader.class);
-    cluster.write(1);
     cluster.assertAgreed();
-    assertThat(follower.disk().entries()).extracting(Heard::text).doesNotContain("at a follower");
+    assertThat(cluster.refusedAndHeld()).isEmpty();
   }
 
   @Test
@@ -181,21 +187,19 @@ public abstract class ReplicatedGroupContract {
 
   @Test
   void shouldGiveAStaleTermNoEffect() {
-    Replica first = cluster.awaitLeader();
-    long firstTerm = first.leaderTerm();
-    first.crash();
-    Replica second = cluster.awaitLeader();
+    Leadership first = cluster.awaitLeadership();
+    first.leader().crash();
+    cluster.awaitLeadershipAfter(first.term());
 
-    ProposalResult answer = cluster.await(second.propose(firstTerm, "of a stale term"));
+    ProposalResult answer =
+        cluster.underOneLeader(
+            it -> cluster.await(it.leader().propose(first.term(), cluster.nextText(0))));
 
     switch (answer) {
-      case Committed committed -> assertThat(committed.term()).isGreaterThan(firstTerm);
+      case Committed committed -> assertThat(committed.term()).isGreaterThan(first.term());
       case NotLeader _ -> {
-        cluster.write(1);
         cluster.assertAgreed();
-        assertThat(second.disk().entries())
-            .extracting(Heard::text)
-            .doesNotContain("of a stale term");
+        assertThat(cluster.refusedAndHeld()).isEmpty();
       }
       case Unknown unknown -> throw new AssertionError("Expected a clear answer, got " + unknown);
     }
@@ -206,7 +210,7 @@ public abstract class ReplicatedGroupContract {
     cluster.write(1);
     Replica leader = cluster.awaitLeader();
     long term = leader.leaderTerm();
-    List<Replica> followers = cluster.followers();
+    List<Replica> followers = cluster.others(leader);
     followers.forEach(Replica::crash);
 
     ProposalResult answer = cluster.await(leader.propose(term, "without a majority"));
@@ -226,7 +230,7 @@ public abstract class ReplicatedGroupContract {
     cluster.write(10);
     Replica follower = cluster.followers().getFirst();
     follower.crash();
-    cluster.write(50);
+    cluster.writeOneByOne(50, 0);
 
     cluster.start(follower);
 
@@ -269,7 +273,10 @@ public abstract class ReplicatedGroupContract {
     long before = leader.disk().applied().index();
 
     CompletableFuture<ChangeResult> snapshot = leader.group().takeSnapshot().toCompletableFuture();
-    cluster.write(100);
+    // In parts, so that the entries that are repeated after an election cause no second snapshot.
+    for (int i = 0; i < 5; i++) {
+      cluster.write(20);
+    }
 
     assertThat(cluster.await(snapshot)).isEqualTo(new Done());
     assertThat(leader.group().view().snapshotIndex()).isGreaterThanOrEqualTo(before);
@@ -293,7 +300,7 @@ public abstract class ReplicatedGroupContract {
    * bytes.
    */
   protected final void takesSnapshotsAfter(int bytes) {
-    cluster.write(4, bytes / 16);
+    cluster.writeOneByOne(4, bytes / 16);
     cluster.assertAgreed();
     assertThat(cluster.running()).allMatch(it -> it.group().view().snapshotIndex() == 0);
 
@@ -313,25 +320,38 @@ public abstract class ReplicatedGroupContract {
    */
   protected final long keepsTheLogForAMemberThatInstallsASnapshot() {
     cluster.write(5);
-    Replica lagging = cluster.followers().getFirst();
-    lagging.stop();
-    purgeLogs();
 
-    CompletableFuture<Void> installation = lagging.disk().delayInstallation();
-    cluster.start(lagging);
-    cluster.await(() -> lagging.listener().snapshotsInstalled() == 1);
-    GroupView before = cluster.awaitLeader().group().view();
-    cluster.write(2 * PURGE_ENTRIES, PURGE_ENTRY_BYTES);
-    assertThat(cluster.awaitLeader().group().view().snapshotIndex())
+    Lag lag = cluster.untilUndisturbed(_ -> lagWhileInstalling());
+
+    assertThat(lag.snapshotAfter())
         .as("latest snapshot of the leader")
-        .isEqualTo(before.snapshotIndex());
-    installation.complete(null);
-
-    cluster.assertAgreed();
+        .isEqualTo(lag.snapshotBefore());
+    Replica lagging = lag.member();
     assertThat(lagging.listener().snapshotsInstalled()).isEqualTo(1);
     assertThat(cluster.await(lagging.group().takeSnapshot().toCompletableFuture()))
         .isEqualTo(new Done());
     return lagging.nodeId();
+  }
+
+  /** A member that has lagged, and the leader's latest snapshot when this began and ended. */
+  private record Lag(Replica member, long snapshotBefore, long snapshotAfter) {}
+
+  private Optional<Lag> lagWhileInstalling() {
+    Replica lagging = cluster.followers().getFirst();
+    lagging.stop();
+    purgeLogs();
+    Leadership current = cluster.awaitLeadership();
+    Replica leader = current.leader();
+
+    CompletableFuture<Void> installation = lagging.disk().delayInstallation();
+    cluster.start(lagging);
+    cluster.await(() -> lagging.listener().snapshotsInstalled() == 1);
+    long before = leader.group().view().snapshotIndex();
+    cluster.write(2 * PURGE_ENTRIES, PURGE_ENTRY_BYTES);
+    long after = leader.group().view().snapshotIndex();
+    installation.complete(null);
+    cluster.assertAgreed();
+    return Optional.of(new Lag(lagging, before, after)).filter(_ -> cluster.hasLasted(current));
   }
 
   /**
@@ -343,19 +363,27 @@ public abstract class ReplicatedGroupContract {
    */
   protected final void keepsTheLogForASlowMember(LongConsumer pause, Runnable heal) {
     purgeLogs();
-    Replica leader = cluster.awaitLeader();
-    long before = leader.group().view().snapshotIndex();
 
-    pause.accept(cluster.followers().getFirst().nodeId());
-    cluster.write(4 * PURGE_ENTRIES, PURGE_ENTRY_BYTES / 8);
-    assertThat(leader.group().view().snapshotIndex())
+    Lag lag = cluster.underOneLeader(it -> lagWhilePaused(it.leader(), pause, heal));
+
+    assertThat(lag.snapshotAfter())
         .as("latest snapshot of the leader")
-        .isEqualTo(before);
-    heal.run();
-
-    cluster.assertAgreed();
+        .isEqualTo(lag.snapshotBefore());
     cluster.write(1);
-    cluster.await(() -> cluster.awaitLeader().group().view().snapshotIndex() > before);
+    cluster.await(
+        () -> cluster.awaitLeader().group().view().snapshotIndex() > lag.snapshotBefore());
+  }
+
+  private Lag lagWhilePaused(Replica leader, LongConsumer pause, Runnable heal) {
+    takeSnapshots(); // After a disturbed attempt, one may be due.
+    Replica slow = cluster.others(leader).getFirst();
+    long before = leader.group().view().snapshotIndex();
+    pause.accept(slow.nodeId());
+    cluster.write(4 * PURGE_ENTRIES, PURGE_ENTRY_BYTES / 8);
+    long after = leader.group().view().snapshotIndex();
+    heal.run();
+    cluster.assertAgreed();
+    return new Lag(slow, before, after);
   }
 
   /** For libraries that delete log entries: a member that is gone must not let the log grow. */
@@ -378,15 +406,12 @@ public abstract class ReplicatedGroupContract {
   @Test
   void shouldLoadItsSnapshotOnlyWhereTheStoreIsBehind() {
     cluster.write(20);
-    cluster.assertAgreed();
-    for (Replica each : cluster.running()) {
-      assertThat(cluster.await(each.group().takeSnapshot().toCompletableFuture()))
-          .isEqualTo(new Done());
-    }
+    takeSnapshots();
     cluster.write(5);
     cluster.assertAgreed();
-    Replica behind = cluster.followers().getFirst();
-    Replica ahead = cluster.followers().getLast();
+    List<Replica> followers = cluster.followers();
+    Replica behind = followers.getFirst();
+    Replica ahead = followers.getLast();
     ahead.stop();
     behind.crash();
 
@@ -444,7 +469,7 @@ public abstract class ReplicatedGroupContract {
     cluster.assertAgreed();
     Replica leader = cluster.awaitLeader();
     long term = leader.leaderTerm();
-    cluster.followers().stream().filter(it -> it != learner).forEach(Replica::crash);
+    cluster.others(leader).stream().filter(it -> it != learner).forEach(Replica::crash);
 
     ProposalResult answer = cluster.await(leader.propose(term, "with a learner only"));
 
@@ -461,7 +486,8 @@ public abstract class ReplicatedGroupContract {
 
     assertThat(change(new AddVoter(cluster.voter(4)))).isEqualTo(new Done());
 
-    assertThat(fourth.listener().snapshotsInstalled()).isPositive();
+    // The node may acknowledge the snapshot before its listener has loaded it.
+    cluster.await(() -> fourth.listener().snapshotsInstalled() > 0);
     cluster.write(5);
     cluster.assertAgreed();
   }
@@ -476,29 +502,32 @@ public abstract class ReplicatedGroupContract {
 
   @Test
   void shouldRefuseChangesAtAFollower() {
-    Replica follower = cluster.followers().getFirst();
+    List<ChangeResult> results =
+        cluster.underOneLeader(
+            it -> {
+              Replica follower = cluster.others(it.leader()).getFirst();
+              return List.of(
+                  change(follower, new Remove(1)), transfer(follower, follower.nodeId()));
+            });
 
-    assertThat(change(follower, new Remove(1))).isEqualTo(new ChangeResult.NotLeader());
-    assertThat(
-            cluster.await(
-                follower.group().transferLeadership(follower.nodeId()).toCompletableFuture()))
-        .isEqualTo(new ChangeResult.NotLeader());
+    assertThat(results).containsOnly(new ChangeResult.NotLeader());
   }
 
   @Test
   void shouldFailToAddAVoterThatCannotBeReached() {
-    Replica leader = cluster.awaitLeader();
-    CompletableFuture<ChangeResult> first =
-        leader.group().changeMembers(new AddVoter(cluster.voter(5))).toCompletableFuture();
+    List<ChangeResult> results =
+        cluster.underOneLeader(
+            it -> {
+              CompletionStage<ChangeResult> first =
+                  it.leader().group().changeMembers(new AddVoter(cluster.voter(5)));
+              ChangeResult second = change(it.leader(), new AddVoter(cluster.voter(6)));
+              return List.of(cluster.await(first.toCompletableFuture()), second);
+            });
 
-    ChangeResult second = change(leader, new AddVoter(cluster.voter(6)));
-
-    assertThat(second).isInstanceOf(Failed.class);
-    assertThat(cluster.await(first)).isInstanceOf(Failed.class);
+    assertThat(results).hasOnlyElementsOfType(Failed.class);
     cluster.write(5);
     cluster.assertAgreed();
-    Replica current = cluster.awaitLeader();
-    assertThat(current.group().view().members()).hasSize(3);
+    assertThat(members()).hasSize(3);
   }
 
   @Test
@@ -537,39 +566,47 @@ public abstract class ReplicatedGroupContract {
   @Test
   void shouldRemoveTheLeader() {
     cluster.write(10);
-    long term = cluster.awaitLeader().leaderTerm();
-    AtomicReference<Replica> asked = new AtomicReference<>(cluster.awaitLeader());
 
-    ChangeResult result =
-        atLeader(
-            leader -> {
-              asked.set(leader);
-              return leader.group().changeMembers(new Remove(leader.nodeId()));
-            });
+    Leadership ended = cluster.untilUndisturbed(this::removeLeader);
 
-    assertThat(result).isEqualTo(new Done());
-    Replica removed = asked.get();
+    Replica removed = ended.leader();
     cluster.await(() -> removed.leaderTerm() == 0);
-    Replica next = cluster.awaitLeader();
-    assertThat(next.group().view().term()).isGreaterThan(term);
+    assertThat(cluster.awaitLeader().group().view().term()).isGreaterThan(ended.term());
     cluster.write(10);
-    cluster.assertAgreed(cluster.running().stream().filter(it -> it != removed).toList());
+    cluster.assertAgreed(cluster.others(removed));
     takeBack(removed);
     cluster.write(10);
     cluster.assertAgreed();
   }
 
+  private Optional<Leadership> removeLeader(Leadership current) {
+    ChangeResult result = change(current.leader(), new Remove(current.leader().nodeId()));
+    if (isDisturbed(current, result)) {
+      cluster.finishInheritedChange();
+      takeBack(current.leader()); // It may have been removed nevertheless.
+      return Optional.empty();
+    }
+    assertThat(result).isEqualTo(new Done());
+    return Optional.of(current);
+  }
+
   @Test
   void shouldHandLeadershipToTheNodeThatIsNamed() {
     cluster.write(10);
-    long term = cluster.awaitLeader().leaderTerm();
-    Replica second = cluster.followers().getLast();
 
-    ChangeResult result = atLeader(leader -> leader.group().transferLeadership(second.nodeId()));
+    Leadership next =
+        cluster.untilUndisturbed(
+            it -> {
+              Replica second = cluster.others(it.leader()).getLast();
+              ChangeResult result = transfer(it.leader(), second.nodeId());
+              if (isDisturbed(it, result)) {
+                return Optional.empty();
+              }
+              assertThat(result).isEqualTo(new Done());
+              return awaitSuccessor(it, second);
+            });
 
-    assertThat(result).isEqualTo(new Done());
-    cluster.awaitLeader(second);
-    assertThat(second.group().view().term()).isGreaterThan(term);
+    awaitEndOfTermsBefore(next);
     cluster.write(10);
     cluster.assertAgreed();
   }
@@ -578,17 +615,36 @@ public abstract class ReplicatedGroupContract {
   @Test
   void shouldLeadAtOnceWhereItIsToldThatTheLeaderIsGone() {
     cluster.write(10);
-    cluster.assertAgreed();
-    Replica first = cluster.awaitLeader();
-    long term = first.leaderTerm();
-    Replica second = cluster.followers().getLast();
 
-    second.group().reportLeaderDown(first.nodeId());
+    Leadership next =
+        cluster.untilUndisturbed(
+            it -> {
+              cluster.assertAgreed();
+              Replica second = cluster.others(it.leader()).getLast();
+              second.group().reportLeaderDown(it.leader().nodeId());
+              return awaitSuccessor(it, second);
+            });
 
-    cluster.awaitLeader(second);
-    assertThat(second.group().view().term()).isGreaterThan(term);
+    awaitEndOfTermsBefore(next);
     cluster.write(10);
     cluster.assertAgreed();
+  }
+
+  /** Fails if another node wins the next election. Returns nothing if one wins a later election. */
+  private Optional<Leadership> awaitSuccessor(Leadership before, Replica expected) {
+    Leadership next = cluster.awaitLeadershipAfter(before.term());
+    if (next.term() == before.term() + 1) {
+      assertThat(next.leader().nodeId()).as("next leader").isEqualTo(expected.nodeId());
+    }
+    return Optional.of(next).filter(it -> it.leader() == expected);
+  }
+
+  private void awaitEndOfTermsBefore(Leadership next) {
+    cluster.await(
+        () ->
+            cluster.running().stream()
+                .mapToLong(Replica::leaderTerm)
+                .allMatch(term -> term == 0 || term >= next.term()));
   }
 
   @Test
@@ -596,21 +652,16 @@ public abstract class ReplicatedGroupContract {
     cluster.write(10);
     cluster.assertAgreed();
 
-    // On a busy machine, an unrelated election may happen, but not every time.
-    assertThat(IntStream.range(0, 3)).anyMatch(_ -> keepsItsLeaderWhereAnotherNodeIsGone());
-  }
-
-  private boolean keepsItsLeaderWhereAnotherNodeIsGone() {
-    Replica leader = cluster.awaitLeader();
-    long term = leader.leaderTerm();
-    List<Replica> followers = cluster.followers();
-
-    followers.getFirst().group().reportLeaderDown(followers.getLast().nodeId());
-    leader.group().reportLeaderDown(leader.nodeId());
-
-    cluster.write(100);
-    cluster.assertAgreed();
-    return leader.leaderTerm() == term;
+    // This fails if the reports cause an election each time.
+    cluster.underOneLeader(
+        it -> {
+          List<Replica> followers = cluster.others(it.leader());
+          followers.getFirst().group().reportLeaderDown(followers.getLast().nodeId());
+          it.leader().group().reportLeaderDown(it.leader().nodeId());
+          cluster.write(100);
+          cluster.assertAgreed();
+          return it;
+        });
   }
 
   @Test
@@ -661,6 +712,7 @@ public abstract class ReplicatedGroupContract {
     leader.crash();
     // The next leader either has the change or does not know it. In both cases it must be able to
     // make it.
+    cluster.finishInheritedChange();
     assertThat(change(new AddVoter(cluster.voter(4)))).isEqualTo(new Done());
     cluster.start(leader);
 
@@ -674,7 +726,7 @@ public abstract class ReplicatedGroupContract {
     for (int round = 0; round < 2; round++) {
       cluster.write(10);
       Replica from = cluster.awaitLeader();
-      Replica to = cluster.followers().getLast();
+      Replica to = cluster.others(from).getLast();
 
       CompletionStage<ChangeResult> _ = from.group().transferLeadership(to.nodeId());
       Replica crashed = round == 0 ? from : to;
@@ -689,9 +741,7 @@ public abstract class ReplicatedGroupContract {
 
   @Test
   void shouldKeepLeadershipWhereItCannotBeHandedOver() {
-    Replica leader = cluster.awaitLeader();
-
-    ChangeResult result = cluster.await(leader.group().transferLeadership(9).toCompletableFuture());
+    ChangeResult result = cluster.underOneLeader(it -> transfer(it.leader(), 9));
 
     assertThat(result).isInstanceOf(Failed.class);
     cluster.write(1);
@@ -714,28 +764,23 @@ public abstract class ReplicatedGroupContract {
     return cluster.await(at.group().changeMembers(change).toCompletableFuture());
   }
 
+  /** Returns the leader's answer. If it loses the leadership meanwhile, asks the next one. */
   private ChangeResult change(MembershipChange change) {
-    return atLeader(leader -> leader.group().changeMembers(change));
+    return cluster.untilUndisturbed(
+        it -> Optional.of(change(it.leader(), change)).filter(result -> !isDisturbed(it, result)));
+  }
+
+  private boolean isDisturbed(Leadership asked, ChangeResult result) {
+    return !result.equals(new Done()) && !cluster.hasLasted(asked);
+  }
+
+  private ChangeResult transfer(Replica from, long to) {
+    return cluster.await(from.group().transferLeadership(to).toCompletableFuture());
   }
 
   /** Adds a node that was removed. It first has to open the group again, which takes a moment. */
   private void takeBack(Replica removed) {
     cluster.await(() -> change(new AddVoter(cluster.voter(removed.nodeId()))).equals(new Done()));
-  }
-
-  /**
-   * Returns the leader's answer. If another leader is elected in the meantime, as on a busy
-   * machine, asks the new one.
-   */
-  private ChangeResult atLeader(Function<Replica, CompletionStage<ChangeResult>> question) {
-    while (true) {
-      Replica leader = cluster.awaitLeader();
-      long term = leader.leaderTerm();
-      ChangeResult result = cluster.await(question.apply(leader).toCompletableFuture());
-      if (result.equals(new Done()) || leader.leaderTerm() == term) {
-        return result;
-      }
-    }
   }
 
   /** Returns the members according to their leader. */
@@ -750,11 +795,15 @@ public abstract class ReplicatedGroupContract {
   private void purgeLogs() {
     for (int i = 0; i < 2; i++) {
       cluster.write(PURGE_ENTRIES, PURGE_ENTRY_BYTES);
-      cluster.assertAgreed();
-      for (Replica each : cluster.running()) {
-        assertThat(cluster.await(each.group().takeSnapshot().toCompletableFuture()))
-            .isEqualTo(new Done());
-      }
+      takeSnapshots();
+    }
+  }
+
+  private void takeSnapshots() {
+    cluster.assertAgreed();
+    for (Replica each : cluster.running()) {
+      assertThat(cluster.await(each.group().takeSnapshot().toCompletableFuture()))
+          .isEqualTo(new Done());
     }
   }
 }
