@@ -264,7 +264,12 @@ final class ReplicaCluster {
           () -> members.stream().allMatch(it -> it.disk().applied().index() >= answered.lastKey()));
     }
     for (Replica member : members) {
-      assertThat(member.disk().entries()).containsAll(answered.values());
+      // AssertJ's containsAll takes quadratic time.
+      Set<Heard> stored = new HashSet<>(member.disk().entries());
+      assertThat(answered.values())
+          .as("acknowledged entries that node %d lacks", member.nodeId())
+          .filteredOn(it -> !stored.contains(it))
+          .isEmpty();
     }
     List<List<Heard>> held = new ArrayList<>();
     members.forEach(it -> held.add(it.disk().entries()));
