@@ -10,10 +10,10 @@ import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ final class NoStore implements StateReader {
   }
 
   @Override
-  public Optional<NameRecord> readName(QueueId queue, String name) {
+  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     return Optional.empty();
   }
 

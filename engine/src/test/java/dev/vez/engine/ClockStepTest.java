@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.QueueStateMachine;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.Lookup;
@@ -129,7 +129,7 @@ class ClockStepTest {
             node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "", "hourly", 0)))
                 .details())
         .isInstanceOfSatisfying(
-            NameState.Schedule.class,
+            KeyState.Schedule.class,
             schedule -> assertThat(schedule.plannedMillis()).isEqualTo(startMillis + 2 * HOUR));
   }
 

@@ -10,7 +10,7 @@ import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -73,7 +73,7 @@ class ShrinkingTest {
 
   private record Losing(Messaging messaging) implements Messaging {
     @Override
-    public CompletionStage<Result<Done>> closeBatch(String tenant, BatchName batch) {
+    public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
       return messaging.closeBatch(tenant, batch);
     }
 

@@ -8,7 +8,7 @@ import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -80,7 +80,7 @@ public final class FakeMessaging implements Messaging {
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
     return CompletableFuture.completedStage(
         Result.accepted(
-            Collections.nCopies(request.names().size(), CancelMessages.Result.CANCELLED)));
+            Collections.nCopies(request.uniqueKeys().size(), CancelMessages.Result.CANCELLED)));
   }
 
   @Override
@@ -107,7 +107,7 @@ public final class FakeMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchName batch) {
+  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
     return CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
   }
 }

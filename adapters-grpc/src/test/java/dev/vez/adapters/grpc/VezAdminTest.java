@@ -10,7 +10,7 @@ import dev.vez.adapters.grpc.codec.Failure;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.QueueStats;
 import dev.vez.ports.api.QueueStats.SharedLimitStats;
@@ -117,7 +117,7 @@ class VezAdminTest {
         null,
         "place",
         null,
-        NameState.NONE);
+        KeyState.NONE);
   }
 
   private List<MessageState> peek(MessageState state) {

@@ -182,8 +182,8 @@ final class ScriptRunCommand extends ScriptSubcommand {
     if (options.ttlMillis() != PublishOptions.UNSET) {
       members.put("ttl_ms", options.ttlMillis());
     }
-    if (!options.name().isEmpty()) {
-      members.put("name", options.name());
+    if (!options.uniqueKey().isEmpty()) {
+      members.put("name", options.uniqueKey());
     }
     if (options.maxDelayMillis() != 0) {
       members.put("max_delay_ms", options.maxDelayMillis());

@@ -498,16 +498,18 @@ public final class CommandCodec {
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
     switch (message.publication()) {
       case Publication.Message p -> {
-        out.number(DELAY, p.delayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.name());
+        out.number(DELAY, p.delayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.uniqueKey());
         MessageCodec.writeBatch(BATCH, p.batch(), out.number(MAX_DELAY, p.maxDelayMillis()));
         out.number(KEEP, p.keepMillis());
       }
       case Publication.FollowUp p -> {
-        MessageCodec.writeBatch(BATCH, p.batch(), out.text(NAME, p.name()));
+        MessageCodec.writeBatch(BATCH, p.batch(), out.text(NAME, p.uniqueKey()));
         out.number(TIMEOUT, p.timeoutMillis()).number(KEEP, p.keepMillis());
       }
       case Publication.Schedule p -> {
-        out.number(DELAY, p.firstDelayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.name());
+        out.number(DELAY, p.firstDelayMillis())
+            .number(TTL, p.ttlMillis())
+            .text(NAME, p.uniqueKey());
         ScheduleCodec.writeRule(RULE, p.rule(), out);
       }
     }
@@ -542,7 +544,9 @@ public final class CommandCodec {
   }
 
   private static void write(RunSchedules.Answer answer, FieldWriter out) {
-    out.text(1, answer.name()).fixed(2, answer.schedule().high()).fixed(3, answer.schedule().low());
+    out.text(1, answer.uniqueKey())
+        .fixed(2, answer.schedule().high())
+        .fixed(3, answer.schedule().low());
     out.number(4, answer.dueMicros());
     if (answer.run() != null) {
       out.message(5, answer.run(), CommandCodec::write);

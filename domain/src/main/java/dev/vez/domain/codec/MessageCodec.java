@@ -42,7 +42,7 @@ final class MessageCodec {
     out.fixed(9, message.payloadHash()).fixed(10, message.failuresHash());
     writeAmounts(12, message.amounts(), out);
     MessageTraits traits = message.traits();
-    out.text(NAME, traits.name()).number(SINCE, traits.sinceMicros());
+    out.text(NAME, traits.uniqueKey()).number(SINCE, traits.sinceMicros());
     out.number(EXPIRES, traits.expiresMicros());
     writeBatch(BATCH, traits.batch(), out);
     writeCounts(COUNTS, traits.counts(), out);
@@ -92,7 +92,7 @@ final class MessageCodec {
   static void writeBatch(int field, @Nullable BatchRef batch, FieldWriter out) {
     if (batch != null) {
       int start = out.begin(field);
-      out.position(1, batch.queue().index(), batch.queue().ordinal()).text(3, batch.name());
+      out.position(1, batch.queue().index(), batch.queue().ordinal()).text(3, batch.uniqueKey());
       out.fixed(4, batch.id().high()).fixed(5, batch.id().low()).end(start);
     }
   }

@@ -32,14 +32,13 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
@@ -47,6 +46,7 @@ import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.function.Function;
@@ -176,7 +176,7 @@ public final class RecordCodec {
               .position(5, position.index(), position.ordinal());
       case RecordKey.OfUnkeyed(var queue, var position) ->
           queue(queue, out).position(4, position.index(), position.ordinal());
-      case RecordKey.OfName(var queue, var name) -> queue(queue, out).text(3, name);
+      case RecordKey.OfUniqueKey(var queue, var name) -> queue(queue, out).text(3, name);
       case RecordKey.OfLane(var queue, var tenant, var lane) ->
           queue(queue, out).text(3, tenant).text(4, lane);
       case RecordKey.OfLaneMessage(var queue, var tenant, var lane, var position) ->
@@ -247,10 +247,10 @@ public final class RecordCodec {
         MessageCodec.write(r.message(), r.position(), out);
         out.end(message);
       }
-      case NameRecord r -> {
+      case UniqueKeyRecord r -> {
         out.fixed(1, r.message().high()).fixed(2, r.message().low()).text(3, r.tenant());
         out.number(4, r.place().micros()).position(5, r.position().index(), r.position().ordinal());
-        out.number(20, numberOf(r.place().kind())).message(22, r.state(), NameStateCodec::write);
+        out.number(20, numberOf(r.place().kind())).message(22, r.state(), KeyStateCodec::write);
         out.text(NAME_LANE, Place.laneOf(r.place()));
       }
       case LaneRecord r -> LaneCodec.write(r, out);
@@ -373,7 +373,7 @@ public final class RecordCodec {
               position,
               in.text(1),
               in.message(2, message -> MessageCodec.read(position, message)));
-      case RecordKey.OfName(var queue, var name) -> readName(queue, name, in);
+      case RecordKey.OfUniqueKey(var queue, var name) -> readUniqueKey(queue, name, in);
       case RecordKey.OfLane lane -> LaneCodec.read(lane, in);
       case RecordKey.OfLaneMessage message -> LaneCodec.read(message, in);
       case RecordKey.OfLaneTimer(var queue, var tenant, var micros, var lane) ->
@@ -452,14 +452,14 @@ public final class RecordCodec {
     };
   }
 
-  private static NameRecord readName(QueueId queue, String name, FieldReader in) {
+  private static UniqueKeyRecord readUniqueKey(QueueId queue, String name, FieldReader in) {
     MessageId message = new MessageId(in.fixed(1), in.fixed(2));
     String tenant = in.text(3);
     long micros = in.number(4);
     MessagePosition position = in.position(5, MessagePosition::new);
     RowKind kind = in.constant(20, RowKind.values(), RecordCodec::numberOf);
-    NameState state = in.message(22, NameStateCodec::read);
-    return new NameRecord(
+    KeyState state = in.message(22, KeyStateCodec::read);
+    return new UniqueKeyRecord(
         queue, name, message, tenant, Place.of(micros, kind, in.text(NAME_LANE)), position, state);
   }
 

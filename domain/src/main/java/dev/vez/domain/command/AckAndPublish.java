@@ -33,8 +33,8 @@ public record AckAndPublish(
   public record Published() implements Outcome {}
 
   /**
-   * The job was cancelled, or it was replaced and has tried to publish its own name. The job has
-   * ended without success.
+   * The job was cancelled, or it was replaced and has tried to publish its own unique key. The job
+   * has ended without success.
    */
   public record Dropped() implements Outcome {}
 

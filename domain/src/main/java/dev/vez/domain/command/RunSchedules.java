@@ -24,7 +24,7 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
   /**
    * The answer for one schedule.
    *
-   * @param name the name of the schedule
+   * @param uniqueKey the unique key of the schedule
    * @param schedule the ID of the schedule
    * @param dueMicros the log time at which the schedule was due
    * @param run the message to publish, without a payload: the state machine copies the schedule's
@@ -33,7 +33,7 @@ public record RunSchedules(QueueId queue, List<Answer> answers, long tenantBytes
    * @param delayMillis for cron: the time until {@code nextMillis}, 1 or greater
    */
   public record Answer(
-      String name,
+      String uniqueKey,
       MessageId schedule,
       long dueMicros,
       @Nullable NewMessage run,

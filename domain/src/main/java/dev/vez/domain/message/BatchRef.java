@@ -7,7 +7,8 @@ import dev.vez.domain.id.QueueId;
  * Identifies a batch by its follow-up.
  *
  * @param queue the follow-up's queue
- * @param name the follow-up's name, which includes its tenant
- * @param id the follow-up's ID, which distinguishes it from a newer message with the same name
+ * @param uniqueKey the follow-up's unique key, which includes its tenant
+ * @param id the follow-up's ID, which distinguishes it from a newer message with the same unique
+ *     key
  */
-public record BatchRef(QueueId queue, String name, MessageId id) {}
+public record BatchRef(QueueId queue, String uniqueKey, MessageId id) {}

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
  * The optional properties that are stored with a message. Most messages have {@link #NONE}. Times
  * are log times in microseconds.
  *
- * @param name its name; empty for none
- * @param sinceMicros with a name: when the first of the messages was accepted that have replaced
- *     each other since the last delivery; otherwise 0
+ * @param uniqueKey its unique key; empty for none
+ * @param sinceMicros with a unique key: when the first of the messages was accepted that have
+ *     replaced each other since the last delivery; otherwise 0
  * @param expiresMicros when it expires, 0 for never
  * @param batch the batch of which it is a member, or null
  * @param counts the final counts of its batch if it is a follow-up that no longer waits, or null
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     in the source's own {@code NAME.dlq}
  */
 public record MessageTraits(
-    String name,
+    String uniqueKey,
     long sinceMicros,
     long expiresMicros,
     @Nullable BatchRef batch,
@@ -25,15 +25,15 @@ public record MessageTraits(
     long keepMillis,
     String source) {
 
-  /** The message has no name and never expires. */
+  /** The message has no unique key and never expires. */
   public static final MessageTraits NONE = new MessageTraits("", 0, 0);
 
   /** Creates the traits of a message that belongs to no batch and keeps no outcome. */
-  public MessageTraits(String name, long sinceMicros, long expiresMicros) {
-    this(name, sinceMicros, expiresMicros, null, null, 0, "");
+  public MessageTraits(String uniqueKey, long sinceMicros, long expiresMicros) {
+    this(uniqueKey, sinceMicros, expiresMicros, null, null, 0, "");
   }
 
-  /** Returns the traits of a dead letter, which has no name. */
+  /** Returns the traits of a dead letter, which has no unique key. */
   public static MessageTraits ofDeadLetter(String source, long expiresMicros) {
     return source.isEmpty() && expiresMicros == 0
         ? NONE
@@ -42,19 +42,22 @@ public record MessageTraits(
 
   public MessageTraits withBatch(@Nullable BatchRef newBatch) {
     return new MessageTraits(
-        name, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source);
+        uniqueKey, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source);
   }
 
   public MessageTraits withCounts(@Nullable BatchCounts newCounts) {
     return new MessageTraits(
-        name, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source);
+        uniqueKey, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source);
   }
 
   /** Returns the approximate heap size in bytes, 0 for {@link #NONE}. */
   public int bytes() {
     return equals(NONE)
         ? 0
-        : 80 + name.length() + source.length() + (batch == null ? 0 : 128 + batch.name().length());
+        : 80
+            + uniqueKey.length()
+            + source.length()
+            + (batch == null ? 0 : 128 + batch.uniqueKey().length());
   }
 
   /** Whether a message has expired at this log time. */

@@ -11,8 +11,8 @@ public sealed interface Publication {
   /** Longest time for which an outcome is kept, in milliseconds: seven days. */
   long KEEP_MILLIS_MAX = 604_800_000;
 
-  /** Returns the name for replacing and cancelling, unique in the queue; empty for none. */
-  String name();
+  /** Returns the unique key for replacing and cancelling, unique in the queue; empty for none. */
+  String uniqueKey();
 
   /** Returns the batch to join, or null. */
   default @Nullable BatchRef batch() {
@@ -24,14 +24,14 @@ public sealed interface Publication {
    *
    * @param delayMillis time until the message can be delivered
    * @param ttlMillis time to live, counted from the end of the delay; 0 for no limit
-   * @param maxDelayMillis with a name: caps the total delay of messages that replace each other. At
-   *     least {@code delayMillis}, or 0 for no limit
-   * @param keepMillis with a name: how long the outcome is kept
+   * @param maxDelayMillis with a unique key: caps the total delay of messages that replace each
+   *     other. At least {@code delayMillis}, or 0 for no limit
+   * @param keepMillis with a unique key: how long the outcome is kept
    */
   record Message(
       long delayMillis,
       long ttlMillis,
-      String name,
+      String uniqueKey,
       long maxDelayMillis,
       long keepMillis,
       @Nullable BatchRef batch)
@@ -41,12 +41,12 @@ public sealed interface Publication {
     public static final Message PLAIN = new Message(0, 0, "", 0);
 
     /** Creates a message that keeps no outcome and joins no batch. */
-    public Message(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
-      this(delayMillis, ttlMillis, name, maxDelayMillis, 0, null);
+    public Message(long delayMillis, long ttlMillis, String uniqueKey, long maxDelayMillis) {
+      this(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, 0, null);
     }
 
     public Message withBatch(@Nullable BatchRef joined) {
-      return new Message(delayMillis, ttlMillis, name, maxDelayMillis, keepMillis, joined);
+      return new Message(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keepMillis, joined);
     }
 
     public boolean isPlain() {
@@ -61,7 +61,7 @@ public sealed interface Publication {
    * @param keepMillis how long the outcome is kept
    * @param batch the enclosing batch, or null
    */
-  record FollowUp(String name, long timeoutMillis, long keepMillis, @Nullable BatchRef batch)
+  record FollowUp(String uniqueKey, long timeoutMillis, long keepMillis, @Nullable BatchRef batch)
       implements Publication {}
 
   /**
@@ -70,6 +70,6 @@ public sealed interface Publication {
    * @param firstDelayMillis time until the first run
    * @param ttlMillis time to live of each run; -1 leaves it to the script and the queue
    */
-  record Schedule(String name, Recurrence rule, long firstDelayMillis, long ttlMillis)
+  record Schedule(String uniqueKey, Recurrence rule, long firstDelayMillis, long ttlMillis)
       implements Publication {}
 }

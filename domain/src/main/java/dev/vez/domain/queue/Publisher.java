@@ -119,7 +119,7 @@ final class Publisher {
     return backlog < max
             // The runs of schedules can exceed the limit, which must not block a deployment.
             || ((backlog == max || message.publication() instanceof Publication.Schedule)
-                && publications.isWaiting(queue, message.publication().name(), tenant))
+                && publications.isWaiting(queue, message.publication().uniqueKey(), tenant))
         ? null
         : new MessageOutcome.BacklogFull(max);
   }

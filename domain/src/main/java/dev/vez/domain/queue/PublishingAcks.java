@@ -43,7 +43,7 @@ final class PublishingAcks {
     if (!lease.matches(command.message().lease())) {
       return new CommandOutcome.LeaseLost(lease.id);
     }
-    if (isCancelled(lease) || renewsLostName(lease, command)) {
+    if (isCancelled(lease) || renewsLostKey(lease, command)) {
       settlements.drop(lease, command.report());
       return new AckAndPublish.Dropped();
     }
@@ -61,13 +61,14 @@ final class PublishingAcks {
     return lease.fate() == LeaseRecord.Fate.CANCELLED;
   }
 
-  /** Whether a replaced job would take its name back from the newer message. */
-  private static boolean renewsLostName(Lease lease, AckAndPublish command) {
+  /** Whether a replaced job would take its unique key back from the newer message. */
+  private static boolean renewsLostKey(Lease lease, AckAndPublish command) {
     return lease.fate() == LeaseRecord.Fate.REPLACED
         && command.publish().stream()
             .filter(each -> each.queue().equals(command.queue()))
             .flatMap(each -> each.messages().stream())
-            .anyMatch(each -> each.publication().name().equals(lease.message.traits().name()));
+            .anyMatch(
+                each -> each.publication().uniqueKey().equals(lease.message.traits().uniqueKey()));
   }
 
   private AckAndPublish.@Nullable Refused refusal(List<PublishMessages> publish) {
@@ -89,7 +90,7 @@ final class PublishingAcks {
     for (NewMessage message : command.messages()) {
       publisher.put(target, message);
       if (message.publication() instanceof Publication.FollowUp followUp) {
-        var _ = members.close(new BatchRef(target.id, followUp.name(), message.id()));
+        var _ = members.close(new BatchRef(target.id, followUp.uniqueKey(), message.id()));
       }
     }
   }

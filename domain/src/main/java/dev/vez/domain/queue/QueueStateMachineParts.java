@@ -17,11 +17,11 @@ import dev.vez.domain.queue.lifecycle.FollowUps;
 import dev.vez.domain.queue.lifecycle.JobStatusReader;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageChanges;
-import dev.vez.domain.queue.lifecycle.MessageNames;
 import dev.vez.domain.queue.lifecycle.Publications;
 import dev.vez.domain.queue.lifecycle.Results;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.Settlements;
+import dev.vez.domain.queue.lifecycle.UniqueKeys;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.limit.LimitTable;
 import dev.vez.domain.queue.limit.ParkedFlows;
@@ -87,18 +87,19 @@ final class QueueStateMachineParts {
     parkedFlows = new ParkedFlows(group);
     Backlog backlog = new Backlog(group, messageCache, throttler);
     lanes = new Lanes(group, backlog);
-    MessageNames names = new MessageNames(group);
-    Results results = new Results(group, names);
+    UniqueKeys uniqueKeys = new UniqueKeys(group);
+    Results results = new Results(group, uniqueKeys);
     leases = new LeaseRegistry(group, backlog, lanes, throttler, workerTime, results::progressOf);
 
-    batchMembers = new BatchMembers(group, names);
-    endedMessages = new EndedMessages(group, names, results, batchMembers);
-    waiting = new WaitingMessages(group, backlog, lanes, names, endedMessages);
+    batchMembers = new BatchMembers(group, uniqueKeys);
+    endedMessages = new EndedMessages(group, uniqueKeys, results, batchMembers);
+    waiting = new WaitingMessages(group, backlog, lanes, uniqueKeys, endedMessages);
     deadLetters = new DeadLetters(group, waiting, endedMessages);
-    followUps = new FollowUps(group, names, batchMembers, waiting, deadLetters);
-    publications = new Publications(group, waiting, names, endedMessages, leases, batchMembers);
-    schedules = new Schedules(group, waiting, names, endedMessages, publications);
-    jobStatuses = new JobStatusReader(group, names, waiting);
+    followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters);
+    publications =
+        new Publications(group, waiting, uniqueKeys, endedMessages, leases, batchMembers);
+    schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, publications);
+    jobStatuses = new JobStatusReader(group, uniqueKeys, waiting);
     delayedMessages =
         new DelayedMessages(
             group, backlog, waiting, deadLetters, endedMessages, schedules, followUps);

@@ -54,7 +54,7 @@ public interface StateReader {
   List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit);
 
   /** Returns the record of a message's name, if a message has it. */
-  Optional<NameRecord> readName(QueueId queue, String name);
+  Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name);
 
   /**
    * Returns at most {@code limit} flows of a queue, ordered by tenant. If {@code afterTenant} is

@@ -35,10 +35,10 @@ import dev.vez.domain.record.FailureHistoryRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import java.util.List;
 import java.util.Objects;
@@ -92,7 +92,7 @@ class BatchesTest {
     assertThat(group.waiting(DEAD_LETTERS).getFirst().message().traits())
         .isEqualTo(MessageTraits.NONE);
     group.apply(ack(followUp), new CloseBatch(batch));
-    assertThat(group.store.all(NameRecord.class)).isEmpty();
+    assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
     assertThat(group.store.all(DelayedMessageRecord.class)).isEmpty();
   }
 
@@ -116,7 +116,7 @@ class BatchesTest {
         group.apply(to(ROWS, member(batch), member(batch)), to(ROWS, member(batch)));
 
     assertThat(applied.mutations())
-        .filteredOn(it -> it instanceof Mutation.Put(NameRecord _, _))
+        .filteredOn(it -> it instanceof Mutation.Put(UniqueKeyRecord _, _))
         .hasSize(1);
   }
 
@@ -273,7 +273,7 @@ class BatchesTest {
     group.apply(then(take(ROWS, 1).getFirst(), to(ROWS, member(batch))));
     group.apply(ack(take(ROWS, 1).getFirst()));
 
-    assertThat(group.store.all(NameRecord.class)).isEmpty();
+    assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
   }
 

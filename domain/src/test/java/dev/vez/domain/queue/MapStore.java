@@ -13,11 +13,11 @@ import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -183,8 +183,8 @@ public final class MapStore implements StateReader {
   }
 
   @Override
-  public Optional<NameRecord> readName(QueueId queue, String name) {
-    return Optional.ofNullable((NameRecord) find(new RecordKey.OfName(queue, name)));
+  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
+    return Optional.ofNullable((UniqueKeyRecord) find(new RecordKey.OfUniqueKey(queue, name)));
   }
 
   private <R> List<R> until(long micros, ToLongFunction<R> time, int limit, List<R> from) {
@@ -263,7 +263,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfDigest k -> k.queue();
       case RecordKey.OfDelayed k -> k.queue();
       case RecordKey.OfUnkeyed k -> k.queue();
-      case RecordKey.OfName k -> k.queue();
+      case RecordKey.OfUniqueKey k -> k.queue();
       case RecordKey.OfLanes k -> k.queue();
       case RecordKey.OfFailure k -> k.queue();
       case RecordKey.OfIdempotencyKey k -> k.queue();
@@ -288,7 +288,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfMessage k -> k.tenant();
       case RecordKey.OfTenantSettings k -> k.tenant();
       case RecordKey.OfDelayed k -> k.tenant();
-      case RecordKey.OfName k -> k.name();
+      case RecordKey.OfUniqueKey k -> k.uniqueKey();
       case RecordKey.OfLaneTimer k ->
           k.tenant() + "\0" + (Long.MAX_VALUE / 2 + k.micros()) + k.lane();
       case RecordKey.OfLanes k -> k.tenant() + "\0" + k.lane();
@@ -328,7 +328,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfFailure k -> k.published().index();
       case RecordKey.OfQueue _,
           RecordKey.OfFlow _,
-          RecordKey.OfName _,
+          RecordKey.OfUniqueKey _,
           RecordKey.OfLanes _,
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyDeadline _,
@@ -358,7 +358,7 @@ public final class MapStore implements StateReader {
       case RecordKey.OfMember _,
           RecordKey.OfQueue _,
           RecordKey.OfFlow _,
-          RecordKey.OfName _,
+          RecordKey.OfUniqueKey _,
           RecordKey.OfLanes _,
           RecordKey.OfIdempotencyKey _,
           RecordKey.OfKeyCheck _,

@@ -53,7 +53,7 @@ final class MessageLedger {
       boolean isExempt) {
 
     String name() {
-      return message.traits().name();
+      return message.traits().uniqueKey();
     }
   }
 
@@ -207,10 +207,10 @@ final class MessageLedger {
       Command command = commands.get(i);
       CommandOutcome outcome = outcomes.get(i);
       if (command instanceof CancelMessages cancel) {
-        superseded.addAll(cancel.names());
+        superseded.addAll(cancel.uniqueKeys());
       } else if (command instanceof PublishMessages publish) {
         for (NewMessage message : publish.messages()) {
-          String name = message.publication().name();
+          String name = message.publication().uniqueKey();
           if (!name.isEmpty()) {
             superseded.add(name);
             named.put(message.id(), name);

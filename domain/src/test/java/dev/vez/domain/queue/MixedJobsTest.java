@@ -45,13 +45,13 @@ import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,7 +206,7 @@ class MixedJobsTest {
     private Command answer(ScheduleDue question) {
       RunSchedules.Answer answer =
           new RunSchedules.Answer(
-              question.message().traits().name(),
+              question.message().traits().uniqueKey(),
               question.message().id(),
               question.schedule().dueMicros(),
               message(),
@@ -262,19 +262,19 @@ class MixedJobsTest {
       group.store.all(LaneMessageRecord.class).forEach(it -> all.add(it.message()));
       group.store.all(UnkeyedMessageRecord.class).forEach(it -> all.add(it.message()));
       group.store.all(DelayedMessageRecord.class).forEach(it -> all.add(it.message()));
-      List<NameRecord> names = group.store.all(NameRecord.class);
+      List<UniqueKeyRecord> names = group.store.all(UniqueKeyRecord.class);
       for (MessageMetadata row : all) {
-        String name = row.traits().name();
+        String name = row.traits().uniqueKey();
         assertThat(name.isEmpty() || names.stream().anyMatch(it -> it.message().equals(row.id())))
             .as("%s has its name", row)
             .isTrue();
       }
       group.store.all(LeaseRecord.class).forEach(it -> all.add(it.message()));
       assertThat(group.store.all(PayloadRecord.class).size()).isEqualTo(all.size());
-      for (NameRecord name : names) {
-        JobStatus status = queries().status(QUEUE, name.name(), group.nowMicros).orElseThrow();
-        if (status.details() instanceof NameState.Batch batch) {
-          BatchRef ref = new BatchRef(QUEUE, name.name(), name.message());
+      for (UniqueKeyRecord name : names) {
+        JobStatus status = queries().status(QUEUE, name.uniqueKey(), group.nowMicros).orElseThrow();
+        if (status.details() instanceof KeyState.Batch batch) {
+          BatchRef ref = new BatchRef(QUEUE, name.uniqueKey(), name.message());
           assertThat(batch.isComplete()).isFalse();
           assertThat(batch.counts().unfinished())
               .isEqualTo(all.stream().filter(it -> ref.equals(it.traits().batch())).count());
@@ -292,7 +292,7 @@ class MixedJobsTest {
                 new StartSweep(DEAD_LETTERS, new SweepTask.Purge(null, Long.MAX_VALUE))));
       }
       assertThat(group.store.all(PayloadRecord.class)).isEmpty();
-      assertThat(group.store.all(NameRecord.class)).isEmpty();
+      assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
     }
 
     private NewMessage message() {

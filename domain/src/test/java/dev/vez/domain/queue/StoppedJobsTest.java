@@ -34,9 +34,9 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.LeaseRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -292,6 +292,6 @@ class StoppedJobsTest {
 
   private void assertNothingLeft() {
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
-    assertThat(group.store.all(NameRecord.class)).isEmpty();
+    assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
   }
 }

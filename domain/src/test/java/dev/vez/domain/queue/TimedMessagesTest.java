@@ -29,8 +29,8 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.stats.DeliveryStatus;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.statemachine.ApplyResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,7 +277,7 @@ class TimedMessagesTest {
             Result.NOT_FOUND,
             Result.NOT_FOUND);
     assertThat(group.counts().pending() + group.counts().delayed()).isZero();
-    assertThat(group.store.all(NameRecord.class)).isEmpty();
+    assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
   }
 
   @Test
@@ -381,7 +381,7 @@ class TimedMessagesTest {
   }
 
   private List<Result> cancel(String... names) {
-    return ((CancelMessages.PerName) group.outcome(new CancelMessages(QUEUE, List.of(names))))
+    return ((CancelMessages.PerKey) group.outcome(new CancelMessages(QUEUE, List.of(names))))
         .results();
   }
 

@@ -10,7 +10,7 @@ import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -39,7 +39,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   private static @Nullable Rejection mayPublish(Permissions permissions, PublishInput input) {
     Rejection denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, input.queue());
     for (PublishInput.Message message : input.messages()) {
-      BatchName joined = message.options().batch();
+      BatchKey joined = message.options().batch();
       if (denial == null && joined != null) {
         denial = QueuePermission.check(permissions, Grant.Kind.PRODUCE, joined.queue());
       }
@@ -48,7 +48,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String named, BatchName batch) {
+  public CompletionStage<Result<Done>> closeBatch(String named, BatchKey batch) {
     String tenant = named.isEmpty() ? caller.tenant() : named;
     return AccessControl.ifPermitted(
         caller,
@@ -68,7 +68,7 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
     return AccessControl.ifPermitted(
         caller,
         permissions -> mayProduce(permissions, request.queue(), tenant),
-        () -> messaging.cancel(new CancelRequest(request.queue(), tenant, request.names())));
+        () -> messaging.cancel(new CancelRequest(request.queue(), tenant, request.uniqueKeys())));
   }
 
   /** Hides what workers have reported from callers that only have the view permission. */
@@ -90,7 +90,11 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
             messaging
                 .lookup(
                     new Lookup(
-                        queue, tenant, request.name(), request.waitMillis(), request.cancelled()))
+                        queue,
+                        tenant,
+                        request.uniqueKey(),
+                        request.waitMillis(),
+                        request.cancelled()))
                 .thenApply(
                     result ->
                         caller.permissions().allows(Grant.Kind.PRODUCE, queue)

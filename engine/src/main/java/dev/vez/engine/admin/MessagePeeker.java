@@ -14,7 +14,7 @@ import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.MessagePage;
 import dev.vez.domain.queue.stats.MessageView;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -66,12 +66,13 @@ final class MessagePeeker {
       problem = checks.tenantFilter(peek.tenant());
     }
     if (problem == null) {
-      problem = RequestValidator.size("name", peek.name(), PublishOptions.NAME_BYTES_MAX);
+      problem =
+          RequestValidator.size("name", peek.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX);
     }
     if (problem == null) {
       problem = RequestValidator.laneOf(peek.tenant(), peek.lane());
     }
-    if (problem == null && !peek.lane().isEmpty() && !(peek.name() + peek.place()).isEmpty()) {
+    if (problem == null && !peek.lane().isEmpty() && !(peek.uniqueKey() + peek.place()).isEmpty()) {
       problem = new InvalidArgument("lane", "cannot be combined with name or place");
     }
     if (problem == null && (peek.limit() < 0 || peek.limit() > Peek.LIMIT_MAX)) {
@@ -163,7 +164,7 @@ final class MessagePeeker {
       if (place != null) {
         return queries.messageAt(queue, place.id(), place.cursor());
       }
-      if (peek.name().isEmpty()) {
+      if (peek.uniqueKey().isEmpty()) {
         int limit = peek.limit() == 0 ? Peek.LIMIT_DEFAULT : (int) peek.limit();
         DelayedKind kind = peek.kind();
         if (kind != null && peek.lane().isEmpty()) {
@@ -176,7 +177,7 @@ final class MessagePeeker {
       }
       return tenant == null
           ? queries.counts(queue).map(_ -> search(queries, token.cursor().tenant()))
-          : queries.message(queue, ScopedName.of(tenant, peek.name()));
+          : queries.message(queue, ScopedKey.of(tenant, peek.uniqueKey()));
     }
 
     /**
@@ -204,11 +205,14 @@ final class MessagePeeker {
     }
 
     private List<MessageView> named(QueueQueries queries, String tenant) {
-      return queries.message(queue, ScopedName.of(tenant, peek.name())).orElseThrow().messages();
+      return queries
+          .message(queue, ScopedKey.of(tenant, peek.uniqueKey()))
+          .orElseThrow()
+          .messages();
     }
 
     private boolean isList() {
-      return place == null && peek.name().isEmpty();
+      return place == null && peek.uniqueKey().isEmpty();
     }
 
     private Map<MessageId, Holder> holders(QueueQueries queries, MessagePage page) {
@@ -229,7 +233,7 @@ final class MessagePeeker {
         MessageTraits traits = each.message().traits();
         if (!each.kind().becomesPending() || traits.keepMillis() > 0) {
           JobStatus status =
-              queries.status(queue, traits.name(), group.logTimeMicros()).orElseThrow();
+              queries.status(queue, traits.uniqueKey(), group.logTimeMicros()).orElseThrow();
           // A newer message may have the name.
           if (status.message() != null) {
             statuses.put(status.message().id(), status);
@@ -338,7 +342,7 @@ final class MessagePeeker {
           view.message()
               .with(
                   new MessageTraits(
-                      ScopedName.nameOf(traits.name()),
+                      ScopedKey.keyOf(traits.uniqueKey()),
                       traits.sinceMicros(),
                       traits.expiresMicros()),
                   view.message().publishedAtMillis()),

@@ -17,7 +17,7 @@ import dev.vez.ports.api.ApiKeyAdmin;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.hooks.EnqueueHookOutput;
@@ -200,7 +200,7 @@ public final class RequestValidator {
     }
     if (problem == null && options.maxDelayMillis() != 0) {
       problem =
-          options.name().isEmpty()
+          options.uniqueKey().isEmpty()
               ? new InvalidArgument("max_delay_ms", "requires the message to have a name")
               : options.maxDelayMillis() < options.delayMillis()
                   ? new InvalidArgument(
@@ -218,11 +218,13 @@ public final class RequestValidator {
     if (problem == null && options.batchTimeoutMillis() != 0) {
       problem = followUp(options);
     }
-    return problem == null ? size("name", options.name(), PublishOptions.NAME_BYTES_MAX) : problem;
+    return problem == null
+        ? size("name", options.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX)
+        : problem;
   }
 
   private static @Nullable InvalidArgument keep(PublishOptions options) {
-    if (options.name().isEmpty()) {
+    if (options.uniqueKey().isEmpty()) {
       return new InvalidArgument("keep_ms", "requires the message to have a name");
     }
     return options.keepMillis() > Publication.KEEP_MILLIS_MAX
@@ -233,7 +235,7 @@ public final class RequestValidator {
 
   /** The cron expression and the zone are checked when the first time is computed. */
   private static @Nullable InvalidArgument schedule(PublishOptions options, Recurrence rule) {
-    if (options.name().isEmpty()) {
+    if (options.uniqueKey().isEmpty()) {
       return new InvalidArgument("repeat", "a schedule must have a name");
     }
     if (options.delayMillis() > 0 || options.maxDelayMillis() != 0 || options.keepMillis() != 0) {
@@ -267,7 +269,7 @@ public final class RequestValidator {
   public static @Nullable Rejection lookup(Lookup request) {
     Rejection problem = existingQueue("queue", request.queue());
     if (problem == null) {
-      problem = names("name", List.of(request.name()));
+      problem = names("name", List.of(request.uniqueKey()));
     }
     if (problem == null && request.waitMillis() > Lookup.WAIT_MILLIS_MAX) {
       problem = exceeded("wait_ms", "milliseconds", Lookup.WAIT_MILLIS_MAX, request.waitMillis());
@@ -291,7 +293,7 @@ public final class RequestValidator {
   }
 
   private static @Nullable InvalidArgument followUp(PublishOptions options) {
-    if (options.name().isEmpty()) {
+    if (options.uniqueKey().isEmpty()) {
       return new InvalidArgument("name", "the follow-up of a batch must have a name");
     }
     return options.delayMillis() > 0 || options.ttlMillis() > 0 || options.maxDelayMillis() > 0
@@ -302,10 +304,10 @@ public final class RequestValidator {
   }
 
   /** Checks the batch that a producer joins or closes. */
-  public static @Nullable InvalidArgument batchName(BatchName batch) {
+  public static @Nullable InvalidArgument batchKey(BatchKey batch) {
     InvalidArgument problem = queueName("batch.queue", batch.queue());
     if (problem == null) {
-      problem = names("batch.name", List.of(batch.name()));
+      problem = names("batch.name", List.of(batch.uniqueKey()));
     }
     return problem == null && MessageId.parse(batch.messageId()).isEmpty()
         ? new InvalidArgument(
@@ -328,11 +330,11 @@ public final class RequestValidator {
     if (names.isEmpty() || names.contains("")) {
       return new InvalidArgument(field, "a message name is required");
     }
-    if (names.size() > CancelRequest.NAMES_MAX) {
-      return exceeded(field, "names", CancelRequest.NAMES_MAX, names.size());
+    if (names.size() > CancelRequest.KEYS_MAX) {
+      return exceeded(field, "names", CancelRequest.KEYS_MAX, names.size());
     }
     for (String name : names) {
-      InvalidArgument problem = size(field, name, PublishOptions.NAME_BYTES_MAX);
+      InvalidArgument problem = size(field, name, PublishOptions.UNIQUE_KEY_BYTES_MAX);
       if (problem != null) {
         return problem;
       }
@@ -390,7 +392,7 @@ public final class RequestValidator {
         return problem;
       }
     }
-    return size("name", output.options().name(), PublishOptions.NAME_BYTES_MAX);
+    return size("name", output.options().uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX);
   }
 
   /** Checks the source of a script. */

@@ -10,10 +10,10 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.group.LogClock;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.result.Rejection;
@@ -180,7 +180,7 @@ final class DeliveryEffectRunner {
       Deliver deliver,
       MessageContent content,
       FailureHistory failures) {
-    String name = deliver.message().traits().name();
+    String name = deliver.message().traits().uniqueKey();
     return new Delivery(
         consumer.request().queue(),
         deliver.lease(),
@@ -197,13 +197,13 @@ final class DeliveryEffectRunner {
                 .leasedAt(deliver.startMicros() / 1_000 + clockOffsetMillis)
                 .firstLeaseMillis()
             : 0,
-        name.isEmpty() ? "" : ScopedName.nameOf(name),
+        name.isEmpty() ? "" : ScopedKey.keyOf(name),
         name.isEmpty() ? Bytes.EMPTY : deliver.progress(),
         batchOf(deliver));
   }
 
   /** Returns null if the message is in no batch, or the queue of the follow-up was deleted. */
-  private @Nullable BatchName batchOf(Deliver deliver) {
+  private @Nullable BatchKey batchOf(Deliver deliver) {
     BatchRef batch = deliver.message().traits().batch();
     if (batch == null) {
       return null;
@@ -211,7 +211,7 @@ final class DeliveryEffectRunner {
     String queue = queues.nameOf(batch.queue());
     return queue == null
         ? null
-        : new BatchName(queue, ScopedName.nameOf(batch.name()), batch.id().toString());
+        : new BatchKey(queue, ScopedKey.keyOf(batch.uniqueKey()), batch.id().toString());
   }
 
   private long millisLeft(long deadlineMicros) {

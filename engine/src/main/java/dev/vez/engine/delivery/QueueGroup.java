@@ -81,7 +81,7 @@ public final class QueueGroup {
   private final SerialExecutor deliveryExecutor;
   private final PayloadCache payloadCache;
   private final CompletionWaiters<SweepId, Long> sweeps = new CompletionWaiters<>();
-  private final NameWaiters nameWaiters = new NameWaiters();
+  private final LookupWaiters nameWaiters = new LookupWaiters();
   private final GroupPorts ports;
   private final QueueMetrics meter;
   private final Runnable onServing;
@@ -270,7 +270,7 @@ public final class QueueGroup {
   }
 
   /** The callers that wait for the end of a named message. */
-  public NameWaiters nameWaiters() {
+  public LookupWaiters nameWaiters() {
     return nameWaiters;
   }
 

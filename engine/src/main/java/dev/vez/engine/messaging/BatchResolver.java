@@ -4,10 +4,10 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 
@@ -16,12 +16,12 @@ import dev.vez.ports.result.Result;
 interface BatchResolver {
 
   /** Returns the batch, or why the message cannot join it. */
-  Result<BatchRef> resolve(String tenant, BatchName batch);
+  Result<BatchRef> resolve(String tenant, BatchKey batch);
 
   /** Returns the resolver for producers. The state machine decides whether the batch is open. */
   static BatchResolver ofProducers(CatalogueView catalogue) {
     return (tenant, batch) -> {
-      Rejection problem = RequestValidator.batchName(batch);
+      Rejection problem = RequestValidator.batchKey(batch);
       if (problem != null) {
         return Result.rejected(problem);
       }
@@ -31,7 +31,7 @@ interface BatchResolver {
       return Result.accepted(
           new BatchRef(
               queue == null ? QueueId.NONE : queue.id(),
-              ScopedName.of(tenant, batch.name()),
+              ScopedKey.of(tenant, batch.uniqueKey()),
               MessageId.parse(batch.messageId()).orElseThrow()));
     };
   }

@@ -22,7 +22,7 @@ final class DueSchedules {
 
   private static final class OfQueue {
 
-    /** By tenant and name. The tenant whose turn is next comes first. */
+    /** By tenant and unique key. The tenant whose turn is next comes first. */
     final SequencedMap<String, SequencedMap<String, ScheduleDue>> tenants = new LinkedHashMap<>();
 
     int count;
@@ -32,7 +32,7 @@ final class DueSchedules {
   private int count;
 
   /**
-   * Adds a schedule, which replaces one with the same name.
+   * Adds a schedule, which replaces one with the same unique key.
    *
    * @return whether its queue was idle. If so, the caller must call {@link #take} until the result
    *     is empty
@@ -44,7 +44,7 @@ final class DueSchedules {
     int free = MAX - count;
     if (queue.count < free && (ofTenant == null || ofTenant.size() < free / 4)) {
       ofTenant = queue.tenants.computeIfAbsent(due.tenant(), _ -> new LinkedHashMap<>());
-      if (ofTenant.put(due.message().traits().name(), due) == null) {
+      if (ofTenant.put(due.message().traits().uniqueKey(), due) == null) {
         queue.count++;
         count++;
       }

@@ -4,7 +4,7 @@ import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.PendingRequest;
@@ -53,7 +53,7 @@ final class LookupService {
     Call call =
         new Call(
             queue,
-            ScopedName.of(request.tenant(), request.name()),
+            ScopedKey.of(request.tenant(), request.uniqueKey()),
             clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis()),
             request.cancelled().toCompletableFuture());
     call.read();
@@ -63,7 +63,7 @@ final class LookupService {
   private final class Call extends PendingRequest<JobStatus> {
 
     private final QueueDescriptor queue;
-    private final String name;
+    private final String uniqueKey;
     private final long deadlineNanos;
     private final CompletableFuture<Void> cancelled;
 
@@ -71,20 +71,23 @@ final class LookupService {
     private Optional<JobStatus> status = Optional.empty();
 
     Call(
-        QueueDescriptor queue, String name, long deadlineNanos, CompletableFuture<Void> cancelled) {
+        QueueDescriptor queue,
+        String uniqueKey,
+        long deadlineNanos,
+        CompletableFuture<Void> cancelled) {
       this.queue = queue;
-      this.name = name;
+      this.uniqueKey = uniqueKey;
       this.deadlineNanos = deadlineNanos;
       this.cancelled = cancelled;
     }
 
     /** Registers the waiter first, so that it cannot miss an end that follows the read. */
     void read() {
-      CompletableFuture<Boolean> ended = group.nameWaiters().add(queue.id(), name);
+      CompletableFuture<Boolean> ended = group.nameWaiters().add(queue.id(), uniqueKey);
       var _ =
           group
               .<Optional<JobStatus>>ask(
-                  queries -> queries.status(queue.id(), name, group.logTimeMicros()))
+                  queries -> queries.status(queue.id(), uniqueKey, group.logTimeMicros()))
               .thenAccept(result -> onRead(result, ended));
     }
 

@@ -19,7 +19,7 @@ import dev.vez.engine.admission.Admission;
 import dev.vez.engine.admission.DiskReserve;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -36,7 +36,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.RekeyProgress;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -192,7 +192,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
     Rejection refusal = refusal(RequestValidator.existingQueue("queue", request.queue()));
     if (refusal == null) {
-      refusal = RequestValidator.names("names", request.names());
+      refusal = RequestValidator.names("names", request.uniqueKeys());
     }
     if (refusal == null) {
       refusal = RequestValidator.tenant(request.tenant());
@@ -206,8 +206,8 @@ public final class MessagingService implements Messaging, FailureJudge {
         : submitted(
             new PendingSettlement.Cancellation(
                 queue,
-                request.names().stream()
-                    .map(name -> ScopedName.of(request.tenant(), name))
+                request.uniqueKeys().stream()
+                    .map(name -> ScopedKey.of(request.tenant(), name))
                     .toList()));
   }
 
@@ -222,7 +222,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchName batch) {
+  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
     Rejection refusal = refusal(RequestValidator.tenant(tenant));
     if (refusal != null) {
       return rejected(refusal);

@@ -8,7 +8,7 @@ import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.group.CommandRequest;
@@ -16,7 +16,7 @@ import dev.vez.engine.group.PendingRequest;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishSequence;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.FairQuota;
@@ -137,7 +137,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       }
       nameBytes += outputBytes;
     }
-    BatchName joined = next().options().batch();
+    BatchKey joined = next().options().batch();
     if (joined != null) {
       switch (batches.resolve(tenant, joined)) {
         case Result.Accepted<BatchRef>(var ref) -> {
@@ -181,10 +181,10 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
         COMMAND_BYTES
             + message.payload().size()
             + (int) Utf8.sizeOf(message.idempotencyKey())
-            + (int) Utf8.sizeOf(publication.name())
+            + (int) Utf8.sizeOf(publication.uniqueKey())
             + (publication instanceof Publication.Schedule it ? it.rule().cron().length() : 0)
             + (int) Utf8.sizeOf(lane)
-            + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.name()))
+            + (joined == null ? 0 : COMMAND_BYTES + (int) Utf8.sizeOf(tenant + joined.uniqueKey()))
             + outputBytes;
     if (bytes + size > bytesMax && !messages.isEmpty()) {
       rejectNext(
@@ -203,7 +203,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   private boolean replacesFollowUp(Publication member, BatchRef batch) {
     return member instanceof Publication.Message
         && batch.queue().equals(queue.id())
-        && batch.name().equals(member.name());
+        && batch.uniqueKey().equals(member.uniqueKey());
   }
 
   /** Approximate size of a message's tenant and shared limits in a log entry. */
@@ -257,7 +257,7 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       return null;
     }
     return new RetryKey(
-        ScopedName.of(input.boundTenant(), sent.key()),
+        ScopedKey.of(input.boundTenant(), sent.key()),
         sent.windowMillis() + RETRY_MARGIN_MILLIS,
         messages.size() == results.size()
             ? sent.positions()

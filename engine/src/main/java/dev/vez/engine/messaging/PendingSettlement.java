@@ -316,12 +316,12 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   static final class Cancellation extends PendingSettlement<List<CancelMessages.Result>> {
 
     private final int bytes;
-    private final int names;
+    private final int uniqueKeys;
 
-    Cancellation(QueueDescriptor queue, List<String> names) {
-      super(queue, new CancelMessages(queue.id(), names));
-      this.names = names.size();
-      this.bytes = COMMAND_BYTES + names.stream().mapToInt(String::length).sum();
+    Cancellation(QueueDescriptor queue, List<String> uniqueKeys) {
+      super(queue, new CancelMessages(queue.id(), uniqueKeys));
+      this.uniqueKeys = uniqueKeys.size();
+      this.bytes = COMMAND_BYTES + uniqueKeys.stream().mapToInt(String::length).sum();
     }
 
     @Override
@@ -331,13 +331,13 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public int messages() {
-      return names;
+      return uniqueKeys;
     }
 
     @Override
     public void answered(CommandOutcome outcome) {
       switch ((CancelMessages.Outcome) outcome) {
-        case CancelMessages.PerName(var results) -> accept(results);
+        case CancelMessages.PerKey(var results) -> accept(results);
         case CommandOutcome.QueueNotFound() -> refused(queueNotFound());
       }
     }
@@ -353,7 +353,7 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public int bytes() {
-      return COMMAND_BYTES + batch.name().length();
+      return COMMAND_BYTES + batch.uniqueKey().length();
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.message.Publication;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
@@ -69,7 +69,7 @@ record PublishRules(Settings settings, String boundTenant) {
    * is at least the delay, and only exists with a name.
    */
   Publication publication(String requestedTenant, PublishOptions requested) {
-    String name = ScopedName.of(requestedTenant, requested.name());
+    String name = ScopedKey.of(requestedTenant, requested.uniqueKey());
     if (requested.batchTimeoutMillis() > 0) {
       // Only its batch decides when a follow-up runs.
       return new Publication.FollowUp(
@@ -98,6 +98,6 @@ record PublishRules(Settings settings, String boundTenant) {
   String idempotencyKey(String requestedTenant, String key) {
     boolean isOfQueue =
         boundTenant.isEmpty() && settings.text(Setting.IDEMPOTENCY_SCOPE).equals("queue");
-    return ScopedName.of(isOfQueue ? "" : requestedTenant, key);
+    return ScopedKey.of(isOfQueue ? "" : requestedTenant, key);
   }
 }

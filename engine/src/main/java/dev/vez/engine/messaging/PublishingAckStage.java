@@ -18,7 +18,7 @@ import dev.vez.engine.hooks.HookTask;
 import dev.vez.engine.hooks.HookThreadPool;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
@@ -96,7 +96,7 @@ final class PublishingAckStage {
     private final List<PendingPublish> resolved = new ArrayList<>();
 
     /** The batches that these messages open, by queue and name. */
-    private final Map<BatchName, BatchRef> opened = new HashMap<>();
+    private final Map<BatchKey, BatchRef> opened = new HashMap<>();
 
     /** Null if the caller's lease has ended. */
     private @Nullable LeaseRecord lease;
@@ -186,8 +186,8 @@ final class PublishingAckStage {
       NewMessage accepted = call.command().messages().getFirst();
       if (accepted.publication() instanceof Publication.FollowUp followUp) {
         opened.put(
-            new BatchName(target.name(), next.options().name(), ""),
-            new BatchRef(target.id(), followUp.name(), accepted.id()));
+            new BatchKey(target.name(), next.options().uniqueKey(), ""),
+            new BatchRef(target.id(), followUp.uniqueKey(), accepted.id()));
       }
       bytes += call.bytes();
       return bytes <= PendingPublish.bytesMax(limits)
@@ -198,7 +198,7 @@ final class PublishingAckStage {
                   .formatted(PendingPublish.bytesMax(limits)));
     }
 
-    private Result<BatchRef> resolveBatch(String ofJob, BatchName batch) {
+    private Result<BatchRef> resolveBatch(String ofJob, BatchKey batch) {
       BatchRef own = Objects.requireNonNull(lease).message().traits().batch();
       boolean isOwn =
           own != null && MessageId.parse(batch.messageId()).equals(Optional.of(own.id()));

@@ -7,11 +7,11 @@ import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.engine.admission.DiskReserve;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.admission.OperationLimit;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.engine.catalogue.QueueDescriptor;
 import dev.vez.engine.delivery.MessageSelection;
 import dev.vez.engine.delivery.QueueGroup;
@@ -202,7 +202,7 @@ final class ScheduleRunner {
     }
 
     private void answer(ScheduleDue question, StoredMessage stored) {
-      NameState.Schedule schedule = question.schedule();
+      KeyState.Schedule schedule = question.schedule();
       long nowMillis = clock.wallMillis();
       if (!schedule.rule().isInterval() && nowMillis < schedule.plannedMillis()) {
         add(question, null, schedule.plannedMillis(), nowMillis);
@@ -259,7 +259,7 @@ final class ScheduleRunner {
 
     private void add(
         ScheduleDue question, @Nullable NewMessage run, long nextMillis, long nowMillis) {
-      String name = question.message().traits().name();
+      String name = question.message().traits().uniqueKey();
       answers.add(
           new RunSchedules.Answer(
               name,
@@ -278,7 +278,7 @@ final class ScheduleRunner {
               LOG.warn(
                   "Schedule \"{}\" of queue \"{}\" cannot start its run; retrying every 10 seconds"
                       + " ({} similar warnings suppressed): {}",
-                  ScopedName.nameOf(question.message().traits().name()),
+                  ScopedKey.keyOf(question.message().traits().uniqueKey()),
                   queue.name(),
                   suppressed,
                   reason));

@@ -2,7 +2,7 @@ package dev.vez.engine.messaging;
 
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
-import dev.vez.engine.admission.ScopedName;
+import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -47,7 +47,7 @@ final class ScheduleTimes {
   Result<Publication> publication(
       String tenant, PublishOptions requested, Recurrence asSent, long nowMillis) {
     Recurrence rule = normalized(asSent);
-    String name = ScopedName.of(tenant, requested.name());
+    String name = ScopedKey.of(tenant, requested.uniqueKey());
     return next(rule, nowMillis)
         .map(
             first ->

@@ -12,7 +12,7 @@ import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** Permissions for acks that publish, and for batches of jobs. The caller may only use "rows". */
 class CheckedBatchesTest {
-  private static final BatchName IN_MAIL =
-      new BatchName("mail", "import", new MessageId(1, 2).toString());
+  private static final BatchKey IN_MAIL =
+      new BatchKey("mail", "import", new MessageId(1, 2).toString());
   private static final MessageContent CONTENT = MessageContent.of(Map.of(), TestNode.bytes("job"));
 
   private final TestNode node = TestNode.withQueue("rows");
@@ -82,7 +82,7 @@ class CheckedBatchesTest {
                 "rows",
                 new PublishInput.Message(CONTENT.withRequestedTenant("acme"), "", options),
                 1));
-    BatchName batch = new BatchName("rows", "import", id.toString());
+    BatchKey batch = new BatchKey("rows", "import", id.toString());
 
     assertThat(node.rejected(of("zenith").closeBatch("acme", batch)))
         .isEqualTo(Rejection.PermissionDenied.boundTo("zenith"));

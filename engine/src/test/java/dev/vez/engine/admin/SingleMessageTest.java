@@ -24,7 +24,7 @@ import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Redrive;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
@@ -160,7 +160,7 @@ class SingleMessageTest {
     node.accepted(change(QUEUE, batchWithOneMember().getFirst().place(), Action.DELETE));
 
     assertThat(only(QUEUE).state()).isEqualTo(MessageState.PENDING);
-    assertThat(only(QUEUE).message().traits().name()).isEqualTo("import");
+    assertThat(only(QUEUE).message().traits().uniqueKey()).isEqualTo("import");
   }
 
   @Test
@@ -247,7 +247,7 @@ class SingleMessageTest {
   /** Returns the member of a closed batch, and its follow-up, whose outcome is kept. */
   private List<PeekedMessage> batchWithOneMember() {
     MessageId followUp = publish("", named("import").with(60_000, null).withBatch(null, 60_000));
-    BatchName batch = new BatchName(QUEUE, "import", followUp.toString());
+    BatchKey batch = new BatchKey(QUEUE, "import", followUp.toString());
     publish("billing", PublishOptions.NONE.withBatch(batch, 0));
     node.accepted(node.engine().messaging().closeBatch("acme", batch));
     return List.of(

@@ -14,7 +14,7 @@ import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
@@ -87,10 +87,10 @@ class BatchesTest {
         Arguments.of(new Next("rows", content("zenith"), "", NONE), "publish.tenant"),
         Arguments.of(new Next("rows", content(""), "key", NONE), "publish.idempotency_key"),
         Arguments.of(
-            next("rows", NONE.withBatch(new BatchName("rows", "import", OTHER_ID), 0)),
+            next("rows", NONE.withBatch(new BatchKey("rows", "import", OTHER_ID), 0)),
             "publish.batch"),
         Arguments.of(
-            next("rows", NONE.withBatch(new BatchName("rows", "import", ""), 0)), "publish.batch"),
+            next("rows", NONE.withBatch(new BatchKey("rows", "import", ""), 0)), "publish.batch"),
         Arguments.of(next("rows", NONE.withBatch(null, 1)), "publish.name"),
         Arguments.of(
             next("rows", FOLLOW_UP.withBatch(null, Long.MAX_VALUE)), "publish.batch_timeout_ms"),
@@ -127,8 +127,8 @@ class BatchesTest {
   @Test
   void shouldReleaseAFollowUpWithoutTheDelayAndTimeToLiveOfItsQueue() {
     node.createQueue("mail", Settings.NONE.with(Setting.DELAY, 30_000L).with(Setting.TTL, 1L));
-    BatchName batch =
-        new BatchName(
+    BatchKey batch =
+        new BatchKey(
             "mail", "import", node.accepted(publish("mail", "acme", FOLLOW_UP)).toString());
     node.accepted(publish("rows", "acme", NONE.withBatch(batch, 0)));
     assertThat(node.rejected(publish("rows", "zenith", NONE.withBatch(batch, 0))))
@@ -154,8 +154,7 @@ class BatchesTest {
     var _ =
         ack(
             running(),
-            List.of(
-                followUp, next("rows", NONE.withBatch(new BatchName("mail", "import", ""), 0))));
+            List.of(followUp, next("rows", NONE.withBatch(new BatchKey("mail", "import", ""), 0))));
     assertThat(node.summary("mail").depth()).isZero();
     node.accepted(node.ack(last()));
 
@@ -167,8 +166,8 @@ class BatchesTest {
   @Test
   void shouldRejectAMemberThatWouldReplaceTheFollowUp() {
     node.createQueue("mail");
-    BatchName batch =
-        new BatchName(
+    BatchKey batch =
+        new BatchKey(
             "mail", "import", node.accepted(publish("mail", "acme", FOLLOW_UP)).toString());
     PublishOptions sameName = new PublishOptions(0, 0, "import", 0).withBatch(batch, 0);
 
@@ -203,20 +202,20 @@ class BatchesTest {
 
   @Test
   void shouldRejectInvalidBatches() {
-    BatchName withoutId = new BatchName("rows", "import", "");
+    BatchKey withoutId = new BatchKey("rows", "import", "");
 
     assertThat(node.rejected(publish("rows", "", NONE.withBatch(withoutId, 0))).toString())
         .contains("batch.message_id");
     assertThat(
             node.rejected(
-                    node.engine().messaging().closeBatch("", new BatchName("rows", "", OTHER_ID)))
+                    node.engine().messaging().closeBatch("", new BatchKey("rows", "", OTHER_ID)))
                 .toString())
         .contains("batch.name");
     assertThat(
             node.rejected(
                 node.engine()
                     .messaging()
-                    .closeBatch("", new BatchName("missing", "import", OTHER_ID))))
+                    .closeBatch("", new BatchKey("missing", "import", OTHER_ID))))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
   }
 

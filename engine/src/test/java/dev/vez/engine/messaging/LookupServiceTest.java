@@ -14,7 +14,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -58,10 +58,10 @@ class LookupServiceTest {
     assertThat(status().state()).isEqualTo(State.PENDING);
 
     Delivery first = receive();
-    assertThat(first.name()).isEqualTo(NAME);
+    assertThat(first.uniqueKey()).isEqualTo(NAME);
     settle(progress(first, bytes("page 7")));
     assertThat(status().state()).isEqualTo(State.RUNNING);
-    assertThat(status().details()).isEqualTo(new NameState.Progress(bytes("page 7")));
+    assertThat(status().details()).isEqualTo(new KeyState.Progress(bytes("page 7")));
 
     settle(nack(first, new Verdict.RetryAfter(1_000)));
     assertThat(status().state()).isEqualTo(State.RETRYING);
@@ -90,7 +90,7 @@ class LookupServiceTest {
     publish(0, 0, 0);
     Delivery job = receive();
     settle(progress(job, bytes("half")));
-    assertThat(status().details()).isEqualTo(NameState.NONE);
+    assertThat(status().details()).isEqualTo(KeyState.NONE);
     CompletableFuture<Result<JobStatus>> waiting = lookup(20_000);
 
     settle(ack(job, bytes("summary")));
@@ -143,7 +143,7 @@ class LookupServiceTest {
 
     settle(progress(replaced, bytes("old")));
     settle(ack(replaced, bytes("old")));
-    assertThat(status().details()).isEqualTo(NameState.NONE);
+    assertThat(status().details()).isEqualTo(KeyState.NONE);
     assertThat(waiting).isNotDone();
     settle(ack(receive(), bytes("new")));
 

@@ -10,7 +10,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -58,7 +58,7 @@ class SchedulesTest {
     assertThat(sink.deliveries())
         .allSatisfy(
             run -> {
-              assertThat(run.name()).isEmpty();
+              assertThat(run.uniqueKey()).isEmpty();
               assertThat(run.tenant()).isEqualTo("acme");
               assertThat(run.message().id()).isNotEqualTo(schedule);
             });
@@ -325,8 +325,8 @@ class SchedulesTest {
     return node.accepted(node.engine().messaging().lookup(new Lookup(QUEUE, "acme", "nightly", 0)));
   }
 
-  private NameState.Schedule schedule() {
-    return (NameState.Schedule) lookup().details();
+  private KeyState.Schedule schedule() {
+    return (KeyState.Schedule) lookup().details();
   }
 
   private void advance(long millis) {

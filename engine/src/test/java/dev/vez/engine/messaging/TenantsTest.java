@@ -112,7 +112,8 @@ class TenantsTest {
     PublishedMessage replacement = accepted(named("a", "bc"));
 
     assertThat(peek(null, ""))
-        .extracting(each -> each.content().requestedTenant() + " " + each.message().traits().name())
+        .extracting(
+            each -> each.content().requestedTenant() + " " + each.message().traits().uniqueKey())
         .containsExactly("a bc", "ab c", " abc", " 1:abc", "z bc");
     assertThat(peek("a", "bc"))
         .extracting(each -> each.message().id())

@@ -180,7 +180,7 @@ class TimedMessagesTest {
             body,
             options.delayMillis(),
             options.ttlMillis(),
-            options.name(),
+            options.uniqueKey(),
             options.maxDelayMillis());
     assertThat(node.accepted(node.publish(queue, message, 1))).isNotNull();
   }

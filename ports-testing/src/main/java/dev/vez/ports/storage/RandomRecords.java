@@ -42,6 +42,7 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -53,14 +54,13 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.Mutation.Remove;
 import dev.vez.domain.record.Mutation.RemoveQueue;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.List;
 import java.util.Map;
@@ -201,7 +201,7 @@ public final class RandomRecords {
       case 15 -> new IdempotencyKeyCheckRecord(idempotencyKey(), random.nextBoolean());
       case 19 -> new UnkeyedMessageRecord(queue(), oneOf(PLACES), oneOf(TENANTS), info(anyPlace()));
       case 20 ->
-          new NameRecord(
+          new UniqueKeyRecord(
               queue(),
               "n" + oneOf(TENANTS),
               id(),
@@ -446,19 +446,19 @@ public final class RandomRecords {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private NameState nameState() {
+  private KeyState nameState() {
     return switch (random.nextInt(5)) {
-      case 0 -> NameState.NONE;
-      case 1 -> new NameState.Batch(counts(), random.nextBoolean());
-      case 2 -> new NameState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
-      case 3 -> oneOf(List.of(NameState.Outcome.values()));
+      case 0 -> KeyState.NONE;
+      case 1 -> new KeyState.Batch(counts(), random.nextBoolean());
+      case 2 -> new KeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
+      case 3 -> oneOf(List.of(KeyState.Outcome.values()));
       default ->
-          new NameState.Schedule(
+          new KeyState.Schedule(
               new Recurrence(natural(), oneOf(TENANTS), oneOf(TENANTS)),
               natural() - 1,
               natural(),
               natural(),
-              new NameState.Schedule.Runs(anyPlace(), natural(), natural()));
+              new KeyState.Schedule.Runs(anyPlace(), natural(), natural()));
     };
   }
 }

@@ -14,7 +14,6 @@ import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation.Put;
 import dev.vez.domain.record.Mutation.Remove;
 import dev.vez.domain.record.Mutation.RemoveQueue;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.RecordKey.OfApiKey;
@@ -33,14 +32,15 @@ import dev.vez.domain.record.RecordKey.OfKeyDeadline;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
-import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
+import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -180,9 +180,9 @@ public final class RecordImage {
         .toList();
   }
 
-  /** See {@link dev.vez.domain.record.StateReader#readName}. */
-  public Optional<NameRecord> name(QueueId queue, String name) {
-    return find(new OfName(queue, name)).map(NameRecord.class::cast);
+  /** See {@link dev.vez.domain.record.StateReader#readUniqueKey}. */
+  public Optional<UniqueKeyRecord> name(QueueId queue, String name) {
+    return find(new OfUniqueKey(queue, name)).map(UniqueKeyRecord.class::cast);
   }
 
   /** See {@link dev.vez.domain.record.StateReader#readLane}. */
@@ -254,7 +254,7 @@ public final class RecordImage {
       case OfDigest(var owner) -> owner.equals(queue);
       case OfDelayed(var owner, var _, var _, var _) -> owner.equals(queue);
       case OfUnkeyed(var owner, var _) -> owner.equals(queue);
-      case OfName(var owner, var _) -> owner.equals(queue);
+      case OfUniqueKey(var owner, var _) -> owner.equals(queue);
       case RecordKey.OfLanes lane -> lane.queue().equals(queue);
       case OfFailure(var owner, var _) -> owner.equals(queue);
       case OfIdempotencyKey(var owner, var _) -> owner.equals(queue);

@@ -18,12 +18,12 @@ import dev.vez.domain.record.RecordKey.OfKeyDeadline;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
-import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
+import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -58,7 +58,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       case OfDelayed delayed -> compareDelayed(delayed, (OfDelayed) right);
       case OfUnkeyed unkeyed -> compareUnkeyed(unkeyed, (OfUnkeyed) right);
       case RecordKey.OfLanes lane -> compareLanes(lane, (RecordKey.OfLanes) right);
-      case OfName name -> compareNames(name, (OfName) right);
+      case OfUniqueKey name -> compareNames(name, (OfUniqueKey) right);
       case OfFailure failure -> compareFailures(failure, (OfFailure) right);
       case OfIdempotencyKey key -> compareIdempotencyKeys(key, (OfIdempotencyKey) right);
       case OfKeyCheck expiry -> compareKeyChecks(expiry, (OfKeyCheck) right);
@@ -137,9 +137,9 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
         : order;
   }
 
-  private static int compareNames(OfName left, OfName right) {
+  private static int compareNames(OfUniqueKey left, OfUniqueKey right) {
     int byQueue = left.queue().compareTo(right.queue());
-    return byQueue != 0 ? byQueue : compareText(left.name(), right.name());
+    return byQueue != 0 ? byQueue : compareText(left.uniqueKey(), right.uniqueKey());
   }
 
   private static int compareFailures(OfFailure left, OfFailure right) {

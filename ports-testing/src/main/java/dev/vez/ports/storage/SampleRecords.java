@@ -42,6 +42,7 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -49,8 +50,6 @@ import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
@@ -59,6 +58,7 @@ import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
 import dev.vez.domain.record.TenantSettingsRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -117,14 +117,14 @@ public final class SampleRecords {
             queue, "tenant-5", new TenantSettings(99, 100, 101, true), new RingPosition(102, 103)),
         new UnkeyedMessageRecord(
             queue, new MessagePosition(131, 132), "tenant-8", info(new MessagePosition(133, 134))),
-        new NameRecord(
+        new UniqueKeyRecord(
             queue,
             "invoice-1",
             new MessageId(135, 136),
             "tenant-9",
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
-            new NameState.Batch(new BatchCounts(201, 202, 203, 204), true)),
+            new KeyState.Batch(new BatchCounts(201, 202, 203, 204), true)),
         new LaneRecord(
             queue,
             "tenant-10",
@@ -143,8 +143,8 @@ public final class SampleRecords {
         new LaneTimerRecord(queue, "tenant-10", 418, "lane-1"));
   }
 
-  private static NameRecord named(QueueId queue, String name, NameState state) {
-    return new NameRecord(
+  private static UniqueKeyRecord named(QueueId queue, String name, KeyState state) {
+    return new UniqueKeyRecord(
         queue,
         name,
         new MessageId(135, 136),
@@ -199,17 +199,17 @@ public final class SampleRecords {
     records.addAll(ofCancellation(queue));
     records.addAll(
         List.of(
-            named(queue, "invoice-2", new NameState.Progress(Bytes.wrap(new byte[] {0, -1}))),
-            named(queue, "invoice-3", NameState.Outcome.EXPIRED),
+            named(queue, "invoice-2", new KeyState.Progress(Bytes.wrap(new byte[] {0, -1}))),
+            named(queue, "invoice-3", KeyState.Outcome.EXPIRED),
             named(
                 queue,
                 "invoice-4",
-                new NameState.Schedule(
+                new KeyState.Schedule(
                     new Recurrence(301, "0 2 * * *", "Asia/Tokyo"),
                     302,
                     303,
                     304,
-                    new NameState.Schedule.Runs(new MessagePosition(305, 306), 307, 308)))));
+                    new KeyState.Schedule.Runs(new MessagePosition(305, 306), 307, 308)))));
     return records;
   }
 

@@ -94,7 +94,7 @@ public abstract class StateStoreLaws {
       for (var key : RandomRecords.TENANTS) {
         assertThat(store.readIdempotencyKey(queue, "i" + key))
             .isEqualTo(model.idempotencyKey(queue, "i" + key));
-        assertThat(store.readName(queue, "n" + key)).isEqualTo(model.name(queue, "n" + key));
+        assertThat(store.readUniqueKey(queue, "n" + key)).isEqualTo(model.name(queue, "n" + key));
         for (var lane : RandomRecords.LANES) {
           assertThat(store.readLane(queue, key, lane)).isEqualTo(model.lane(queue, key, lane));
           for (var from :

@@ -7,14 +7,14 @@ import java.util.List;
  *
  * @param queue name of the queue
  * @param tenant the tenant with which the messages were published; empty for none
- * @param names 1 to {@link #NAMES_MAX}
+ * @param uniqueKeys 1 to {@link #KEYS_MAX}
  */
-public record CancelRequest(String queue, String tenant, List<String> names) {
+public record CancelRequest(String queue, String tenant, List<String> uniqueKeys) {
 
-  /** Maximum number of names. */
-  public static final int NAMES_MAX = 1_000;
+  /** Maximum number of unique keys. */
+  public static final int KEYS_MAX = 1_000;
 
   public CancelRequest {
-    names = List.copyOf(names);
+    uniqueKeys = List.copyOf(uniqueKeys);
   }
 }

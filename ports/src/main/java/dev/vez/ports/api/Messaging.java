@@ -2,7 +2,7 @@ package dev.vez.ports.api;
 
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -47,7 +47,7 @@ public interface Messaging {
    *
    * @param tenant the tenant with which the follow-up was published; empty for none
    */
-  CompletionStage<Result<Done>> closeBatch(String tenant, BatchName batch);
+  CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch);
 
   /**
    * Attaches a consumer.

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param queue name of the queue
  * @param state only shows messages in this state; null for all
  * @param tenant only shows messages of this tenant; null for all
- * @param name only shows the message with this name; empty for all. With a name, {@code tenant} is
- *     the tenant with which the message was published
+ * @param uniqueKey only shows the message with this unique key; empty for all. With a unique key,
+ *     {@code tenant} is the tenant with which the message was published
  * @param pageToken from the previous page, empty for the first one
  * @param limit maximum number of messages, 1 to {@link #LIMIT_MAX}; 0 for {@link #LIMIT_DEFAULT}
  * @param hasBodies whether to include the bodies of the messages
@@ -23,7 +23,7 @@ public record Peek(
     String queue,
     @Nullable MessageState state,
     @Nullable String tenant,
-    String name,
+    String uniqueKey,
     String pageToken,
     long limit,
     boolean hasBodies,
@@ -42,11 +42,11 @@ public record Peek(
       String queue,
       @Nullable MessageState state,
       @Nullable String tenant,
-      String name,
+      String uniqueKey,
       String pageToken,
       long limit,
       boolean hasBodies) {
-    this(queue, state, tenant, name, pageToken, limit, hasBodies, "");
+    this(queue, state, tenant, uniqueKey, pageToken, limit, hasBodies, "");
   }
 
   /** Creates a request without a lane. */
@@ -54,11 +54,11 @@ public record Peek(
       String queue,
       @Nullable MessageState state,
       @Nullable String tenant,
-      String name,
+      String uniqueKey,
       String pageToken,
       long limit,
       boolean hasBodies,
       String place) {
-    this(queue, state, tenant, name, pageToken, limit, hasBodies, place, "", null);
+    this(queue, state, tenant, uniqueKey, pageToken, limit, hasBodies, place, "", null);
   }
 }

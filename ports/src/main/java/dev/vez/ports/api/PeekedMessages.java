@@ -4,7 +4,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.MessageContent;
 import java.util.List;
@@ -51,7 +51,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
       @Nullable Holder holder,
       String place,
       @Nullable FailedAttempt failure,
-      NameState details) {
+      KeyState details) {
 
     PeekedMessage withoutContent() {
       return new PeekedMessage(
@@ -65,7 +65,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
           holder,
           place,
           /* failure= */ null,
-          details instanceof NameState.Progress ? NameState.NONE : details);
+          details instanceof KeyState.Progress ? KeyState.NONE : details);
     }
   }
 

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param settings the settings of the queue, some of which the consumer enforces
  * @param firstLeaseMillis log time of the first delivery whose attempt has counted, or of this
  *     delivery, in epoch milliseconds. Only valid with {@link DeliverySink#needsFirstLease}
- * @param name the name that its producer or the script has given it; empty for none
+ * @param uniqueKey the unique key that its producer or the script has given it; empty for none
  * @param progress what an earlier attempt has last reported; empty for none
  * @param batch the batch of jobs of which it is a member; null for none, or if the queue of the
  *     follow-up was deleted
- * @param bytes its {@link MessageSize}, including its tenant and limit names
+ * @param bytes its {@link MessageSize}, including its tenant and limit unique keys
  */
 public record Delivery(
     String queue,
@@ -40,12 +40,12 @@ public record Delivery(
     boolean isLastAttempt,
     Settings settings,
     long firstLeaseMillis,
-    String name,
+    String uniqueKey,
     Bytes progress,
-    @Nullable BatchName batch,
+    @Nullable BatchKey batch,
     int bytes) {
 
-  /** Creates the delivery of a message without a name or a batch, and computes its size. */
+  /** Creates the delivery of a message without a unique key or a batch, and computes its size. */
   public Delivery(
       String queue,
       LeaseId lease,
@@ -69,7 +69,7 @@ public record Delivery(
         isLastAttempt,
         settings,
         /* firstLeaseMillis= */ 0,
-        /* name= */ "",
+        /* unique key= */ "",
         /* progress= */ Bytes.EMPTY,
         /* batch= */ null);
   }
@@ -87,9 +87,9 @@ public record Delivery(
       boolean isLastAttempt,
       Settings settings,
       long firstLeaseMillis,
-      String name,
+      String uniqueKey,
       Bytes progress,
-      @Nullable BatchName batch) {
+      @Nullable BatchKey batch) {
     this(
         queue,
         lease,
@@ -102,18 +102,18 @@ public record Delivery(
         isLastAttempt,
         settings,
         firstLeaseMillis,
-        name,
+        uniqueKey,
         progress,
         batch,
         MessageSize.of(content, tenant, message.sharedLimits())
-            + name.length()
+            + uniqueKey.length()
             + progress.size()
             + sizeOf(batch));
   }
 
-  private static int sizeOf(@Nullable BatchName batch) {
+  private static int sizeOf(@Nullable BatchKey batch) {
     return batch == null
         ? 0
-        : MessageSize.OBJECT_BYTES + batch.queue().length() + batch.name().length();
+        : MessageSize.OBJECT_BYTES + batch.queue().length() + batch.uniqueKey().length();
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delayMillis as in {@link Publication.Message}, or {@link #UNSET}
  * @param ttlMillis as in {@link Publication.Message}, or {@link #UNSET}
- * @param name at most {@link #NAME_BYTES_MAX} bytes; empty for none
+ * @param uniqueKey at most {@link #UNIQUE_KEY_BYTES_MAX} bytes; empty for none
  * @param maxDelayMillis as in {@link Publication.Message}
  * @param keepMillis as in {@link Publication.Message}
  * @param recurrence makes the message a schedule, or null
@@ -20,30 +20,30 @@ import org.jspecify.annotations.Nullable;
 public record PublishOptions(
     long delayMillis,
     long ttlMillis,
-    String name,
+    String uniqueKey,
     long maxDelayMillis,
     long keepMillis,
     @Nullable Recurrence recurrence,
-    @Nullable BatchName batch,
+    @Nullable BatchKey batch,
     long batchTimeoutMillis) {
 
   /** Leaves a duration to the script or the queue. */
   public static final long UNSET = -1;
 
-  /** Maximum length of a name in bytes of UTF-8. */
-  public static final int NAME_BYTES_MAX = 128;
+  /** Maximum length of a unique key in bytes of UTF-8. */
+  public static final int UNIQUE_KEY_BYTES_MAX = 128;
 
   /** No option is set. */
   public static final PublishOptions NONE = new PublishOptions(UNSET, UNSET, "", 0);
 
   /** Creates the options of a message that has no batch, keeps no outcome and does not repeat. */
-  public PublishOptions(long delayMillis, long ttlMillis, String name, long maxDelayMillis) {
-    this(delayMillis, ttlMillis, name, maxDelayMillis, 0, null, null, 0);
+  public PublishOptions(long delayMillis, long ttlMillis, String uniqueKey, long maxDelayMillis) {
+    this(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, 0, null, null, 0);
   }
 
-  public PublishOptions withBatch(@Nullable BatchName joined, long timeout) {
+  public PublishOptions withBatch(@Nullable BatchKey joined, long timeout) {
     return new PublishOptions(
-        delayMillis, ttlMillis, name, maxDelayMillis, keepMillis, recurrence, joined, timeout);
+        delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keepMillis, recurrence, joined, timeout);
   }
 
   /** Returns a copy that takes the unset options from {@code other}. */
@@ -53,7 +53,7 @@ public record PublishOptions(
         : new PublishOptions(
             delayMillis == UNSET ? other.delayMillis : delayMillis,
             ttlMillis == UNSET ? other.ttlMillis : ttlMillis,
-            name.isEmpty() ? other.name : name,
+            uniqueKey.isEmpty() ? other.uniqueKey : uniqueKey,
             maxDelayMillis == 0 ? other.maxDelayMillis : maxDelayMillis,
             keepMillis,
             recurrence,
@@ -63,6 +63,6 @@ public record PublishOptions(
 
   public PublishOptions with(long keep, @Nullable Recurrence rule) {
     return new PublishOptions(
-        delayMillis, ttlMillis, name, maxDelayMillis, keep, rule, batch, batchTimeoutMillis);
+        delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keep, rule, batch, batchTimeoutMillis);
   }
 }

@@ -5,7 +5,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
-import dev.vez.domain.queue.lifecycle.MessageNames;
+import dev.vez.domain.queue.lifecycle.UniqueKeys;
 import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
 import dev.vez.domain.queue.state.Flow;
@@ -105,9 +105,9 @@ public final class WrongRules {
   }
 
   /** Whether the current log entry has enqueued, moved or replaced the message with this name. */
-  public static boolean isFromThisEntry(MessageNames names, MessageQueue queue, String name) {
-    MessageNames.Named named = names.find(queue, name);
-    return named != null && named.message() != null;
+  public static boolean isFromThisEntry(UniqueKeys uniqueKeys, MessageQueue queue, String name) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, name);
+    return holder != null && holder.message() != null;
   }
 
   /** Redrives a message but leaves a copy in the dead-letter queue. */

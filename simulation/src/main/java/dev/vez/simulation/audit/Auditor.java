@@ -232,7 +232,7 @@ public final class Auditor {
         messages.put(call.call(), new MessageStory(call, at, log.lastMicros()));
         fairness.sent(call);
         keys.sent(call);
-        schedules.called(call, call.publication().name(), at);
+        schedules.called(call, call.publication().uniqueKey(), at);
       }
       case CancelCalled call -> {
         leases.stopping(call.queue());
@@ -288,7 +288,7 @@ public final class Auditor {
           message.answer = isRepeat ? AuditedAnswer.REFUSED : answer;
           message.answeredAt = at;
           message.answeredMicros = log.lastMicros();
-          schedules.over(call, call.publication().name(), message.answer, at, log.lastIndex());
+          schedules.over(call, call.publication().uniqueKey(), message.answer, at, log.lastIndex());
         }
         if (answer == AuditedAnswer.ACCEPTED
             && !isRepeat

@@ -96,7 +96,7 @@ final class TimingAudit {
           "%s was leased as %s, %d us after its time to live had ended"
               .formatted(message, lease.id, lease.beginMicros - expiresMicros));
     }
-    for (Change each : of(message.call.queue(), publication.name())) {
+    for (Change each : of(message.call.queue(), publication.uniqueKey())) {
       if (each.calledAt > message.answeredAt && lease.id.index() > each.lastIndex) {
         findings.breach(
             Invariant.NAME_OF_NEWEST,
@@ -109,7 +109,7 @@ final class TimingAudit {
   /** Whether a message may have expired, or may have been replaced or cancelled. */
   boolean mayHaveEnded(MessageStory message) {
     return message.call.publication().ttlMillis() > 0
-        || of(message.call.queue(), message.call.publication().name()).stream()
+        || of(message.call.queue(), message.call.publication().uniqueKey()).stream()
             .anyMatch(each -> each.call != message.call.call() && each.overAt > message.calledAt);
   }
 

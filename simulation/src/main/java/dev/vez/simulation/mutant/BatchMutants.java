@@ -129,7 +129,7 @@ final class BatchMutants {
             "replaced-job-takes-name",
             "The ack of a replaced job replaces the newer message with its name.",
             Invariant.CHAINS_EXACT,
-            ClassPatch.body(ACKS, "renewsLostName", code -> code.iconst_0().ireturn())),
+            ClassPatch.body(ACKS, "renewsLostKey", code -> code.iconst_0().ireturn())),
         new Mutant(
                 "late-ack-loses-messages",
                 "An ack that arrives after its lease has expired succeeds without its messages.",

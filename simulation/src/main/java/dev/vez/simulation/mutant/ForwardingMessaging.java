@@ -7,7 +7,7 @@ import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
@@ -54,7 +54,7 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchName batch) {
+  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
     return messaging.closeBatch(tenant, batch);
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 final class ScheduleMutants {
 
   private static final String SCHEDULES = "queue.lifecycle.Schedules";
-  private static final ClassDesc RUNS = ClassPatch.domain("record.NameState$Schedule$Runs");
+  private static final ClassDesc RUNS = ClassPatch.domain("record.KeyState$Schedule$Runs");
   private static final ClassDesc FLOW = ClassPatch.domain("queue.state.Flow");
 
   private ScheduleMutants() {}

@@ -10,10 +10,10 @@ import dev.vez.domain.record.GroupRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.ports.storage.StoreException;
 import dev.vez.ports.storage.StoreWrite;
 import dev.vez.simulation.audit.Invariant;
@@ -70,7 +70,7 @@ final class StoreMutants {
         missing("log-time", "", it -> it instanceof GroupRecord),
         missing("messages", "", it -> it instanceof MessageRecord),
         missing("payloads", "", it -> it instanceof PayloadRecord),
-        missing("names", "", it -> it instanceof NameRecord)
+        missing("names", "", it -> it instanceof UniqueKeyRecord)
             .foundBy(Invariant.MESSAGE_IN_EXACTLY_ONE_PLACE),
         left("lease", "", RecordKey.Type.LEASE),
         left("message", "", RecordKey.Type.MESSAGE),

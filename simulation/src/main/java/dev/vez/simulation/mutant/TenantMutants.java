@@ -21,7 +21,7 @@ final class TenantMutants {
   private static final String VERDICT = "dev.vez.ports.hooks.EnqueueHookOutput";
   private static final String INPUT = "dev.vez.ports.hooks.EnqueueHook$Input";
   private static final String RULES = "dev.vez.engine.messaging.PublishRules";
-  private static final String SCOPED_NAME = "dev.vez.engine.admission.ScopedName";
+  private static final String SCOPED_NAME = "dev.vez.engine.admission.ScopedKey";
   private static final String SHARED_LIMITS = "dev.vez.domain.config.SharedLimitsSetting";
 
   private TenantMutants() {}

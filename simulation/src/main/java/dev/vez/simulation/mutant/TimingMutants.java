@@ -15,7 +15,7 @@ import java.util.List;
 final class TimingMutants {
 
   private static final ClassDesc MESSAGE = ClassPatch.domain("message.MessageMetadata");
-  private static final ClassDesc NAMES = ClassPatch.domain("queue.lifecycle.MessageNames");
+  private static final ClassDesc NAMES = ClassPatch.domain("queue.lifecycle.UniqueKeys");
   private static final ClassDesc POSITION = ClassPatch.domain("id.MessagePosition");
   private static final ClassDesc QUEUE = ClassPatch.domain("queue.state.MessageQueue");
 
@@ -36,7 +36,7 @@ final class TimingMutants {
             "",
             new PatchedBroker(
                 ClassPatch.before(
-                    "queue.lifecycle.MessageNames",
+                    "queue.lifecycle.UniqueKeys",
                     "put",
                     code ->
                         code.aload(3)
@@ -94,7 +94,7 @@ final class TimingMutants {
                                 new Publication.Message(
                                     it.delayMillis(),
                                     it.ttlMillis(),
-                                    it.name(),
+                                    it.uniqueKey(),
                                     0,
                                     it.keepMillis(),
                                     it.batch()))

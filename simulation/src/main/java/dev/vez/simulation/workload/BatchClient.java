@@ -13,7 +13,7 @@ import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.Purge;
 import dev.vez.ports.api.QueueSummary;
 import dev.vez.ports.api.Redrive;
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
@@ -57,7 +57,7 @@ final class BatchClient {
   private static final long LEASE_MILLIS = 2_000;
   private static final long PAUSE_MICROS_MAX = 400_000;
 
-  private record Opened(String tenant, BatchName batch) {}
+  private record Opened(String tenant, BatchKey batch) {}
 
   private final World world;
   private final Scenario scenario;
@@ -167,7 +167,8 @@ final class BatchClient {
         followUp,
         id -> {
           Opened batch =
-              new Opened(tenant, new BatchName(queue, followUp.options().name(), id.toString()));
+              new Opened(
+                  tenant, new BatchKey(queue, followUp.options().uniqueKey(), id.toString()));
           opened.add(batch);
           IntStream.range(0, chance().between(0, 3)).forEach(_ -> addMember(batch));
           if (chance().percent(60)) {
@@ -216,11 +217,11 @@ final class BatchClient {
       return;
     }
     String tenant = job.content().requestedTenant();
-    if (!job.name().isEmpty() && chance().percent(40)) {
+    if (!job.uniqueKey().isEmpty() && chance().percent(40)) {
       if (chance().percent(50)) {
-        cancel(job.queue(), tenant, job.name());
+        cancel(job.queue(), tenant, job.uniqueKey());
       } else {
-        publish(tenant, named(job.queue(), job.name()), _ -> {});
+        publish(tenant, named(job.queue(), job.uniqueKey()), _ -> {});
       }
     }
     // Sometimes the lease expires first, so that the ack is late.
@@ -246,17 +247,17 @@ final class BatchClient {
 
   private void ackAndPublish(Delivery job, LeasedMessage lease) {
     List<Draft> drafts = new ArrayList<>();
-    BatchName batch = job.batch();
+    BatchKey batch = job.batch();
     do {
       String queue = chance().any(QUEUES);
-      boolean keepsName = JOB_NAMES.contains(job.name()) && chance().percent(40);
+      boolean keepsName = JOB_NAMES.contains(job.uniqueKey()) && chance().percent(40);
       Draft draft =
           keepsName
-              ? named(job.queue(), job.name())
+              ? named(job.queue(), job.uniqueKey())
               : chance().percent(20) ? followUp(queue) : job(queue);
       drafts.add(draft.in(chance().percent(80) ? batch : null));
       if (draft.options().batchTimeoutMillis() > 0) {
-        batch = new BatchName(queue, draft.options().name(), "");
+        batch = new BatchKey(queue, draft.options().uniqueKey(), "");
       }
     } while (chance().percent(30));
     String tenant = job.content().requestedTenant();
@@ -271,7 +272,7 @@ final class BatchClient {
           for (Next each : publish) {
             boolean lasts =
                 tenant.equals(CALM)
-                    && each.options().name().isEmpty()
+                    && each.options().uniqueKey().isEmpty()
                     && each.options().ttlMillis() == 0;
             if (answer.isFailure()) {
               refused.add(each.content().payload());
@@ -302,7 +303,7 @@ final class BatchClient {
 
   /** A message without its content. */
   private record Draft(String queue, PublishOptions options) {
-    Draft in(@Nullable BatchName batch) {
+    Draft in(@Nullable BatchKey batch) {
       return new Draft(queue, options.withBatch(batch, options.batchTimeoutMillis()));
     }
   }

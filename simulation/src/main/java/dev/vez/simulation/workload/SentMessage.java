@@ -118,7 +118,7 @@ record SentMessage(
                     ? PublishOptions.UNSET
                     : publication.delayMillis(),
                 publication.ttlMillis(),
-                publication.name(),
+                publication.uniqueKey(),
                 publication.maxDelayMillis()));
     PublishInput input = new PublishInput(queue.name(), List.of(message), origin, stream);
     if (hasRetryKey) {
@@ -157,7 +157,7 @@ record SentMessage(
     return new Publication.Message(
         publication.delayMillis(),
         publication.ttlMillis(),
-        audited(tenant, publication.name()),
+        audited(tenant, publication.uniqueKey()),
         publication.maxDelayMillis());
   }
 

@@ -44,7 +44,7 @@ public final class Workload {
   private final Gateway gateway;
   private final Janitor janitor;
   private final BatchClient batches;
-  private final NamedJobClient namedJobs;
+  private final KeyedJobClient namedJobs;
   private final LaneAdministrator lanes;
   private final RateAdministrator rates;
   private final TenantSettingAdministrator keys;
@@ -61,7 +61,7 @@ public final class Workload {
     this.gateway = new Gateway(world, scenario);
     this.janitor = new Janitor(world, cluster, gateway, scenario);
     this.batches = new BatchClient(world, cluster, scenario);
-    this.namedJobs = new NamedJobClient(world, cluster, scenario);
+    this.namedJobs = new KeyedJobClient(world, cluster, scenario);
     this.lanes = new LaneAdministrator(world, cluster, gateway, scenario);
     this.rates = new RateAdministrator(world, cluster, gateway, scenario);
     this.keys = new TenantSettingAdministrator(world, cluster, gateway, scenario);
@@ -209,7 +209,7 @@ public final class Workload {
   private void judge(
       Connection connection, List<QueueSummary> queues, long index, BooleanSupplier isQuiet) {
     for (QueueSummary queue : queues) {
-      if (BatchClient.owns(queue.name()) || NamedJobClient.owns(queue.name())) {
+      if (BatchClient.owns(queue.name()) || KeyedJobClient.owns(queue.name())) {
         continue;
       }
       if (scenario.workers() == null || !queue.name().equals(scenario.queues().getFirst().name())) {

@@ -12,12 +12,12 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.CatalogueReading.Executed;
@@ -125,8 +125,8 @@ final class BatchRules {
   /** Starts from the contents of a store. */
   void restore(RecordImage image, Stream<Standing> messages) {
     for (StateRecord record : image.all(RecordKey.Type.NAME)) {
-      if (record instanceof NameRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
-        NameState.Batch stored = NameState.Batch.of(name.state());
+      if (record instanceof UniqueKeyRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
+        KeyState.Batch stored = KeyState.Batch.of(name.state());
         Batch batch = new Batch();
         batch.ended = stored.counts().plus(new BatchCounts(-stored.counts().unfinished(), 0, 0, 0));
         batch.isClosed = stored.isClosed();
@@ -196,7 +196,7 @@ final class BatchRules {
         && ack.publish().stream()
             .filter(each -> each.queue().equals(job.queue()))
             .flatMap(each -> each.messages().stream())
-            .anyMatch(each -> each.publication().name().equals(job.traits().name()))) {
+            .anyMatch(each -> each.publication().uniqueKey().equals(job.traits().uniqueKey()))) {
       misstep.accept(Invariant.CHAINS_EXACT, "a replaced job has taken its name back: " + job);
     }
   }

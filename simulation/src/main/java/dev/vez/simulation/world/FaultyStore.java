@@ -10,9 +10,9 @@ import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryStateStore;
@@ -180,9 +180,9 @@ final class FaultyStore implements StateStore {
   }
 
   @Override
-  public Optional<NameRecord> readName(QueueId queue, String name) {
+  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
     mayFailToRead();
-    return store.readName(queue, name);
+    return store.readUniqueKey(queue, name);
   }
 
   @Override

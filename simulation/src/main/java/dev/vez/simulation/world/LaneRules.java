@@ -390,11 +390,11 @@ final class LaneRules {
     NewMessage message = published.accepted.values().iterator().next();
     OfLane key = keyOf(command.queue(), message.tenant(), message.metadata());
     Before before = changed.get(key);
-    if (before == null || message.publication().name().isEmpty()) {
+    if (before == null || message.publication().uniqueKey().isEmpty()) {
       return;
     }
     for (MessageMetadata earlier : before.pending()) {
-      if (earlier.traits().name().equals(message.publication().name())
+      if (earlier.traits().uniqueKey().equals(message.publication().uniqueKey())
           && !earlier.traits().hasExpired(nowMicros)
           && Stream.concat(lane(key).pending(), begun.stream().map(LeaseRecord::message))
               .anyMatch(

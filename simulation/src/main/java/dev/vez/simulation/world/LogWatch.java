@@ -20,7 +20,7 @@ final class LogWatch {
   private final TreeMap<Long, List<Command>> commands = new TreeMap<>();
 
   private MessageLedger ledger = new MessageLedger(new RecordImage());
-  private NameLedger names = new NameLedger(new RecordImage());
+  private UniqueKeyLedger names = new UniqueKeyLedger(new RecordImage());
   private CatalogueReading catalogue = new CatalogueReading(new RecordImage());
 
   /** A standalone node opened its store. Entries above {@code index} are lost. */
@@ -28,7 +28,7 @@ final class LogWatch {
     reportedIndex = index;
     commands.clear();
     ledger = new MessageLedger(image);
-    names = new NameLedger(image);
+    names = new UniqueKeyLedger(image);
     catalogue = new CatalogueReading(image);
   }
 
@@ -67,7 +67,7 @@ final class LogWatch {
   }
 
   /** Returns the schedules and outcomes after the last reported entry. */
-  NameLedger names() {
+  UniqueKeyLedger names() {
     return names;
   }
 }

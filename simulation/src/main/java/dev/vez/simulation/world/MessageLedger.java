@@ -127,7 +127,9 @@ final class MessageLedger {
 
     /** Returns its name in its queue, or null if it has none, or a newer message may have it. */
     @Nullable NameOf name() {
-      return isLast() || traits().name().isEmpty() ? null : new NameOf(queue, traits().name());
+      return isLast() || traits().uniqueKey().isEmpty()
+          ? null
+          : new NameOf(queue, traits().uniqueKey());
     }
   }
 
@@ -354,7 +356,7 @@ final class MessageLedger {
                   leased.state(),
                   leased.fate(),
                   leased.stopMicros()));
-      case DelayedMessageRecord row when NameLedger.isFollowed(row) -> {}
+      case DelayedMessageRecord row when UniqueKeyLedger.isFollowed(row) -> {}
       case DelayedMessageRecord delayed ->
           position(
               delayed.key(),
@@ -771,12 +773,12 @@ final class MessageLedger {
           Invariant.EXPIRED_NOT_DELIVERED,
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
     }
-    if (!now.traits().name().equals(publication.name())) {
+    if (!now.traits().uniqueKey().equals(publication.uniqueKey())) {
       misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
     }
-    if (sent != null && !publication.name().isEmpty()) {
+    if (sent != null && !publication.uniqueKey().isEmpty()) {
       String tenant = new MessageContent(sent.payload()).requestedTenant();
-      if (!tenantsOfNames.computeIfAbsent(publication.name(), _ -> tenant).equals(tenant)) {
+      if (!tenantsOfNames.computeIfAbsent(publication.uniqueKey(), _ -> tenant).equals(tenant)) {
         misstep(Invariant.NAME_OF_NEWEST, "a new message has the name of another tenant: " + now);
       }
     }

@@ -65,9 +65,10 @@ final class PublishReading {
             if (!(message.publication() instanceof Publication.Schedule)) {
               accepted.put(message.id(), message);
             }
-            if (!message.publication().name().isEmpty()) {
-              names.put(new NameOf(publish.queue(), message.publication().name()), message.id());
-              published.add(new NameOf(publish.queue(), message.publication().name()));
+            if (!message.publication().uniqueKey().isEmpty()) {
+              names.put(
+                  new NameOf(publish.queue(), message.publication().uniqueKey()), message.id());
+              published.add(new NameOf(publish.queue(), message.publication().uniqueKey()));
             }
           }
         }
@@ -89,7 +90,7 @@ final class PublishReading {
 
   /** Whether the entry has replaced or cancelled a message that it has accepted. */
   boolean isOver(NewMessage message) {
-    return !message.publication().name().isEmpty() && !names.containsValue(message.id());
+    return !message.publication().uniqueKey().isEmpty() && !names.containsValue(message.id());
   }
 
   /** Whether the entry has accepted a message or a schedule. */

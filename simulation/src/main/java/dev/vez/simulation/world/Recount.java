@@ -32,7 +32,6 @@ import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
@@ -41,6 +40,7 @@ import dev.vez.domain.record.SharedLimitRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.TenantSettingsRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.simulation.audit.RecountResult;
@@ -108,7 +108,7 @@ final class Recount {
   /** Active leases whose worker time is charged. */
   private final List<LeaseRecord> running = new ArrayList<>();
 
-  private final Map<RecordKey, NameRecord> names = new HashMap<>();
+  private final Map<RecordKey, UniqueKeyRecord> names = new HashMap<>();
 
   /** Messages by the name records that must refer to them. */
   private final Map<RecordKey, Named> named = new HashMap<>();
@@ -326,7 +326,7 @@ final class Recount {
       }
       case TenantSettingsRecord ofKey ->
           settings.put(new FlowOf(ofKey.queue(), ofKey.tenant()), ofKey);
-      case NameRecord name -> names.put(name.key(), name);
+      case UniqueKeyRecord name -> names.put(name.key(), name);
       case CatalogueRecord _,
           FailureHistoryRecord _,
           LaneTimerRecord _,
@@ -345,9 +345,10 @@ final class Recount {
     if (place != null && message.traits().counts() != null) {
       releasedMillis.merge(queue, message.publishedAtMillis(), Math::max);
     }
-    String name = message.traits().name();
+    String name = message.traits().uniqueKey();
     if (!name.isEmpty()
-        && named.put(new RecordKey.OfName(queue, name), new Named(message.id(), place)) != null) {
+        && named.put(new RecordKey.OfUniqueKey(queue, name), new Named(message.id(), place))
+            != null) {
       misplaced.add("two messages of queue " + queue + " have the name " + name);
     }
   }
@@ -453,7 +454,7 @@ final class Recount {
   private void compareNames() {
     named.forEach(
         (key, message) -> {
-          NameRecord name = names.remove(key);
+          UniqueKeyRecord name = names.remove(key);
           if (name == null
               || !name.message().equals(message.message())
               || (message.waiting() != null

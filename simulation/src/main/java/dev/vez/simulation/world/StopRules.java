@@ -165,7 +165,7 @@ final class StopRules {
     // Unless the entry may have replaced the message before it cancelled the name.
     if (isNameCancelled
         && published.accepted.isEmpty()
-        && !published.hasPublished(earlier.queue(), earlier.message().traits().name())) {
+        && !published.hasPublished(earlier.queue(), earlier.message().traits().uniqueKey())) {
       expectStopped(later, nowMicros, /* isCancelled= */ true);
     }
   }

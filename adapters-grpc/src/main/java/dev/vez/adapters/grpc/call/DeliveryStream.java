@@ -78,7 +78,7 @@ abstract class DeliveryStream<Q, A> extends StreamCall<Q, A> implements Delivery
           .setFirstDeliveryMs(delivery.firstLeaseMillis())
           .setTimed(delivery.isTimed())
           .setLastAttempt(delivery.isLastAttempt())
-          .setName(delivery.name())
+          .setName(delivery.uniqueKey())
           .setKeepsResult(delivery.message().traits().keepMillis() > 0)
           .setProgress(WireTypes.shared(delivery.progress()))
           .setTimeoutMs(delivery.settings().number(Setting.TIMEOUT))

@@ -1,6 +1,6 @@
 package dev.vez.adapters.grpc.codec;
 
-import dev.vez.ports.delivery.BatchName;
+import dev.vez.ports.delivery.BatchKey;
 import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.Delivery;
@@ -9,14 +9,14 @@ import dev.vez.protos.vez.v1.Delivery;
 public final class BatchTypes {
   private BatchTypes() {}
 
-  public static BatchName name(BatchRef batch) {
-    return new BatchName(batch.getQueue(), batch.getName(), batch.getMessageId());
+  public static BatchKey name(BatchRef batch) {
+    return new BatchKey(batch.getQueue(), batch.getName(), batch.getMessageId());
   }
 
-  static BatchRef ref(BatchName batch) {
+  static BatchRef ref(BatchKey batch) {
     return BatchRef.newBuilder()
         .setQueue(batch.queue())
-        .setName(batch.name())
+        .setName(batch.uniqueKey())
         .setMessageId(batch.messageId())
         .build();
   }
@@ -33,7 +33,7 @@ public final class BatchTypes {
   /** Returns a builder with the job's batch if it is a member, and counts if it is a follow-up. */
   public static Delivery.Builder delivery(dev.vez.ports.delivery.Delivery delivery) {
     Delivery.Builder encoded = Delivery.newBuilder();
-    BatchName batch = delivery.batch();
+    BatchKey batch = delivery.batch();
     if (batch != null) {
       encoded.setBatch(ref(batch));
     }

@@ -4,7 +4,7 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupRequest;
@@ -47,16 +47,16 @@ public final class LookupCodec {
       }
     }
     switch (status.details()) {
-      case NameState.Progress(var progress) -> response.setProgress(WireTypes.shared(progress));
-      case NameState.Batch(var counts, var isClosed) ->
+      case KeyState.Progress(var progress) -> response.setProgress(WireTypes.shared(progress));
+      case KeyState.Batch(var counts, var isClosed) ->
           response.setCounts(BatchTypes.counts(counts)).setClosed(isClosed);
-      case NameState.Schedule schedule ->
+      case KeyState.Schedule schedule ->
           response
               .setRepeat(repeat(schedule.rule()))
               .setNextRunMs(schedule.plannedMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped());
-      case NameState.None _, NameState.Outcome _ -> {}
+      case KeyState.None _, KeyState.Outcome _ -> {}
     }
     return response.build();
   }

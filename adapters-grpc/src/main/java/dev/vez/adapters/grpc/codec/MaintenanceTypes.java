@@ -3,7 +3,7 @@ package dev.vez.adapters.grpc.codec;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.ErrorPattern;
 import dev.vez.domain.message.FailedAttempt;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.Peek;
 import dev.vez.ports.api.PeekedMessages;
 import dev.vez.ports.api.PeekedMessages.PeekedMessage;
@@ -101,7 +101,7 @@ public final class MaintenanceTypes {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     addDetails(peeked.details(), encoded);
-    encoded.setName(message.traits().name()).setPlace(peeked.place());
+    encoded.setName(message.traits().uniqueKey()).setPlace(peeked.place());
     FailedAttempt failure = peeked.failure();
     if (failure != null) {
       encoded
@@ -121,22 +121,22 @@ public final class MaintenanceTypes {
   }
 
   private static void addDetails(
-      NameState details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
+      KeyState details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
     switch (details) {
-      case NameState.Progress(var progress) -> encoded.setProgress(WireTypes.shared(progress));
-      case NameState.Batch(var counts, var isClosed) ->
+      case KeyState.Progress(var progress) -> encoded.setProgress(WireTypes.shared(progress));
+      case KeyState.Batch(var counts, var isClosed) ->
           encoded
               .setState(MessageState.MESSAGE_STATE_WAITING_FOR_BATCH)
               .setCounts(BatchTypes.counts(counts))
               .setClosed(isClosed);
-      case NameState.Schedule schedule ->
+      case KeyState.Schedule schedule ->
           encoded
               .setState(MessageState.MESSAGE_STATE_RECURRING)
               .setRepeat(LookupCodec.repeat(schedule.rule()))
               .setNextRunMs(schedule.plannedMillis())
               .setLastRunMs(schedule.runs().lastMillis())
               .setSkippedRuns(schedule.runs().skipped());
-      case NameState.None _, NameState.Outcome _ -> {}
+      case KeyState.None _, KeyState.Outcome _ -> {}
     }
   }
 

@@ -17,9 +17,9 @@ import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
 import dev.vez.domain.record.LaneRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -156,10 +156,12 @@ public final class RowReader implements AutoCloseable {
   }
 
   /** The record of a message's name; empty if no message has it. */
-  public Optional<NameRecord> name(QueueId queue, String name)
+  public Optional<UniqueKeyRecord> name(QueueId queue, String name)
       throws RocksDBException, DamagedRowException {
     return find(
-        NameRecord.class, RecordKey.Type.NAME, KeyCodec.ofText(RecordKey.Type.NAME, queue, name));
+        UniqueKeyRecord.class,
+        RecordKey.Type.NAME,
+        KeyCodec.ofText(RecordKey.Type.NAME, queue, name));
   }
 
   /** The record of a lane; empty if it does not exist. */

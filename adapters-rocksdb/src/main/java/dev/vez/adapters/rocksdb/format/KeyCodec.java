@@ -26,12 +26,12 @@ import dev.vez.domain.record.RecordKey.OfLanes;
 import dev.vez.domain.record.RecordKey.OfLease;
 import dev.vez.domain.record.RecordKey.OfMember;
 import dev.vez.domain.record.RecordKey.OfMessage;
-import dev.vez.domain.record.RecordKey.OfName;
 import dev.vez.domain.record.RecordKey.OfPayload;
 import dev.vez.domain.record.RecordKey.OfQueue;
 import dev.vez.domain.record.RecordKey.OfSettings;
 import dev.vez.domain.record.RecordKey.OfSharedLimit;
 import dev.vez.domain.record.RecordKey.OfTenantSettings;
+import dev.vez.domain.record.RecordKey.OfUniqueKey;
 import dev.vez.domain.record.RecordKey.OfUnkeyed;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -64,7 +64,7 @@ public final class KeyCodec {
           NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
       case OfLanes lane ->
           NUMBERS_BYTES_MAX + OrderedText.sizeMax(lane.tenant()) + OrderedText.sizeMax(lane.lane());
-      case OfName(var _, var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
+      case OfUniqueKey(var _, var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
       case OfCatalogue(var name) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(name);
       case OfTenantSettings(var _, var tenant) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(tenant);
       case OfIdempotencyKey(var _, var used) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(used);
@@ -135,7 +135,7 @@ public final class KeyCodec {
         putFlow(queue, tenant, target);
         OrderedText.put(lane, target.putLong(micros));
       }
-      case OfName(var queue, var name) -> {
+      case OfUniqueKey(var queue, var name) -> {
         put(queue, target);
         OrderedText.put(name, target);
       }
@@ -195,7 +195,7 @@ public final class KeyCodec {
       case LANE_TIMER ->
           new OfLaneTimer(
               queueId(source), OrderedText.get(source), source.getLong(), OrderedText.get(source));
-      case NAME -> new OfName(queueId(source), OrderedText.get(source));
+      case NAME -> new OfUniqueKey(queueId(source), OrderedText.get(source));
       case FAILURE -> new OfFailure(queueId(source), place(source));
       case IDEMPOTENCY_KEY -> new OfIdempotencyKey(queueId(source), OrderedText.get(source));
       case KEY_CHECK -> new OfKeyCheck(queueId(source), source.getLong(), OrderedText.get(source));

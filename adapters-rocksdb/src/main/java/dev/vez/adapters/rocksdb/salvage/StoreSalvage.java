@@ -25,6 +25,7 @@ import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.IdempotencyKeyCheckRecord;
 import dev.vez.domain.record.IdempotencyKeyDeadlineRecord;
 import dev.vez.domain.record.IdempotencyKeyRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneCounts;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LaneRecord;
@@ -32,11 +33,10 @@ import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
@@ -221,7 +221,7 @@ public final class StoreSalvage {
             flow(lease.queue(), lease.tenant()).lane(lease.message()).leased++;
           }
           if (!lease.isLast()) {
-            writeName(
+            writeUniqueKey(
                 reader,
                 lease.queue(),
                 lease.tenant(),
@@ -235,7 +235,7 @@ public final class StoreSalvage {
         if (copyContent(reader, delayed.queue(), delayed.tenant(), delayed.message())) {
           write(delayed);
           flow(delayed.queue(), delayed.tenant()).addDelayed(delayed.place(), delayed.message());
-          writeName(
+          writeUniqueKey(
               reader,
               delayed.queue(),
               delayed.tenant(),
@@ -248,7 +248,7 @@ public final class StoreSalvage {
         if (copyContent(reader, unkeyed.queue(), unkeyed.tenant(), unkeyed.message())) {
           write(unkeyed);
           flow(unkeyed.queue(), unkeyed.tenant()).addDelayed(Place.UNKEYED, unkeyed.message());
-          writeName(
+          writeUniqueKey(
               reader,
               unkeyed.queue(),
               unkeyed.tenant(),
@@ -261,7 +261,7 @@ public final class StoreSalvage {
         if (copyContent(reader, queue, tenant, message)) {
           write(record);
           flow(queue, tenant).lane(message).waiting++;
-          writeName(
+          writeUniqueKey(
               reader, queue, tenant, Place.pendingOf(message), message.lane().position(), message);
         }
       }
@@ -272,7 +272,7 @@ public final class StoreSalvage {
         if (copyContent(reader, pending.queue(), pending.tenant(), pending.message())) {
           write(pending);
           flow(pending.queue(), pending.tenant()).addPending(pending);
-          writeName(
+          writeUniqueKey(
               reader,
               pending.queue(),
               pending.tenant(),
@@ -285,25 +285,25 @@ public final class StoreSalvage {
     }
   }
 
-  private void writeName(
+  private void writeUniqueKey(
       DamagedReader reader,
       QueueId queue,
       String tenant,
       Place place,
       MessagePosition position,
       MessageMetadata message) {
-    String name = message.traits().name();
+    String name = message.traits().uniqueKey();
     if (!name.isEmpty()) {
-      NameState state = stateOf(reader, queue, place, message);
-      write(new NameRecord(queue, name, message.id(), tenant, place, position, state));
+      KeyState state = stateOf(reader, queue, place, message);
+      write(new UniqueKeyRecord(queue, name, message.id(), tenant, place, position, state));
     }
   }
 
-  private NameState stateOf(
+  private KeyState stateOf(
       DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
     try {
-      byte[] key = KeyCodec.ofText(RecordKey.Type.NAME, queue, message.traits().name());
-      if (reader.read(RecordKey.Type.NAME, key).orElse(null) instanceof NameRecord name
+      byte[] key = KeyCodec.ofText(RecordKey.Type.NAME, queue, message.traits().uniqueKey());
+      if (reader.read(RecordKey.Type.NAME, key).orElse(null) instanceof UniqueKeyRecord name
           && name.message().equals(message.id())) {
         return name.state();
       }
@@ -319,8 +319,8 @@ public final class StoreSalvage {
     }
     // A batch whose counts are lost must time out, because its follow-up must not start early.
     return place.kind() == RowKind.FOLLOW_UP
-        ? new NameState.Batch(new BatchCounts(Integer.MAX_VALUE, 0, 0, 0), true)
-        : NameState.NONE;
+        ? new KeyState.Batch(new BatchCounts(Integer.MAX_VALUE, 0, 0, 0), true)
+        : KeyState.NONE;
   }
 
   /**
@@ -539,7 +539,7 @@ public final class StoreSalvage {
       case RecordKey.OfDigest(var queue) -> queue;
       case RecordKey.OfDelayed(var queue, _, _, _) -> queue;
       case RecordKey.OfUnkeyed(var queue, _) -> queue;
-      case RecordKey.OfName(var queue, _) -> queue;
+      case RecordKey.OfUniqueKey(var queue, _) -> queue;
       case RecordKey.OfLanes lane -> lane.queue();
       case RecordKey.OfFailure(var queue, _) -> queue;
       case RecordKey.OfIdempotencyKey(var queue, _) -> queue;

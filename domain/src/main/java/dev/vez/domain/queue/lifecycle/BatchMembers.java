@@ -7,15 +7,15 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the members of batches. The counts are in the name record of the follow-up, so a batch
- * uses no heap between entries.
+ * Counts the members of batches. The counts are in the unique key record of the follow-up, so a
+ * batch uses no heap between entries.
  */
 public final class BatchMembers {
   private static final BatchCounts JOINED = new BatchCounts(1, 0, 0, 0);
@@ -24,26 +24,26 @@ public final class BatchMembers {
   private static final BatchCounts DROPPED = new BatchCounts(-1, 0, 0, 1);
 
   private final GroupState group;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
 
   /** The batches that may have become complete, in the order of their first change. */
   final SequencedSet<BatchRef> changed = new LinkedHashSet<>();
 
-  public BatchMembers(GroupState group, MessageNames names) {
+  public BatchMembers(GroupState group, UniqueKeys uniqueKeys) {
     this.group = group;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
   }
 
   /** Whether a producer can add members to a batch. */
   public boolean isOpen(BatchRef ref) {
-    NameState.Batch batch = find(ref);
+    KeyState.Batch batch = find(ref);
     return batch != null && !batch.isClosed();
   }
 
   public CommandOutcome.Applied close(BatchRef ref) {
-    NameState.Batch batch = find(ref);
+    KeyState.Batch batch = find(ref);
     if (batch != null) {
-      set(ref, new NameState.Batch(batch.counts(), /* isClosed= */ true));
+      set(ref, new KeyState.Batch(batch.counts(), /* isClosed= */ true));
     }
     return new CommandOutcome.Applied();
   }
@@ -62,27 +62,27 @@ public final class BatchMembers {
 
   private void count(MessageMetadata message, BatchCounts change) {
     BatchRef ref = message.traits().batch();
-    NameState.Batch batch = ref == null ? null : find(ref);
+    KeyState.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
-      set(ref, new NameState.Batch(batch.counts().plus(change), batch.isClosed()));
+      set(ref, new KeyState.Batch(batch.counts().plus(change), batch.isClosed()));
     }
   }
 
-  private void set(BatchRef ref, NameState.Batch batch) {
-    names.setState(group.existingQueue(ref.queue()), ref.name(), batch);
+  private void set(BatchRef ref, KeyState.Batch batch) {
+    uniqueKeys.setState(group.existingQueue(ref.queue()), ref.uniqueKey(), batch);
     changed.add(ref);
   }
 
   /** Returns a batch as it is now, or null if its follow-up no longer waits. */
-  NameState.@Nullable Batch find(BatchRef ref) {
+  KeyState.@Nullable Batch find(BatchRef ref) {
     MessageQueue queue = group.queue(ref.queue());
-    MessageNames.Named named = queue == null ? null : names.find(queue, ref.name());
-    return named != null && isWaiting(named.record(), ref)
-        ? NameState.Batch.of(named.record().state())
+    UniqueKeys.Holder holder = queue == null ? null : uniqueKeys.find(queue, ref.uniqueKey());
+    return holder != null && isWaiting(holder.record(), ref)
+        ? KeyState.Batch.of(holder.record().state())
         : null;
   }
 
-  private static boolean isWaiting(NameRecord name, BatchRef ref) {
+  private static boolean isWaiting(UniqueKeyRecord name, BatchRef ref) {
     return name.message().equals(ref.id()) && name.place().kind() == RowKind.FOLLOW_UP;
   }
 }

@@ -94,7 +94,7 @@ public final class DeadLetters {
       MessageMetadata stored,
       MessageMetadata message,
       FailureHistory history) {
-    giveUpName(flow, message, history);
+    releaseKey(flow, message, history);
     ended.end(flow.queue, stored, Ending.DEAD_LETTERED);
     group.changes.addFailures(
         target.sum,
@@ -114,16 +114,18 @@ public final class DeadLetters {
   /** Leaves the move to a later entry, because this one has no room. */
   void addLater(
       Flow flow, MessagePosition position, MessageMetadata message, FailureHistory history) {
-    giveUpName(flow, message, history);
+    releaseKey(flow, message, history);
     ended.leaveBatch(message);
     Place place = new Place.Delayed(group.logTimeMicros(), RowKind.DEAD_LETTER);
     waiting.put(flow, place, position, withoutTraits(message));
   }
 
-  /** Releases the name of a dead letter. If its outcome is kept, that includes the last error. */
-  private void giveUpName(Flow flow, MessageMetadata message, FailureHistory history) {
+  /**
+   * Releases the unique key of a dead letter. If its outcome is kept, that includes the last error.
+   */
+  private void releaseKey(Flow flow, MessageMetadata message, FailureHistory history) {
     byte[] error = history.attempts().getLast().error().getBytes(StandardCharsets.UTF_8);
-    ended.giveUpName(flow.queue, message, Ending.DEAD_LETTERED, Bytes.wrap(error));
+    ended.releaseKey(flow.queue, message, Ending.DEAD_LETTERED, Bytes.wrap(error));
   }
 
   /**
@@ -160,7 +162,7 @@ public final class DeadLetters {
     copy(letter.flow(), parent, message.inLaneAt(message.published())); // It joins its lane again.
   }
 
-  /** A message leaves its name, expiry and batch behind when it moves to another queue. */
+  /** A message leaves its unique key, expiry and batch behind when it moves to another queue. */
   private static MessageMetadata withoutTraits(MessageMetadata message) {
     return moved(message, MessageTraits.NONE);
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class EndedMessages {
 
   private final GroupState group;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final Results results;
   private final BatchMembers members;
 
@@ -23,16 +23,16 @@ public final class EndedMessages {
       new TreeMap<>();
 
   public EndedMessages(
-      GroupState group, MessageNames names, Results results, BatchMembers members) {
+      GroupState group, UniqueKeys uniqueKeys, Results results, BatchMembers members) {
     this.group = group;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.results = results;
     this.members = members;
   }
 
   /**
-   * Removes the payload, the failure history and the name of a message that has no place and no
-   * lease any more.
+   * Removes the payload, the failure history and the unique key of a message that has no place and
+   * no lease any more.
    */
   void end(MessageQueue queue, MessageMetadata message, Ending ending) {
     end(queue, message, ending, Bytes.EMPTY);
@@ -42,7 +42,7 @@ public final class EndedMessages {
   void end(MessageQueue queue, MessageMetadata message, Ending ending, Bytes result) {
     group.changes.removePayload(queue.sum, queue.id, message);
     group.changes.removeFailures(queue.sum, queue.id, message);
-    giveUpName(queue, message, ending, result);
+    releaseKey(queue, message, ending, result);
     members.ended(message, ending);
     if (ending.reported != null) {
       dropped
@@ -52,11 +52,12 @@ public final class EndedMessages {
   }
 
   /**
-   * Passes the name of a message to its outcome if that is kept, and otherwise removes the name.
+   * Passes the unique key of a message to its outcome if that is kept, and otherwise removes the
+   * unique key.
    */
-  void giveUpName(MessageQueue queue, MessageMetadata message, Ending ending, Bytes report) {
+  void releaseKey(MessageQueue queue, MessageMetadata message, Ending ending, Bytes report) {
     if (!results.keep(queue, message, ending, report)) {
-      names.remove(queue, message);
+      uniqueKeys.remove(queue, message);
     }
   }
 

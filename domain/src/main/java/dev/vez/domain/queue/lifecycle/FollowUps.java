@@ -9,7 +9,7 @@ import dev.vez.domain.message.Place;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import java.util.Objects;
 
 /** Releases the follow-ups of complete batches, and reports the batches that take too long. */
@@ -18,19 +18,19 @@ public final class FollowUps {
   private static final long DAY_MICROS = 86_400_000_000L;
 
   private final GroupState group;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final BatchMembers members;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
 
   public FollowUps(
       GroupState group,
-      MessageNames names,
+      UniqueKeys uniqueKeys,
       BatchMembers members,
       WaitingMessages waiting,
       DeadLetters deadLetters) {
     this.group = group;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.members = members;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
@@ -44,11 +44,11 @@ public final class FollowUps {
   public boolean releaseComplete() {
     boolean hasReleased = false;
     for (BatchRef ref : members.changed) {
-      NameState.Batch batch = members.find(ref);
+      KeyState.Batch batch = members.find(ref);
       if (batch != null && batch.isComplete()) {
         MessageQueue queue = group.existingQueue(ref.queue());
         WaitingMessage row =
-            waiting.find(queue, Objects.requireNonNull(names.find(queue, ref.name())));
+            waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, ref.uniqueKey())));
         waiting.remove(row);
         release(row, batch);
         hasReleased = true;
@@ -61,8 +61,8 @@ public final class FollowUps {
   /** Handles a follow-up whose timeout has ended, and whose row was already removed. */
   void timeOut(WaitingMessage row) {
     MessageQueue queue = row.flow().queue;
-    BatchRef ref = new BatchRef(queue.id, row.message().traits().name(), row.message().id());
-    NameState.Batch batch = Objects.requireNonNull(members.find(ref));
+    BatchRef ref = new BatchRef(queue.id, row.message().traits().uniqueKey(), row.message().id());
+    KeyState.Batch batch = Objects.requireNonNull(members.find(ref));
     MessageQueue target = queue.deadLetterQueue();
     if (batch.isComplete()) {
       release(row, batch); // This entry has removed the last members.
@@ -89,7 +89,7 @@ public final class FollowUps {
     }
   }
 
-  private static String whatIsMissing(NameState.Batch batch) {
+  private static String whatIsMissing(KeyState.Batch batch) {
     return "the batch has timed out: "
         + (batch.isClosed() ? "" : "it was never closed, and ")
         + batch.counts().unfinished()
@@ -98,15 +98,15 @@ public final class FollowUps {
         + " members are unfinished";
   }
 
-  private void release(WaitingMessage row, NameState.Batch batch) {
+  private void release(WaitingMessage row, KeyState.Batch batch) {
     MessageQueue queue = row.flow().queue;
     waiting.makePending(row, withCounts(row, batch));
-    names.setState(queue, row.message().traits().name(), NameState.NONE);
+    uniqueKeys.setState(queue, row.message().traits().uniqueKey(), KeyState.NONE);
     group.entry.effect(new BatchEnded(queue.id, /* isTimedOut= */ false));
   }
 
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
-  private MessageMetadata withCounts(WaitingMessage row, NameState.Batch batch) {
+  private MessageMetadata withCounts(WaitingMessage row, KeyState.Batch batch) {
     MessageMetadata message = row.message();
     return message.with(message.traits().withCounts(batch.counts()), group.wallMillis());
   }

@@ -9,7 +9,7 @@ import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.domain.queue.stats.JobStatus.State;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -17,31 +17,31 @@ import java.util.List;
 public final class JobStatusReader {
 
   private final GroupState group;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final WaitingMessages waiting;
 
-  public JobStatusReader(GroupState group, MessageNames names, WaitingMessages waiting) {
+  public JobStatusReader(GroupState group, UniqueKeys uniqueKeys, WaitingMessages waiting) {
     this.group = group;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.waiting = waiting;
   }
 
   /**
-   * Returns the status of the newest message with a name.
+   * Returns the status of the newest message with a unique key.
    *
    * @param nowMicros the current log time
    */
-  public JobStatus read(MessageQueue queue, String name, long nowMicros) {
-    MessageNames.Named named = names.find(queue, name);
-    if (named == null) {
+  public JobStatus read(MessageQueue queue, String uniqueKey, long nowMicros) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    if (holder == null) {
       return JobStatus.UNKNOWN;
     }
-    NameState details = named.record().state();
-    Lease lease = queue.leaseOf(named.record());
+    KeyState details = holder.record().state();
+    Lease lease = queue.leaseOf(holder.record());
     if (lease != null) {
       return unfinished(State.RUNNING, queue, lease.message, 0, details);
     }
-    WaitingMessage row = waiting.find(queue, named);
+    WaitingMessage row = waiting.find(queue, holder);
     MessageMetadata message = row.message();
     if (!(row.place() instanceof Place.Delayed(long dueMicros, var kind))) {
       return unfinished(State.PENDING, queue, message, 0, details);
@@ -57,22 +57,22 @@ public final class JobStatusReader {
               details);
       case FOLLOW_UP ->
           unfinished(
-              State.WAITING_FOR_BATCH, queue, message, leftMicros, NameState.Batch.of(details));
+              State.WAITING_FOR_BATCH, queue, message, leftMicros, KeyState.Batch.of(details));
       case SCHEDULE ->
-          details instanceof NameState.Schedule schedule
+          details instanceof KeyState.Schedule schedule
               ? unfinished(
                   State.RECURRING, queue, message, schedule.dueMicros() - nowMicros, details)
               : JobStatus.UNKNOWN;
       // Time decides, not the removal of the row.
       case RESULT ->
-          leftMicros > 0 && details instanceof NameState.Outcome outcome
+          leftMicros > 0 && details instanceof KeyState.Outcome outcome
               ? ended(queue, message, outcome)
               : JobStatus.UNKNOWN;
     };
   }
 
   private JobStatus unfinished(
-      State state, MessageQueue queue, MessageMetadata message, long micros, NameState details) {
+      State state, MessageQueue queue, MessageMetadata message, long micros, KeyState details) {
     List<FailedAttempt> attempts =
         message.failuresHash() == 0
             ? List.of()
@@ -82,7 +82,7 @@ public final class JobStatusReader {
     return new JobStatus(state, message, millis, details, Bytes.EMPTY, error);
   }
 
-  private JobStatus ended(MessageQueue queue, MessageMetadata row, NameState.Outcome outcome) {
+  private JobStatus ended(MessageQueue queue, MessageMetadata row, KeyState.Outcome outcome) {
     Bytes report = group.reader.readPayload(queue.id, row.published()).orElseThrow();
     State state =
         switch (outcome) {

@@ -17,28 +17,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores follow-ups and messages with options, and cancels messages by name. A new message replaces
- * the holder of its name, unless the holder is running.
+ * Stores follow-ups and messages with options, and cancels messages by unique key. A new message
+ * replaces the holder of its unique key, unless the holder is running.
  */
 public final class Publications {
 
   private final GroupState group;
   private final EndedMessages ended;
   private final WaitingMessages waiting;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final LeaseRegistry leases;
   private final BatchMembers members;
 
   public Publications(
       GroupState group,
       WaitingMessages waiting,
-      MessageNames names,
+      UniqueKeys uniqueKeys,
       EndedMessages ended,
       LeaseRegistry leases,
       BatchMembers members) {
     this.group = group;
     this.waiting = waiting;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.ended = ended;
     this.leases = leases;
     this.members = members;
@@ -52,7 +52,8 @@ public final class Publications {
   /** Stores a follow-up whose payload is already written, and holds it until its timeout. */
   public void publish(Flow flow, MessageMetadata message, Publication.FollowUp followUp) {
     var options =
-        new Publication.Message(0, 0, followUp.name(), 0, followUp.keepMillis(), followUp.batch());
+        new Publication.Message(
+            0, 0, followUp.uniqueKey(), 0, followUp.keepMillis(), followUp.batch());
     long timeoutMicros = group.logTimeMicros() + followUp.timeoutMillis() * 1_000;
     put(flow, message, options, new Place.Delayed(timeoutMicros, RowKind.FOLLOW_UP));
   }
@@ -61,9 +62,9 @@ public final class Publications {
       Flow flow, MessageMetadata message, Publication.Message options, @Nullable Place heldAt) {
     MessageQueue queue = flow.queue;
     WaitingMessage earlier =
-        options.name().isEmpty()
+        options.uniqueKey().isEmpty()
             ? null
-            : supersede(queue, options.name(), /* isCancelled= */ false);
+            : supersede(queue, options.uniqueKey(), /* isCancelled= */ false);
     if (earlier != null && !earlier.place().kind().isJob()) {
       endReplaced(earlier);
       earlier = null;
@@ -82,8 +83,8 @@ public final class Publications {
     MessageMetadata scheduled =
         message.with(
             new MessageTraits(
-                options.name(),
-                options.name().isEmpty() ? 0 : sinceMicros,
+                options.uniqueKey(),
+                options.uniqueKey().isEmpty() ? 0 : sinceMicros,
                 options.ttlMillis() == 0 ? 0 : dueMicros + options.ttlMillis() * 1_000,
                 options.batch(),
                 /* counts= */ null,
@@ -122,9 +123,9 @@ public final class Publications {
     }
   }
 
-  /** Ends the current holder of a name, so that a schedule can take the name. */
-  void replace(MessageQueue queue, String name) {
-    WaitingMessage earlier = supersede(queue, name, /* isCancelled= */ false);
+  /** Ends the current holder of a unique key, so that a schedule can take the unique key. */
+  void replace(MessageQueue queue, String uniqueKey) {
+    WaitingMessage earlier = supersede(queue, uniqueKey, /* isCancelled= */ false);
     if (earlier != null) {
       endReplaced(earlier);
     }
@@ -134,13 +135,15 @@ public final class Publications {
     waiting.end(earlier, earlier.place().kind().hasEnded() ? Ending.FORGOTTEN : Ending.REPLACED);
   }
 
-  /** Whether a message with this name waits in the flow, so that a new one would replace it. */
-  public boolean isWaiting(MessageQueue queue, String name, String tenant) {
-    MessageNames.Named named = name.isEmpty() ? null : names.find(queue, name);
-    return named != null
-        && !named.record().place().kind().hasEnded()
-        && named.record().tenant().equals(tenant)
-        && queue.leaseOf(named.record()) == null;
+  /**
+   * Whether a message with this unique key waits in the flow, so that a new one would replace it.
+   */
+  public boolean isWaiting(MessageQueue queue, String uniqueKey, String tenant) {
+    UniqueKeys.Holder holder = uniqueKey.isEmpty() ? null : uniqueKeys.find(queue, uniqueKey);
+    return holder != null
+        && !holder.record().place().kind().hasEnded()
+        && holder.record().tenant().equals(tenant)
+        && queue.leaseOf(holder.record()) == null;
   }
 
   public CancelMessages.Outcome cancel(CancelMessages command) {
@@ -148,19 +151,19 @@ public final class Publications {
     if (queue == null) {
       return new CommandOutcome.QueueNotFound();
     }
-    List<CancelMessages.Result> results = new ArrayList<>(command.names().size());
-    for (String name : command.names()) {
-      results.add(cancel(queue, name));
+    List<CancelMessages.Result> results = new ArrayList<>(command.uniqueKeys().size());
+    for (String uniqueKey : command.uniqueKeys()) {
+      results.add(cancel(queue, uniqueKey));
     }
-    return new CancelMessages.PerName(results);
+    return new CancelMessages.PerKey(results);
   }
 
-  private CancelMessages.Result cancel(MessageQueue queue, String name) {
-    MessageNames.Named named = names.find(queue, name);
-    if (named == null || named.record().place().kind().hasEnded()) {
+  private CancelMessages.Result cancel(MessageQueue queue, String uniqueKey) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    if (holder == null || holder.record().place().kind().hasEnded()) {
       return CancelMessages.Result.NOT_FOUND;
     }
-    WaitingMessage found = supersede(queue, name, /* isCancelled= */ true);
+    WaitingMessage found = supersede(queue, uniqueKey, /* isCancelled= */ true);
     if (found == null) {
       return CancelMessages.Result.RUNNING;
     }
@@ -170,29 +173,30 @@ public final class Publications {
   }
 
   /**
-   * Returns the message with a name. If a consumer has the message, ends it after this delivery and
-   * returns null. Also returns null if there is none.
+   * Returns the message with a unique key. If a consumer has the message, ends it after this
+   * delivery and returns null. Also returns null if there is none.
    *
    * @param isCancelled whether a running job is told to stop
    */
-  private @Nullable WaitingMessage supersede(MessageQueue queue, String name, boolean isCancelled) {
-    MessageNames.Named named = names.find(queue, name);
-    if (named == null) {
+  private @Nullable WaitingMessage supersede(
+      MessageQueue queue, String uniqueKey, boolean isCancelled) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    if (holder == null) {
       return null;
     }
-    Lease lease = queue.leaseOf(named.record());
+    Lease lease = queue.leaseOf(holder.record());
     if (lease != null) {
       if (isCancelled) {
         leases.stop(lease, /* isCancelled= */ true);
       } else {
         lease.supersede();
       }
-      // A cancelled job whose outcome is kept needs its name until its lease ends.
+      // A cancelled job whose outcome is kept needs its unique key until its lease ends.
       if (!isCancelled || lease.message.traits().keepMillis() == 0) {
-        names.remove(queue, lease.message);
+        uniqueKeys.remove(queue, lease.message);
       }
       return null;
     }
-    return waiting.find(queue, named);
+    return waiting.find(queue, holder);
   }
 }

@@ -16,17 +16,17 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.stats.ActivityListener;
-import dev.vez.domain.record.NameState;
-import dev.vez.domain.record.NameState.Schedule;
+import dev.vez.domain.record.KeyState;
+import dev.vez.domain.record.KeyState.Schedule;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.Sweep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recurring schedules (cron jobs). A schedule is a delayed row with a name that is never delivered.
- * When it is due, the leader is asked for a run, because only the leader runs scripts and knows the
- * wall clock and time zones.
+ * Recurring schedules (cron jobs). A schedule is a delayed row with a unique key that is never
+ * delivered. When it is due, the leader is asked for a run, because only the leader runs scripts
+ * and knows the wall clock and time zones.
  */
 public final class Schedules {
 
@@ -35,19 +35,19 @@ public final class Schedules {
 
   private final GroupState group;
   private final WaitingMessages waiting;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final EndedMessages ended;
   private final Publications publications;
 
   public Schedules(
       GroupState group,
       WaitingMessages waiting,
-      MessageNames names,
+      UniqueKeys uniqueKeys,
       EndedMessages ended,
       Publications publications) {
     this.group = group;
     this.waiting = waiting;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.ended = ended;
     this.publications = publications;
   }
@@ -64,15 +64,15 @@ public final class Schedules {
             group.logTimeMicros() + publication.firstDelayMillis() * 1_000,
             message.publishedAtMillis() + publication.firstDelayMillis(),
             Schedule.Runs.NONE);
-    Schedule earlier = scheduleOf(flow.queue, publication.name());
+    Schedule earlier = scheduleOf(flow.queue, publication.uniqueKey());
     if (earlier != null) {
       schedule = schedule.with(runsOf(earlier));
       if (hasSameRule(earlier, publication.rule())) {
         schedule = schedule.dueAt(earlier.dueMicros(), earlier.plannedMillis());
       }
     }
-    publications.replace(flow.queue, publication.name());
-    MessageTraits traits = new MessageTraits(publication.name(), 0, 0);
+    publications.replace(flow.queue, publication.uniqueKey());
+    MessageTraits traits = new MessageTraits(publication.uniqueKey(), 0, 0);
     put(flow, message.published(), message.with(traits, message.publishedAtMillis()), schedule);
   }
 
@@ -88,7 +88,7 @@ public final class Schedules {
   /** Asks the leader to start a run. The row is due, and was already removed. */
   void ask(WaitingMessage row) {
     Flow flow = row.flow();
-    Schedule schedule = scheduleOf(flow.queue, row.message().traits().name());
+    Schedule schedule = scheduleOf(flow.queue, row.message().traits().uniqueKey());
     if (schedule == null) {
       // The salvage of a damaged store has lost the rule.
       ended.end(flow.queue, row.message(), Ending.CANCELLED);
@@ -108,12 +108,12 @@ public final class Schedules {
     int started = 0;
     int skipped = 0;
     for (RunSchedules.Answer answer : command.answers()) {
-      Schedule schedule = scheduleOf(queue, answer.name());
+      Schedule schedule = scheduleOf(queue, answer.uniqueKey());
       if (schedule == null) {
         continue;
       }
       WaitingMessage row =
-          waiting.find(queue, Objects.requireNonNull(names.find(queue, answer.name())));
+          waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, answer.uniqueKey())));
       NewMessage run = answer.run();
       if (!hasSameId(row, answer)
           || !hasSameTime(schedule, answer)
@@ -189,12 +189,12 @@ public final class Schedules {
       Flow flow, MessagePosition position, MessageMetadata message, Schedule schedule) {
     long dueMicros = Math.max(group.logTimeMicros(), schedule.dueMicros());
     waiting.put(flow, new Place.Delayed(dueMicros, RowKind.SCHEDULE), position, message);
-    names.setState(flow.queue, message.traits().name(), schedule);
+    uniqueKeys.setState(flow.queue, message.traits().uniqueKey(), schedule);
   }
 
-  private @Nullable Schedule scheduleOf(MessageQueue queue, String name) {
-    MessageNames.Named named = names.find(queue, name);
-    NameState state = named == null ? NameState.NONE : named.record().state();
+  private @Nullable Schedule scheduleOf(MessageQueue queue, String uniqueKey) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    KeyState state = holder == null ? KeyState.NONE : holder.record().state();
     return state instanceof Schedule schedule ? schedule : null;
   }
 }

@@ -13,34 +13,36 @@ import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.StateReader;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Puts, reads and removes messages in each {@link Place}, and keeps their names up to date. */
+/**
+ * Puts, reads and removes messages in each {@link Place}, and keeps their unique keys up to date.
+ */
 public final class WaitingMessages {
 
   private final GroupState group;
   private final Backlog backlog;
   final Lanes lanes;
-  private final MessageNames names;
+  private final UniqueKeys uniqueKeys;
   private final EndedMessages ended;
 
   /** Queues for which the current entry has asked the leader for keys. */
   private final SequencedSet<QueueId> needingRekey = new LinkedHashSet<>();
 
   public WaitingMessages(
-      GroupState group, Backlog backlog, Lanes lanes, MessageNames names, EndedMessages ended) {
+      GroupState group, Backlog backlog, Lanes lanes, UniqueKeys uniqueKeys, EndedMessages ended) {
     this.group = group;
     this.backlog = backlog;
     this.lanes = lanes;
-    this.names = names;
+    this.uniqueKeys = uniqueKeys;
     this.ended = ended;
   }
 
@@ -54,7 +56,7 @@ public final class WaitingMessages {
     if (Place.isPending(place) && message.lane().isActive()) {
       MessageMetadata inLane = message.inLaneAt(position);
       lanes.put(flow, inLane);
-      names.put(flow, Place.pendingOf(inLane), position, inLane);
+      uniqueKeys.put(flow, Place.pendingOf(inLane), position, inLane);
       return;
     }
     MessageQueue queue = flow.queue;
@@ -63,7 +65,7 @@ public final class WaitingMessages {
     } else {
       writeDelayed(group, new WaitingMessage(flow, place, position, message));
     }
-    names.put(flow, place, position, message);
+    uniqueKeys.put(flow, place, position, message);
     if (place instanceof Place.Unkeyed && needingRekey.add(queue.id)) {
       group.entry.effect(new RekeyNeeded(queue.id));
     }
@@ -111,11 +113,11 @@ public final class WaitingMessages {
     return next.filter(it -> it.position().equals(position)).findFirst().orElse(null);
   }
 
-  /** Returns the row to which a name refers. The message must not have a lease. */
-  WaitingMessage find(MessageQueue queue, MessageNames.Named named) {
-    NameRecord at = named.record();
+  /** Returns the row to which a unique key refers. The message must not have a lease. */
+  WaitingMessage find(MessageQueue queue, UniqueKeys.Holder holder) {
+    UniqueKeyRecord at = holder.record();
     Flow flow = Objects.requireNonNull(queue.flow(at.tenant()));
-    MessageMetadata message = named.message();
+    MessageMetadata message = holder.message();
     return message == null
         ? Objects.requireNonNull(find(flow, at.place(), at.position()))
         : new WaitingMessage(flow, at.place(), at.position(), message);
@@ -140,7 +142,7 @@ public final class WaitingMessages {
     } else {
       backlog.replace(earlier.flow(), (MessageRecord) earlier.toRecord(), placed);
     }
-    names.put(earlier.flow(), earlier.place(), earlier.position(), placed);
+    uniqueKeys.put(earlier.flow(), earlier.place(), earlier.position(), placed);
   }
 
   /** Removes a message from its queue. */

@@ -11,9 +11,9 @@ import dev.vez.domain.message.DelayedCounts;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.FlowRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.statemachine.DigestSum;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -351,7 +351,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    * Returns the lease of the message that has a name, or null. A kept outcome has no lease,
    * although a redriven message with the same ID may be running.
    */
-  public @Nullable Lease leaseOf(NameRecord name) {
+  public @Nullable Lease leaseOf(UniqueKeyRecord name) {
     return name.place().kind().hasEnded() ? null : lease(name.message());
   }
 

@@ -2,11 +2,11 @@ package dev.vez.domain.queue.stats;
 
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.MessageMetadata;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest message with a name, at one moment.
+ * The newest message with a unique key, at one moment.
  *
  * @param state what it waits for, or how it has ended
  * @param message its metadata; null if the state is {@link State#UNKNOWN}
@@ -19,13 +19,13 @@ public record JobStatus(
     State state,
     @Nullable MessageMetadata message,
     long dueInMillis,
-    NameState details,
+    KeyState details,
     Bytes result,
     String error) {
 
-  /** No message has the name. */
+  /** No message has the unique key. */
   public static final JobStatus UNKNOWN =
-      new JobStatus(State.UNKNOWN, null, 0, NameState.NONE, Bytes.EMPTY, "");
+      new JobStatus(State.UNKNOWN, null, 0, KeyState.NONE, Bytes.EMPTY, "");
 
   /** The states, as {@code vez.v1.JobState} describes them. */
   public enum State {
@@ -44,7 +44,7 @@ public record JobStatus(
 
   /** Whether there is nothing to wait for, because the message has ended or is unknown. */
   public boolean isFinal() {
-    return state == State.UNKNOWN || details instanceof NameState.Outcome;
+    return state == State.UNKNOWN || details instanceof KeyState.Outcome;
   }
 
   /** Returns a copy without what workers have reported: progress, result and error. */
@@ -53,7 +53,7 @@ public record JobStatus(
         state,
         message,
         dueInMillis,
-        details instanceof NameState.Progress ? NameState.NONE : details,
+        details instanceof KeyState.Progress ? KeyState.NONE : details,
         Bytes.EMPTY,
         "");
   }

@@ -18,9 +18,9 @@ import dev.vez.domain.queue.stats.RekeyPage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.MessageRecord;
-import dev.vez.domain.record.NameRecord;
 import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.SweepTask;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,7 +191,7 @@ public final class MessageBrowser {
 
   /** Returns the message with a name, or an empty page. */
   public MessagePage named(MessageQueue queue, String name) {
-    NameRecord at = group.reader.readName(queue.id, name).orElse(null);
+    UniqueKeyRecord at = group.reader.readUniqueKey(queue.id, name).orElse(null);
     if (at == null || at.place().kind().hasEnded()) {
       return NO_MESSAGES;
     }

@@ -8,7 +8,7 @@ import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.WrongFlows;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class WrongBatches {
     var _ =
         new FollowUps(
                 (GroupState) field(acks, "group"),
-                (MessageNames) field(members, "names"),
+                (UniqueKeys) field(members, "names"),
                 members,
                 (WaitingMessages) field(settlements, "waiting"),
                 (DeadLetters) field(field(settlements, "failedDeliveries"), "deadLetters"))
@@ -38,7 +38,7 @@ public final class WrongBatches {
   /** Does not count a new member if its batch was complete for a moment. */
   public static MessageMetadata unlessComplete(Object members, MessageMetadata member) {
     BatchRef ref = member.traits().batch();
-    NameState.Batch batch = ref == null ? null : ((BatchMembers) members).find(ref);
+    KeyState.Batch batch = ref == null ? null : ((BatchMembers) members).find(ref);
     return batch != null && batch.isComplete() ? in(member, null) : member;
   }
 
@@ -52,9 +52,9 @@ public final class WrongBatches {
   public static BatchRef newest(Object members, BatchRef ref) {
     return ((GroupState) field(members, "group"))
         .reader
-        .readName(ref.queue(), ref.name())
+        .readUniqueKey(ref.queue(), ref.uniqueKey())
         .filter(name -> name.message().compareTo(ref.id()) > 0)
-        .map(name -> new BatchRef(ref.queue(), ref.name(), name.message()))
+        .map(name -> new BatchRef(ref.queue(), ref.uniqueKey(), name.message()))
         .orElse(ref);
   }
 
@@ -72,8 +72,8 @@ public final class WrongBatches {
   /** Counts a member as dropped while it still runs. */
   public static void countRunning(
       Object publications, MessageQueue queue, String name, boolean isCancelled) {
-    MessageNames.Named named = ((MessageNames) field(publications, "names")).find(queue, name);
-    Lease lease = named == null ? null : queue.lease(named.record().message());
+    UniqueKeys.Holder holder = ((UniqueKeys) field(publications, "names")).find(queue, name);
+    Lease lease = holder == null ? null : queue.lease(holder.record().message());
     if (isCancelled && lease != null) {
       ((BatchMembers) field(publications, "members")).ended(lease.message, Ending.CANCELLED);
     }

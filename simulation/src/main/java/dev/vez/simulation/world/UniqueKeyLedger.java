@@ -13,17 +13,17 @@ import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FlowRecord;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.PayloadRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.record.StateRecord;
 import dev.vez.domain.record.Sweep;
+import dev.vez.domain.record.UniqueKeyRecord;
 import dev.vez.ports.storage.RecordImage;
 import dev.vez.simulation.audit.Event.Misstep;
 import dev.vez.simulation.audit.Invariant;
@@ -41,14 +41,14 @@ import org.jspecify.annotations.Nullable;
  * Follows recurring schedules and kept outcomes entry by entry. It derives what the commands of an
  * entry must do to each name, and compares that with what the entry has written.
  */
-final class NameLedger {
+final class UniqueKeyLedger {
 
   private static final long ASK_AGAIN_MICROS = 10_000_000;
 
   /** What a schedule should be. */
   private record Plan(MessageId id, Recurrence rule, long dueMicros, MessagePosition lastRun) {}
 
-  private final Map<RecordKey, NameRecord> names = new HashMap<>();
+  private final Map<RecordKey, UniqueKeyRecord> names = new HashMap<>();
 
   /** The rows of schedules and outcomes. */
   private final Map<RecordKey, DelayedMessageRecord> rows = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ final class NameLedger {
   private long nowMicros;
 
   /** Starts from the contents of a store. */
-  NameLedger(RecordImage image) {
+  UniqueKeyLedger(RecordImage image) {
     image.all().forEach(this::put);
   }
 
@@ -97,7 +97,7 @@ final class NameLedger {
 
   private void put(StateRecord record) {
     switch (record) {
-      case NameRecord name -> names.put(name.key(), name);
+      case UniqueKeyRecord name -> names.put(name.key(), name);
       case PayloadRecord payload -> payloads.add(payload.key());
       case DelayedMessageRecord row when isFollowed(row) -> rows.put(row.key(), row);
       case DelayedMessageRecord row -> messages.put(row.message().id(), row.message());
@@ -129,8 +129,8 @@ final class NameLedger {
     missteps.add(new Misstep(index, invariant, what + " at " + nowMicros + " us"));
   }
 
-  private static @Nullable Plan planOf(@Nullable NameRecord name) {
-    return name != null && name.state() instanceof NameState.Schedule it
+  private static @Nullable Plan planOf(@Nullable UniqueKeyRecord name) {
+    return name != null && name.state() instanceof KeyState.Schedule it
         ? new Plan(name.message(), it.rule(), it.dueMicros(), it.runs().last())
         : null;
   }
@@ -141,9 +141,10 @@ final class NameLedger {
     private final Map<QueueId, Sweep> earlierCancellations = new HashMap<>(cancellations);
 
     /** The names that the entry has written or should write, as they were before. */
-    private final Map<RecordKey.OfName, @Nullable NameRecord> before = new LinkedHashMap<>();
+    private final Map<RecordKey.OfUniqueKey, @Nullable UniqueKeyRecord> before =
+        new LinkedHashMap<>();
 
-    private final Map<RecordKey.OfName, @Nullable Plan> plans = new HashMap<>();
+    private final Map<RecordKey.OfUniqueKey, @Nullable Plan> plans = new HashMap<>();
     private final Set<RecordKey> removedPayloads = new HashSet<>();
     private final Set<QueueId> deleted = new HashSet<>();
 
@@ -174,7 +175,7 @@ final class NameLedger {
     }
 
     private void note(RecordKey key) {
-      if (key instanceof RecordKey.OfName name && !before.containsKey(name)) {
+      if (key instanceof RecordKey.OfUniqueKey name && !before.containsKey(name)) {
         before.put(name, names.get(name));
         plans.put(name, planOf(names.get(name)));
       }
@@ -189,22 +190,22 @@ final class NameLedger {
         case CancelMessages(var queue, var cancelled) ->
             cancelled.forEach(name -> plans.put(keyOf(queue, name), null));
         case RunSchedules(var queue, var answers, _) ->
-            answers.forEach(answer -> run(keyOf(queue, answer.name()), answer));
+            answers.forEach(answer -> run(keyOf(queue, answer.uniqueKey()), answer));
         default -> {}
       }
     }
 
-    private RecordKey.OfName keyOf(QueueId queue, String name) {
-      RecordKey.OfName key = new RecordKey.OfName(queue, name);
+    private RecordKey.OfUniqueKey keyOf(QueueId queue, String name) {
+      RecordKey.OfUniqueKey key = new RecordKey.OfUniqueKey(queue, name);
       note(key);
       return key;
     }
 
     private void publish(QueueId queue, NewMessage message) {
-      if (message.publication().name().isEmpty()) {
+      if (message.publication().uniqueKey().isEmpty()) {
         return;
       }
-      RecordKey.OfName key = keyOf(queue, message.publication().name());
+      RecordKey.OfUniqueKey key = keyOf(queue, message.publication().uniqueKey());
 
       Plan earlier = plans.get(key);
       plans.put(
@@ -221,7 +222,7 @@ final class NameLedger {
               : null);
     }
 
-    private void run(RecordKey.OfName key, RunSchedules.Answer answer) {
+    private void run(RecordKey.OfUniqueKey key, RunSchedules.Answer answer) {
       Plan plan = plans.get(key);
       NewMessage run = answer.run();
       MessageMetadata started = run == null ? null : messages.get(run.id());
@@ -262,9 +263,9 @@ final class NameLedger {
     }
 
     /** Whether an earlier entry has begun to cancel the tenant of a schedule. */
-    private boolean isCancelled(RecordKey.OfName key, Plan plan) {
+    private boolean isCancelled(RecordKey.OfUniqueKey key, Plan plan) {
       Sweep cancellation = earlierCancellations.get(key.queue());
-      NameRecord name = before.get(key);
+      UniqueKeyRecord name = before.get(key);
       return cancellation != null
           && name != null
           && name.message().equals(plan.id())
@@ -279,8 +280,8 @@ final class NameLedger {
           || deleted.contains(queue);
     }
 
-    void judge(RecordKey.OfName key, @Nullable NameRecord earlier) {
-      NameRecord now = names.get(key);
+    void judge(RecordKey.OfUniqueKey key, @Nullable UniqueKeyRecord earlier) {
+      UniqueKeyRecord now = names.get(key);
       Plan plan = plans.get(key);
       if (!isUncertain(key.queue())) {
         if (plan == null ? planOf(now) != null : !plan.equals(planOf(now))) {
@@ -296,23 +297,23 @@ final class NameLedger {
       }
     }
 
-    private void judgeOutcome(NameRecord earlier, @Nullable NameRecord now) {
+    private void judgeOutcome(UniqueKeyRecord earlier, @Nullable UniqueKeyRecord now) {
       boolean isSame = now != null && now.message().equals(earlier.message());
-      if (!isSame && published.hasPublished(earlier.queue(), earlier.name())) {
+      if (!isSame && published.hasPublished(earlier.queue(), earlier.uniqueKey())) {
         return;
       }
       MessageMetadata message = messages.get(earlier.message());
       long keepMicros = message == null ? 0 : message.traits().keepMillis() * 1_000;
       if (now != null && !isSame) {
         misstep(Invariant.OUTCOME_KEPT, "an older message has taken the name of " + earlier);
-      } else if (earlier.state() instanceof NameState.Outcome) {
+      } else if (earlier.state() instanceof KeyState.Outcome) {
         if (now == null ? nowMicros < earlier.place().micros() : !now.equals(earlier)) {
           misstep(Invariant.OUTCOME_KEPT, "an outcome has changed from " + earlier + " to " + now);
         }
       } else if (message != null && keepMicros > 0) {
         boolean hasEnded =
             !payloads.contains(new RecordKey.OfPayload(earlier.queue(), message.published()));
-        boolean isKept = now != null && now.state() instanceof NameState.Outcome;
+        boolean isKept = now != null && now.state() instanceof KeyState.Outcome;
         if (now == null
             || (hasEnded && !isKept)
             || (isKept && now.place().micros() != nowMicros + keepMicros)) {

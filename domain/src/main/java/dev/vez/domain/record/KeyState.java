@@ -5,21 +5,21 @@ import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.Recurrence;
 
-/** What a {@link NameRecord} stores about its message, in addition to the message's place. */
-public sealed interface NameState {
-  NameState NONE = new None();
+/** What a {@link UniqueKeyRecord} stores about its message, in addition to the message's place. */
+public sealed interface KeyState {
+  KeyState NONE = new None();
 
   /** The state of most messages. */
-  record None() implements NameState {}
+  record None() implements KeyState {}
 
   /**
    * The batch for which a follow-up waits.
    *
    * @param isClosed whether only the acks of members can add members
    */
-  record Batch(BatchCounts counts, boolean isClosed) implements NameState {
+  record Batch(BatchCounts counts, boolean isClosed) implements KeyState {
     /** Returns the batch of a waiting follow-up. A new follow-up has no state yet. */
-    public static Batch of(NameState state) {
+    public static Batch of(KeyState state) {
       return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false);
     }
 
@@ -30,10 +30,10 @@ public sealed interface NameState {
   }
 
   /** What a running job has last reported. The next attempt receives it. */
-  record Progress(Bytes bytes) implements NameState {}
+  record Progress(Bytes bytes) implements KeyState {}
 
-  /** How a message has ended. The name then belongs to the row with its result. */
-  enum Outcome implements NameState {
+  /** How a message has ended. The unique key then belongs to the row with its result. */
+  enum Outcome implements KeyState {
     SUCCEEDED,
     DEAD,
     CANCELLED,
@@ -49,7 +49,7 @@ public sealed interface NameState {
    *     only for display
    */
   record Schedule(Recurrence rule, long ttlMillis, long dueMicros, long plannedMillis, Runs runs)
-      implements NameState {
+      implements KeyState {
 
     /**
      * The runs so far.

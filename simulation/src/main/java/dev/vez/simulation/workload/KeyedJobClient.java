@@ -11,7 +11,7 @@ import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
-import dev.vez.domain.record.NameState;
+import dev.vez.domain.record.KeyState;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
@@ -39,7 +39,7 @@ import java.util.Map;
  * looks them up. It has its own queue, because the runs of a schedule share their content. It
  * checks the answers of lookups itself; the ledgers check the log entries.
  */
-final class NamedJobClient {
+final class KeyedJobClient {
 
   private static final String QUEUE = "named-jobs";
   private static final List<String> TENANTS = List.of("acme", "zenith");
@@ -67,7 +67,7 @@ final class NamedJobClient {
   private final Map<MessageId, Long> ackedAt = new HashMap<>();
   private boolean hasQueue;
 
-  NamedJobClient(World world, SimulatedCluster cluster, Scenario scenario) {
+  KeyedJobClient(World world, SimulatedCluster cluster, Scenario scenario) {
     this.world = world;
     this.calls = new ShortCalls(world, cluster);
     this.scenario = scenario;
@@ -212,8 +212,7 @@ final class NamedJobClient {
         node -> node.messaging().lookup(request),
         status -> {
           judge(status, calledAt);
-          if (request.waitMillis() == 0
-              && status.details() instanceof NameState.Schedule schedule) {
+          if (request.waitMillis() == 0 && status.details() instanceof KeyState.Schedule schedule) {
             interfere(tenant, name, schedule.rule(), calledAt + status.dueInMillis() * 1_000_000);
           }
         });
@@ -232,7 +231,7 @@ final class NamedJobClient {
       breach("A lookup does not show the ack of its message: " + status);
     } else if (!status.result().equals(isSucceeded ? reportOf(id) : Bytes.EMPTY)) {
       breach("A lookup shows a wrong result: " + status);
-    } else if (status.details() instanceof NameState.Progress(var progress)
+    } else if (status.details() instanceof KeyState.Progress(var progress)
         && !progress.equals(reportOf(id))) {
       breach("A lookup shows the progress of another message: " + status);
     }

@@ -1,10 +1,10 @@
 package dev.vez.engine.delivery;
 
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.Mutation;
-import dev.vez.domain.record.NameRecord;
-import dev.vez.domain.record.NameState;
 import dev.vez.domain.record.RecordKey;
+import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,37 +15,37 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for a named message to finish. A woken waiter just looks up the name again, so
- * spurious wakeups are harmless. Thread-safe.
+ * Callers that wait for a named message to finish. A woken waiter just looks up the unique key
+ * again, so spurious wakeups are harmless. Thread-safe.
  */
-public final class NameWaiters {
+public final class LookupWaiters {
 
   private final Map<QueueId, Map<String, Set<Runnable>>> waiters = new LinkedHashMap<>();
 
-  NameWaiters() {}
+  LookupWaiters() {}
 
   /**
-   * Completes with true when the message with this name may have ended. To stop waiting, complete
-   * the result yourself.
+   * Completes with true when the message with this unique key may have ended. To stop waiting,
+   * complete the result yourself.
    */
-  public synchronized CompletableFuture<Boolean> add(QueueId queue, String name) {
+  public synchronized CompletableFuture<Boolean> add(QueueId queue, String uniqueKey) {
     CompletableFuture<Boolean> woken = new CompletableFuture<>();
     Runnable waiter = () -> woken.complete(true);
     waiters
         .computeIfAbsent(queue, _ -> new LinkedHashMap<>())
-        .computeIfAbsent(name, _ -> new LinkedHashSet<>())
+        .computeIfAbsent(uniqueKey, _ -> new LinkedHashSet<>())
         .add(waiter);
-    var _ = woken.thenRun(() -> remove(queue, name, waiter));
+    var _ = woken.thenRun(() -> remove(queue, uniqueKey, waiter));
     return woken;
   }
 
-  private synchronized void remove(QueueId queue, String name, Runnable waiter) {
+  private synchronized void remove(QueueId queue, String uniqueKey, Runnable waiter) {
     waiters.computeIfPresent(
         queue,
-        (_, names) -> {
-          names.computeIfPresent(
-              name, (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
-          return names.isEmpty() ? null : names;
+        (_, uniqueKeys) -> {
+          uniqueKeys.computeIfPresent(
+              uniqueKey, (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+          return uniqueKeys.isEmpty() ? null : uniqueKeys;
         });
   }
 
@@ -57,10 +57,11 @@ public final class NameWaiters {
     List<Runnable> woken = new ArrayList<>();
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(NameRecord name, _) when name.state() instanceof NameState.Outcome ->
-            woken.addAll(of(name.queue()).getOrDefault(name.name(), Set.of()));
-        case Mutation.Remove(RecordKey.OfName(var queue, var name)) ->
-            woken.addAll(of(queue).getOrDefault(name, Set.of()));
+        case Mutation.Put(UniqueKeyRecord uniqueKey, _)
+            when uniqueKey.state() instanceof KeyState.Outcome ->
+            woken.addAll(of(uniqueKey.queue()).getOrDefault(uniqueKey.uniqueKey(), Set.of()));
+        case Mutation.Remove(RecordKey.OfUniqueKey(var queue, var uniqueKey)) ->
+            woken.addAll(of(queue).getOrDefault(uniqueKey, Set.of()));
         case Mutation.RemoveQueue(var queue) -> of(queue).values().forEach(woken::addAll);
         case Mutation.Put _, Mutation.Remove _ -> {}
       }
@@ -76,7 +77,7 @@ public final class NameWaiters {
   void wakeAll() {
     List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
-      waiters.values().forEach(names -> names.values().forEach(woken::addAll));
+      waiters.values().forEach(uniqueKeys -> uniqueKeys.values().forEach(woken::addAll));
     }
     woken.forEach(Runnable::run);
   }

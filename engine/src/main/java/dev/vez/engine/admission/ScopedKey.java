@@ -1,0 +1,29 @@
+package dev.vez.engine.admission;
+
+/**
+ * Scopes unique keys and idempotency keys to a tenant. The state machine only knows strings that
+ * are unique in a queue, so they are stored with the tenant as a prefix. The tenant's length comes
+ * first, so that no two pairs of tenant and key give the same string.
+ */
+public final class ScopedKey {
+
+  private static final char END_OF_LENGTH = ':';
+
+  private ScopedKey() {}
+
+  /**
+   * Returns the string under which a key is stored.
+   *
+   * @param tenant empty for none
+   * @param key empty for none, which gives an empty string
+   */
+  public static String of(String tenant, String key) {
+    return key.isEmpty() ? "" : Integer.toString(tenant.length()) + END_OF_LENGTH + tenant + key;
+  }
+
+  /** Returns the key that was passed to {@link #of}. */
+  public static String keyOf(String scoped) {
+    int end = scoped.indexOf(END_OF_LENGTH);
+    return end < 0 ? scoped : scoped.substring(end + 1 + Integer.parseInt(scoped, 0, end, 10));
+  }
+}
