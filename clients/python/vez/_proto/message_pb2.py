@@ -14,7 +14,7 @@ _sym_db = _symbol_database.Default()
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14vez/v1/message.proto\x12\x06vez.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xf5\x01\n\x07Message\x12\n\n\x02id\x18\x01 \x01(\t\x12-\n\x07headers\x18\x02 \x03(\x0b\x32\x1c.vez.v1.Message.HeadersEntry\x12\x0f\n\x07payload\x18\x03 \x01(\x0c\x12)\n\x08metadata\x18\x04 \x01(\x0b\x32\x17.vez.v1.MessageMetadata\x12-\n\ntimestamps\x18\x05 \x01(\x0b\x32\x19.vez.v1.MessageTimestamps\x12\x0e\n\x06tenant\x18\x0b \x01(\t\x1a.\n\x0cHeadersEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01J\x04\x08\x0c\x10\r\"w\n\x0fMessageMetadata\x12\x0e\n\x06tenant\x18\x01 \x01(\t\x12\x0e\n\x06weight\x18\x02 \x01(\r\x12\x15\n\rshared_limits\x18\x03 \x03(\t\x12\x10\n\x08\x61ttempts\x18\x04 \x01(\r\x12\r\n\x05queue\x18\x05 \x01(\t\x12\x0c\n\x04lane\x18\x06 \x01(\t\"t\n\x11MessageTimestamps\x12\x30\n\x0cpublished_at\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12-\n\tleased_at\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.TimestampB*\n\x15\x64\x65v.vez.protos.vez.v1B\x0fVezMessageProtoP\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14vez/v1/message.proto\x12\x06vez.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\x95\x02\n\x07Message\x12\n\n\x02id\x18\x01 \x01(\t\x12-\n\x07headers\x18\x02 \x03(\x0b\x32\x1c.vez.v1.Message.HeadersEntry\x12\x0f\n\x07payload\x18\x03 \x01(\x0c\x12)\n\x08metadata\x18\x04 \x01(\x0b\x32\x17.vez.v1.MessageMetadata\x12-\n\ntimestamps\x18\x05 \x01(\x0b\x32\x19.vez.v1.MessageTimestamps\x12\x0e\n\x06tenant\x18\x0b \x01(\t\x12\x0c\n\x04type\x18\x10 \x01(\t\x1a.\n\x0cHeadersEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01J\x04\x08\x0c\x10\rJ\x04\x08\r\x10\x0eJ\x04\x08\x11\x10\x12J\x04\x08\x12\x10\x13\"w\n\x0fMessageMetadata\x12\x0e\n\x06tenant\x18\x01 \x01(\t\x12\x0e\n\x06weight\x18\x02 \x01(\r\x12\x15\n\rshared_limits\x18\x03 \x03(\t\x12\x10\n\x08\x61ttempts\x18\x04 \x01(\r\x12\r\n\x05queue\x18\x05 \x01(\t\x12\x0c\n\x04lane\x18\x06 \x01(\t\"t\n\x11MessageTimestamps\x12\x30\n\x0cpublished_at\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12-\n\tleased_at\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.TimestampB*\n\x15\x64\x65v.vez.protos.vez.v1B\x0fVezMessageProtoP\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'vez.v1.message_pb2', globals())
@@ -25,11 +25,11 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _MESSAGE_HEADERSENTRY._options = None
   _MESSAGE_HEADERSENTRY._serialized_options = b'8\001'
   _MESSAGE._serialized_start=66
-  _MESSAGE._serialized_end=311
-  _MESSAGE_HEADERSENTRY._serialized_start=259
-  _MESSAGE_HEADERSENTRY._serialized_end=305
-  _MESSAGEMETADATA._serialized_start=313
-  _MESSAGEMETADATA._serialized_end=432
-  _MESSAGETIMESTAMPS._serialized_start=434
-  _MESSAGETIMESTAMPS._serialized_end=550
+  _MESSAGE._serialized_end=343
+  _MESSAGE_HEADERSENTRY._serialized_start=273
+  _MESSAGE_HEADERSENTRY._serialized_end=319
+  _MESSAGEMETADATA._serialized_start=345
+  _MESSAGEMETADATA._serialized_end=464
+  _MESSAGETIMESTAMPS._serialized_start=466
+  _MESSAGETIMESTAMPS._serialized_end=582
 # @@protoc_insertion_point(module_scope)

@@ -7,7 +7,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class Message(_message.Message):
-    __slots__ = ["headers", "id", "metadata", "payload", "tenant", "timestamps"]
+    __slots__ = ["headers", "id", "metadata", "payload", "tenant", "timestamps", "type"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -21,13 +21,15 @@ class Message(_message.Message):
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
     TIMESTAMPS_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
     headers: _containers.ScalarMap[str, str]
     id: str
     metadata: MessageMetadata
     payload: bytes
     tenant: str
     timestamps: MessageTimestamps
-    def __init__(self, id: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., metadata: _Optional[_Union[MessageMetadata, _Mapping]] = ..., timestamps: _Optional[_Union[MessageTimestamps, _Mapping]] = ..., tenant: _Optional[str] = ...) -> None: ...
+    type: str
+    def __init__(self, id: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., metadata: _Optional[_Union[MessageMetadata, _Mapping]] = ..., timestamps: _Optional[_Union[MessageTimestamps, _Mapping]] = ..., tenant: _Optional[str] = ..., type: _Optional[str] = ...) -> None: ...
 
 class MessageMetadata(_message.Message):
     __slots__ = ["attempts", "lane", "queue", "shared_limits", "tenant", "weight"]

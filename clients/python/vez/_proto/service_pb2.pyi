@@ -17,6 +17,7 @@ DRAINING: ErrorReason
 ERROR_REASON_UNSPECIFIED: ErrorReason
 INVALID_ARGUMENT: ErrorReason
 JOB_STATE_CANCELLED: JobState
+JOB_STATE_CANCELLING: JobState
 JOB_STATE_DEAD: JobState
 JOB_STATE_EXPIRED: JobState
 JOB_STATE_PENDING: JobState
@@ -35,9 +36,17 @@ MESSAGE_NOT_FOUND: ErrorReason
 NODE_BEHIND: ErrorReason
 NODE_FAILED: ErrorReason
 NOT_LEADER: ErrorReason
+ON_CONFLICT_FAIL: OnConflict
+ON_CONFLICT_REPLACE: OnConflict
+ON_CONFLICT_SKIP: OnConflict
 OUTCOME_UNKNOWN: ErrorReason
 PARENT_QUEUE_NOT_FOUND: ErrorReason
 PERMISSION_DENIED: ErrorReason
+PUBLISH_STATUS_CREATED: PublishStatus
+PUBLISH_STATUS_DUPLICATE: PublishStatus
+PUBLISH_STATUS_REPLACED: PublishStatus
+PUBLISH_STATUS_SKIPPED: PublishStatus
+PUBLISH_STATUS_UNSPECIFIED: PublishStatus
 QUEUE_ALREADY_EXISTS: ErrorReason
 QUEUE_NOT_FOUND: ErrorReason
 SCRIPT_FAILED: ErrorReason
@@ -49,28 +58,31 @@ SETTLE_STATUS_SETTLED: SettleStatus
 SETTLE_STATUS_UNSPECIFIED: SettleStatus
 TENANT_BACKLOG_FULL: ErrorReason
 UNAUTHENTICATED: ErrorReason
+UNIQUE_KEY_CONFLICT: ErrorReason
 
 class BatchCounts(_message.Message):
-    __slots__ = ["dropped", "failed", "succeeded", "unfinished"]
+    __slots__ = ["all_succeeded", "dropped", "failed", "succeeded", "unfinished"]
+    ALL_SUCCEEDED_FIELD_NUMBER: _ClassVar[int]
     DROPPED_FIELD_NUMBER: _ClassVar[int]
     FAILED_FIELD_NUMBER: _ClassVar[int]
     SUCCEEDED_FIELD_NUMBER: _ClassVar[int]
     UNFINISHED_FIELD_NUMBER: _ClassVar[int]
+    all_succeeded: bool
     dropped: int
     failed: int
     succeeded: int
     unfinished: int
-    def __init__(self, unfinished: _Optional[int] = ..., succeeded: _Optional[int] = ..., failed: _Optional[int] = ..., dropped: _Optional[int] = ...) -> None: ...
+    def __init__(self, unfinished: _Optional[int] = ..., succeeded: _Optional[int] = ..., failed: _Optional[int] = ..., dropped: _Optional[int] = ..., all_succeeded: bool = ...) -> None: ...
 
 class BatchRef(_message.Message):
-    __slots__ = ["message_id", "name", "queue"]
+    __slots__ = ["message_id", "queue", "unique_key"]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
-    NAME_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     message_id: str
-    name: str
     queue: str
-    def __init__(self, queue: _Optional[str] = ..., name: _Optional[str] = ..., message_id: _Optional[str] = ...) -> None: ...
+    unique_key: str
+    def __init__(self, queue: _Optional[str] = ..., unique_key: _Optional[str] = ..., message_id: _Optional[str] = ...) -> None: ...
 
 class CancelAllRequest(_message.Message):
     __slots__ = ["queue", "tenant"]
@@ -87,14 +99,14 @@ class CancelAllResponse(_message.Message):
     def __init__(self, cancelled: _Optional[int] = ...) -> None: ...
 
 class CancelRequest(_message.Message):
-    __slots__ = ["names", "queue", "tenant"]
-    NAMES_FIELD_NUMBER: _ClassVar[int]
+    __slots__ = ["queue", "tenant", "unique_keys"]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
-    names: _containers.RepeatedScalarFieldContainer[str]
+    UNIQUE_KEYS_FIELD_NUMBER: _ClassVar[int]
     queue: str
     tenant: str
-    def __init__(self, queue: _Optional[str] = ..., names: _Optional[_Iterable[str]] = ..., tenant: _Optional[str] = ...) -> None: ...
+    unique_keys: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, queue: _Optional[str] = ..., unique_keys: _Optional[_Iterable[str]] = ..., tenant: _Optional[str] = ...) -> None: ...
 
 class CancelResponse(_message.Message):
     __slots__ = ["results"]
@@ -103,19 +115,21 @@ class CancelResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[CancelResult, str]]] = ...) -> None: ...
 
 class CloseBatchRequest(_message.Message):
-    __slots__ = ["batch", "tenant"]
+    __slots__ = ["batch", "cancel", "tenant"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
+    CANCEL_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
     batch: BatchRef
+    cancel: bool
     tenant: str
-    def __init__(self, batch: _Optional[_Union[BatchRef, _Mapping]] = ..., tenant: _Optional[str] = ...) -> None: ...
+    def __init__(self, batch: _Optional[_Union[BatchRef, _Mapping]] = ..., tenant: _Optional[str] = ..., cancel: bool = ...) -> None: ...
 
 class CloseBatchResponse(_message.Message):
     __slots__ = []
     def __init__(self) -> None: ...
 
 class Delivery(_message.Message):
-    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "message", "name", "progress", "timed", "timeout_ms", "visibility_timeout_ms"]
+    __slots__ = ["batch", "client_deadline_ms", "counts", "deadline_ms", "first_delivery_ms", "keeps_result", "last_attempt", "lease_id", "lease_ms", "max_attempts", "message", "progress", "timed", "timeout_ms", "unique_key", "visibility_timeout_ms"]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     CLIENT_DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -125,11 +139,12 @@ class Delivery(_message.Message):
     LAST_ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     LEASE_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
-    NAME_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
     TIMED_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     VISIBILITY_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     batch: BatchRef
     client_deadline_ms: int
@@ -140,13 +155,14 @@ class Delivery(_message.Message):
     last_attempt: bool
     lease_id: bytes
     lease_ms: int
+    max_attempts: int
     message: _message_pb2.Message
-    name: str
     progress: bytes
     timed: bool
     timeout_ms: int
+    unique_key: str
     visibility_timeout_ms: int
-    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., first_delivery_ms: _Optional[int] = ..., name: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
+    def __init__(self, lease_id: _Optional[bytes] = ..., message: _Optional[_Union[_message_pb2.Message, _Mapping]] = ..., lease_ms: _Optional[int] = ..., visibility_timeout_ms: _Optional[int] = ..., client_deadline_ms: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., timed: bool = ..., timeout_ms: _Optional[int] = ..., last_attempt: bool = ..., max_attempts: _Optional[int] = ..., first_delivery_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., keeps_result: bool = ..., progress: _Optional[bytes] = ..., counts: _Optional[_Union[BatchCounts, _Mapping]] = ...) -> None: ...
 
 class Done(_message.Message):
     __slots__ = ["lease_id", "publish", "result", "used", "worked_ms"]
@@ -196,16 +212,16 @@ class Failure(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retry_after_ms: _Optional[int] = ..., leader_address: _Optional[str] = ...) -> None: ...
 
 class LookupRequest(_message.Message):
-    __slots__ = ["name", "queue", "tenant", "wait_ms"]
-    NAME_FIELD_NUMBER: _ClassVar[int]
+    __slots__ = ["queue", "tenant", "unique_key", "wait_ms"]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
+    UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     WAIT_MS_FIELD_NUMBER: _ClassVar[int]
-    name: str
     queue: str
     tenant: str
+    unique_key: str
     wait_ms: int
-    def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., name: _Optional[str] = ..., wait_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., tenant: _Optional[str] = ..., unique_key: _Optional[str] = ..., wait_ms: _Optional[int] = ...) -> None: ...
 
 class LookupResponse(_message.Message):
     __slots__ = ["attempts", "closed", "counts", "due_in_ms", "error", "last_run_ms", "message_id", "next_run_ms", "progress", "repeat", "result", "skipped_runs", "state"]
@@ -267,7 +283,7 @@ class Nack(_message.Message):
     def __init__(self, lease_id: _Optional[bytes] = ..., error: _Optional[str] = ..., worked_ms: _Optional[int] = ..., used: _Optional[_Mapping[str, int]] = ..., retry_after: _Optional[_Union[RetryAfter, _Mapping]] = ..., snooze: _Optional[_Union[Snooze, _Mapping]] = ..., permanent: _Optional[_Union[Permanent, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., stack_trace: _Optional[str] = ...) -> None: ...
 
 class NewMessage(_message.Message):
-    __slots__ = ["batch", "batch_timeout_ms", "delay_ms", "headers", "idempotency_key", "keep_ms", "lane", "limits", "max_delay_ms", "name", "payload", "repeat", "tenant", "ttl_ms"]
+    __slots__ = ["batch", "batch_timeout_ms", "delay_ms", "headers", "id_as_key", "idempotency_key", "keep_ms", "lane", "limits", "max_delay_ms", "on_conflict", "payload", "repeat", "tenant", "ttl_ms", "type", "unique_key"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -287,30 +303,36 @@ class NewMessage(_message.Message):
     DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
     IDEMPOTENCY_KEY_FIELD_NUMBER: _ClassVar[int]
+    ID_AS_KEY_FIELD_NUMBER: _ClassVar[int]
     KEEP_MS_FIELD_NUMBER: _ClassVar[int]
     LANE_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
     MAX_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
-    NAME_FIELD_NUMBER: _ClassVar[int]
+    ON_CONFLICT_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
     REPEAT_FIELD_NUMBER: _ClassVar[int]
     TENANT_FIELD_NUMBER: _ClassVar[int]
     TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     batch: BatchRef
     batch_timeout_ms: int
     delay_ms: int
     headers: _containers.ScalarMap[str, str]
+    id_as_key: bool
     idempotency_key: str
     keep_ms: int
     lane: str
     limits: _containers.ScalarMap[str, int]
     max_delay_ms: int
-    name: str
+    on_conflict: OnConflict
     payload: bytes
     repeat: Repeat
     tenant: str
     ttl_ms: int
-    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., name: _Optional[str] = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ..., lane: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., batch_timeout_ms: _Optional[int] = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., keep_ms: _Optional[int] = ...) -> None: ...
+    type: str
+    unique_key: str
+    def __init__(self, idempotency_key: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., payload: _Optional[bytes] = ..., type: _Optional[str] = ..., delay_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ..., unique_key: _Optional[str] = ..., on_conflict: _Optional[_Union[OnConflict, str]] = ..., id_as_key: bool = ..., max_delay_ms: _Optional[int] = ..., tenant: _Optional[str] = ..., limits: _Optional[_Mapping[str, int]] = ..., lane: _Optional[str] = ..., batch: _Optional[_Union[BatchRef, _Mapping]] = ..., batch_timeout_ms: _Optional[int] = ..., repeat: _Optional[_Union[Repeat, _Mapping]] = ..., keep_ms: _Optional[int] = ...) -> None: ...
 
 class Pause(_message.Message):
     __slots__ = ["duration_ms", "limit", "minimum"]
@@ -349,14 +371,16 @@ class PublishResponse(_message.Message):
     def __init__(self, sequence: _Optional[int] = ..., results: _Optional[_Iterable[_Union[PublishResult, _Mapping]]] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ...) -> None: ...
 
 class PublishResult(_message.Message):
-    __slots__ = ["duplicate", "failure", "message_id"]
-    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
+    __slots__ = ["failure", "message_id", "status", "unique_key"]
     FAILURE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
-    duplicate: bool
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    UNIQUE_KEY_FIELD_NUMBER: _ClassVar[int]
     failure: Failure
     message_id: str
-    def __init__(self, message_id: _Optional[str] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., duplicate: bool = ...) -> None: ...
+    status: PublishStatus
+    unique_key: str
+    def __init__(self, message_id: _Optional[str] = ..., failure: _Optional[_Union[Failure, _Mapping]] = ..., status: _Optional[_Union[PublishStatus, str]] = ..., unique_key: _Optional[str] = ...) -> None: ...
 
 class ReceiveRequest(_message.Message):
     __slots__ = ["client_time_ms", "max_messages", "queue", "wait_ms"]
@@ -485,12 +509,14 @@ class SubscribeRequest(_message.Message):
     def __init__(self, open: _Optional[_Union[SubscribeOpen, _Mapping]] = ..., credit: _Optional[int] = ..., settle: _Optional[_Union[SettleRequest, _Mapping]] = ..., started: _Optional[bytes] = ..., client_time_ms: _Optional[int] = ...) -> None: ...
 
 class SubscribeResponse(_message.Message):
-    __slots__ = ["deliveries", "settled"]
+    __slots__ = ["deliveries", "settled", "stopped"]
     DELIVERIES_FIELD_NUMBER: _ClassVar[int]
     SETTLED_FIELD_NUMBER: _ClassVar[int]
+    STOPPED_FIELD_NUMBER: _ClassVar[int]
     deliveries: _containers.RepeatedCompositeFieldContainer[Delivery]
     settled: _containers.RepeatedCompositeFieldContainer[SettleResponse]
-    def __init__(self, deliveries: _Optional[_Iterable[_Union[Delivery, _Mapping]]] = ..., settled: _Optional[_Iterable[_Union[SettleResponse, _Mapping]]] = ...) -> None: ...
+    stopped: _containers.RepeatedScalarFieldContainer[bytes]
+    def __init__(self, deliveries: _Optional[_Iterable[_Union[Delivery, _Mapping]]] = ..., settled: _Optional[_Iterable[_Union[SettleResponse, _Mapping]]] = ..., stopped: _Optional[_Iterable[bytes]] = ...) -> None: ...
 
 class WorkerInfo(_message.Message):
     __slots__ = ["client", "concurrency", "name"]
@@ -506,6 +532,12 @@ class CancelResult(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class JobState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class OnConflict(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class PublishStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class ErrorReason(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
