@@ -23,7 +23,7 @@ record HookSchema(
   static final HookSchema ON_ENQUEUE =
       new HookSchema(
           LuaEnqueueHook.FUNCTION,
-          List.of("headers", "tenant", "lane", "limits", "payload_size", "queue"),
+          List.of("headers", "type", "tenant", "lane", "limits", "payload_size", "queue"),
           List.of(
               "tenant", "lane", "weight", "limits", "delay_ms", "ttl_ms", "name", "max_delay_ms"),
           List.of("fairness_key", "throttle_keys"));
@@ -31,7 +31,8 @@ record HookSchema(
   static final HookSchema ON_FAILURE =
       new HookSchema(
           LuaFailureHook.FUNCTION,
-          List.of("headers", "tenant", "limits", "id", "attempts", "queue", "reason", "error"),
+          List.of(
+              "headers", "type", "tenant", "limits", "id", "attempts", "queue", "reason", "error"),
           List.of("action", "delay_ms", "limit"),
           List.of("key"));
 

@@ -36,7 +36,7 @@ final class LuaEnqueueHook implements EnqueueHook {
       Value returned =
           execution.callForOne(function, MessageTable.forEnqueue(execution.meter(), input));
       ResultTable result = new ResultTable(execution, HookSchema.ON_ENQUEUE, returned, warnings);
-      return new EnqueueOutputReader(execution, limits, result).read(input.requestedTenant());
+      return new EnqueueOutputReader(execution, limits, result).read(input.fallbackTenant());
     };
   }
 }

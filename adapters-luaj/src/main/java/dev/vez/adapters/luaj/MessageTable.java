@@ -18,6 +18,7 @@ final class MessageTable {
   private static final StringValue HEADERS = StringValue.disclosable("headers");
   private static final StringValue TENANT = StringValue.disclosable("tenant");
   private static final StringValue LANE = StringValue.disclosable("lane");
+  private static final StringValue TYPE = StringValue.disclosable("type");
   private static final StringValue LIMITS = StringValue.disclosable("limits");
   private static final StringValue PAYLOAD_SIZE = StringValue.disclosable("payload_size");
   private static final StringValue QUEUE = StringValue.disclosable("queue");
@@ -40,10 +41,9 @@ final class MessageTable {
     TableValue headers = headers(meter, input.headers());
     TableValue message = TableValue.withRoomFor(meter, FIELDS_OF_ENQUEUE);
     message.set(HEADERS, headers);
+    setUnlessEmpty(message, TYPE, input.type());
     setTenantAndLimits(meter, message, input.requestedTenant(), input.limits());
-    if (!input.lane().isEmpty()) {
-      message.set(LANE, StringValue.of(input.lane()));
-    }
+    setUnlessEmpty(message, LANE, input.lane());
     message.set(PAYLOAD_SIZE, NumberValue.of(input.payloadSize()));
     message.set(QUEUE, StringValue.of(input.queue()));
     return message;
@@ -53,6 +53,7 @@ final class MessageTable {
     TableValue headers = headers(meter, input.headers());
     TableValue message = TableValue.withRoomFor(meter, FIELDS_OF_FAILURE);
     message.set(HEADERS, headers);
+    setUnlessEmpty(message, TYPE, input.type());
     setTenantAndLimits(meter, message, input.tenant(), input.limits());
     message.set(ID, StringValue.of(input.id().toString()));
     message.set(ATTEMPTS, NumberValue.of(input.attempts()));
@@ -68,12 +69,16 @@ final class MessageTable {
     return message;
   }
 
-  /** Without a tenant, {@code msg.tenant} is nil, like a missing header. */
+  /** An empty field is nil, like a missing header. */
+  private static void setUnlessEmpty(TableValue message, StringValue field, String value) {
+    if (!value.isEmpty()) {
+      message.set(field, StringValue.of(value));
+    }
+  }
+
   private static void setTenantAndLimits(
       Meter meter, TableValue message, String tenant, Map<String, Integer> all) {
-    if (!tenant.isEmpty()) {
-      message.set(TENANT, StringValue.of(tenant));
-    }
+    setUnlessEmpty(message, TENANT, tenant);
     if (all.isEmpty()) {
       message.set(LIMITS, new TableValue(meter));
       return;

@@ -53,6 +53,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
@@ -131,6 +132,7 @@ public final class CommandCodec {
   private static final int TIMEOUT = 22;
   private static final int KEEP = 30;
   private static final int RULE = 32;
+  private static final int ON_CONFLICT = 38;
 
   private CommandCodec() {}
 
@@ -209,13 +211,18 @@ public final class CommandCodec {
         write(c.messages(), start(ACK_MESSAGES, c.queue(), out));
         out.messages(5, c.reports(), CommandCodec::write);
       }
-      case AckAndPublish(var queue, var message, var report, var publish) -> {
+      case AckAndPublish(var queue, var message, var report, var publish, var returned) -> {
         start(ACK_AND_PUBLISH, queue, message.id(), out);
         out.position(6, message.lease().index(), message.lease().ordinal());
         out.message(8, report, CommandCodec::write).messages(10, publish, CommandCodec::write);
+        if (returned != null) {
+          out.message(12, returned, CommandCodec::write);
+        }
       }
-      case CloseBatch(var batch) ->
-          MessageCodec.writeBatch(2, batch, out.number(TYPE, CLOSE_BATCH));
+      case CloseBatch(var batch, var isCancelled) -> {
+        MessageCodec.writeBatch(2, batch, out.number(TYPE, CLOSE_BATCH));
+        out.flag(3, isCancelled);
+      }
       case NackMessage c -> {
         start(NACK_MESSAGE, c.queue(), c.message(), out);
         out.position(6, c.lease().index(), c.lease().ordinal());
@@ -390,11 +397,12 @@ public final class CommandCodec {
               queue(in),
               new LeasedMessage(message(in), in.position(6, LeaseId::new)),
               in.message(8, CommandCodec::readReport),
-              in.messages(10, each -> readPublish(each, payloads)));
+              in.messages(10, each -> readPublish(each, payloads)),
+              in.optionalMessage(12, CommandCodec::readNestedLateAck));
       case CLOSE_BATCH ->
           new CloseBatch(
-              Optional.ofNullable(MessageCodec.readBatch(2, in))
-                  .orElseThrow(CommandCodec::unknown));
+              Optional.ofNullable(MessageCodec.readBatch(2, in)).orElseThrow(CommandCodec::unknown),
+              in.flag(3));
       case CANCEL_MESSAGES -> new CancelMessages(queue(in), in.texts(4));
       case STOP_JOB -> new StopJob(queue(in), message(in), in.flag(6));
       case CHANGE_MESSAGE -> readChange(in);
@@ -513,6 +521,7 @@ public final class CommandCodec {
         ScheduleCodec.writeRule(RULE, p.rule(), out);
       }
     }
+    out.number(ON_CONFLICT, numberOf(message.publication().onConflict()));
   }
 
   private static NewMessage readMessage(FieldReader in, PayloadReader payloads) {
@@ -524,6 +533,14 @@ public final class CommandCodec {
         readPublication(in));
   }
 
+  private static int numberOf(OnConflict onConflict) {
+    return switch (onConflict) {
+      case FAIL -> 0;
+      case SKIP -> 1;
+      case REPLACE -> 2;
+    };
+  }
+
   private static Publication readPublication(FieldReader in) {
     long delay = in.number(DELAY);
     long ttl = in.number(TTL);
@@ -533,11 +550,18 @@ public final class CommandCodec {
     long timeout = in.number(TIMEOUT);
     long keep = in.number(KEEP);
     Recurrence rule = ScheduleCodec.readRule(RULE, in);
+    OnConflict onConflict = in.constant(ON_CONFLICT, OnConflict.values(), CommandCodec::numberOf);
+    boolean isReplacing = onConflict == OnConflict.REPLACE;
     if (rule == null && timeout == 0) {
-      return new Publication.Message(delay, ttl, name, maxDelay, keep, batch);
-    } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0) {
-      return new Publication.FollowUp(name, timeout, keep, batch);
-    } else if (rule != null && batch == null && maxDelay == 0 && timeout == 0 && keep == 0) {
+      return new Publication.Message(delay, ttl, name, maxDelay, keep, batch, onConflict);
+    } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0 && !isReplacing) {
+      return new Publication.FollowUp(name, timeout, keep, batch, onConflict == OnConflict.SKIP);
+    } else if (rule != null
+        && batch == null
+        && isReplacing
+        && maxDelay == 0
+        && timeout == 0
+        && keep == 0) {
       return new Publication.Schedule(name, rule, delay, ttl);
     }
     throw unknown();
@@ -610,6 +634,13 @@ public final class CommandCodec {
     out.text(7, message.tenant()).number(8, message.weight(), 1);
     message.sharedLimits().forEach(sharedLimit -> out.element(9, sharedLimit));
     MessageCodec.writeAmounts(10, message.amounts(), out);
+  }
+
+  private static AckReturnedMessage readNestedLateAck(FieldReader in) {
+    if (in.integer(TYPE) != ACK_RETURNED_MESSAGE) {
+      throw unknown();
+    }
+    return readLateAck(in);
   }
 
   private static AckReturnedMessage readLateAck(FieldReader in) {

@@ -21,6 +21,7 @@ final class MessageCodec {
   private static final int COUNTS = 22;
   private static final int KEEP = 30;
   private static final int SOURCE = 50;
+  private static final int RELEASED_KEY = 52;
   private static final int LANE = 70;
 
   private MessageCodec() {}
@@ -48,6 +49,12 @@ final class MessageCodec {
     writeCounts(COUNTS, traits.counts(), out);
     out.number(KEEP, traits.keepMillis());
     out.text(SOURCE, traits.source());
+    if (traits.released() != null) {
+      out.message(
+          RELEASED_KEY,
+          traits.released(),
+          (key, fields) -> fields.text(1, key.uniqueKey()).number(2, key.keepMillis()));
+    }
     LaneCodec.write(LANE, message.lane(), position, out);
   }
 
@@ -76,17 +83,17 @@ final class MessageCodec {
   }
 
   private static MessageTraits readTraits(FieldReader in) {
-    MessageTraits traits =
-        new MessageTraits(
+    return new MessageTraits(
             in.text(NAME),
             in.number(SINCE),
             in.number(EXPIRES),
             readBatch(BATCH, in),
             readCounts(COUNTS, in),
             in.number(KEEP),
-            in.text(SOURCE));
-    // Most messages share one object, which saves memory.
-    return traits.equals(MessageTraits.NONE) ? MessageTraits.NONE : traits;
+            in.text(SOURCE),
+            in.optionalMessage(
+                RELEASED_KEY, it -> new MessageTraits.ReleasedKey(it.text(1), it.number(2))))
+        .canonical();
   }
 
   static void writeBatch(int field, @Nullable BatchRef batch, FieldWriter out) {
@@ -109,13 +116,17 @@ final class MessageCodec {
     if (counts != null) {
       int start = out.begin(field);
       out.number(1, counts.unfinished()).number(2, counts.succeeded());
-      out.number(3, counts.failed()).number(4, counts.dropped()).endElement(start);
+      out.number(3, counts.failed())
+          .number(4, counts.dropped())
+          .flag(5, counts.isPartial())
+          .endElement(start);
     }
   }
 
   static @Nullable BatchCounts readCounts(int field, FieldReader in) {
     return in.optionalMessage(
-        field, it -> new BatchCounts(it.number(1), it.number(2), it.number(3), it.number(4)));
+        field,
+        it -> new BatchCounts(it.number(1), it.number(2), it.number(3), it.number(4), it.flag(5)));
   }
 
   /** Writes one number for each shared limit. Most messages have none. */

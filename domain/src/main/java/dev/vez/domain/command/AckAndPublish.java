@@ -1,9 +1,12 @@
 package dev.vez.domain.command;
 
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Atomically acks a message and publishes others. Backlog limits do not apply, because a full
@@ -12,12 +15,23 @@ import java.util.List;
  *
  * @param queue the queue of the acked message
  * @param publish in order; no message has an idempotency key
+ * @param returned where the message waits if its lease has expired, for a late ack; otherwise null
  */
 public record AckAndPublish(
-    QueueId queue, LeasedMessage message, WorkReport report, List<PublishMessages> publish)
+    QueueId queue,
+    LeasedMessage message,
+    WorkReport report,
+    List<PublishMessages> publish,
+    @Nullable AckReturnedMessage returned)
     implements MessageCommand {
   public AckAndPublish {
     publish = List.copyOf(publish);
+  }
+
+  /** Creates an ack that is only valid while its lease exists. */
+  public AckAndPublish(
+      QueueId queue, LeasedMessage message, WorkReport report, List<PublishMessages> publish) {
+    this(queue, message, report, publish, null);
   }
 
   /** The possible outcomes. */
@@ -25,12 +39,21 @@ public record AckAndPublish(
       permits Published,
           Dropped,
           Refused,
+          Conflict,
           CommandOutcome.LeaseNotFound,
           CommandOutcome.LeaseLost,
           CommandOutcome.QueueNotFound {}
 
-  /** The job has succeeded, and all messages are in their queues. */
-  public record Published() implements Outcome {}
+  /**
+   * The job has succeeded, and its messages are in their queues.
+   *
+   * @param skipped the messages that were not stored, because they asked to be skipped, or because
+   *     their batch was skipped or cancelled
+   */
+  public record Published(List<MessageId> skipped) implements Outcome {}
+
+  /** Nothing was done, because the unique key of a message is held. The lease remains. */
+  public record Conflict(KeyClaim claim, KeyClaim.Kind rejected) implements Outcome {}
 
   /**
    * The job was cancelled, or it was replaced and has tried to publish its own unique key. The job

@@ -22,6 +22,7 @@ public sealed interface CommandOutcome
         DetachConsumer.Outcome,
         GrantCredit.Outcome,
         StartSweep.Outcome,
+        CloseBatch.Outcome,
         CancelMessages.Outcome,
         ChangeMessage.Outcome,
         RunSchedules.Outcome,

@@ -2,15 +2,17 @@ package dev.vez.domain.command;
 
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.RetryKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends messages to the tails of their flows. A message is skipped if an earlier attempt was
- * accepted, if its idempotency key is a duplicate, if its batch is not open, if the backlog of its
- * tenant is full, or if there is no memory for another tenant.
+ * Appends messages to the tails of their flows. A message is not stored if an earlier attempt was
+ * accepted, if its idempotency key is a duplicate, if its batch is not open, if its unique key is
+ * held and it does not replace the holder, if the backlog of its tenant is full, or if there is no
+ * memory for another tenant.
  *
  * @param queue the queue
  * @param messages one or more, in order
@@ -53,6 +55,22 @@ public record PublishMessages(
     }
 
     /**
+     * The message is in the queue under its own ID, and has replaced the holder of its unique key.
+     */
+    record Replaced() implements MessageOutcome {}
+
+    /** Another message holds the unique key, and stays. */
+    record Skipped(MessageId holder) implements MessageOutcome {}
+
+    /** Rejected: another message holds the unique key. */
+    record Conflict(KeyClaim claim, KeyClaim.Kind rejected) implements MessageOutcome {}
+
+    /** Whether the message was added to the queue. */
+    static boolean isStored(MessageOutcome outcome) {
+      return outcome instanceof Accepted || outcome instanceof Replaced;
+    }
+
+    /**
      * Duplicate: the idempotency key was used before. Nothing was done.
      *
      * @param first the message that was accepted with this key
@@ -69,7 +87,7 @@ public record PublishMessages(
     /**
      * Rejected: the tenant has reached its backlog limit.
      *
-     * @param max maximum number of pending messages
+     * @param max the limit
      */
     record BacklogFull(long max) implements MessageOutcome {}
 
@@ -88,7 +106,7 @@ public record PublishMessages(
   public record Published() implements Outcome {}
 
   /**
-   * At least one message is not in the queue under its own ID.
+   * At least one outcome is not {@link MessageOutcome.Accepted}.
    *
    * @param judgements one for each message, in order
    */
@@ -99,7 +117,7 @@ public record PublishMessages(
 
     /** Number of messages that were added to the queue. */
     public int accepted() {
-      return (int) judgements.stream().filter(MessageOutcome.Accepted.class::isInstance).count();
+      return (int) judgements.stream().filter(MessageOutcome::isStored).count();
     }
   }
 }

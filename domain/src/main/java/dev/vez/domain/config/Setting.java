@@ -75,8 +75,8 @@ public enum Setting {
       SettingType.BOOLEAN,
       false,
       Scope.QUEUE,
-      "Whether a failed or snoozed message keeps its position and pauses its lane (or, without"
-          + " a lane, its tenant) until the retry."),
+      "Whether a failed or snoozed message keeps its position and pauses its lane until the retry."
+          + " A message without a lane pauses its tenant, unless the queue has a `per_lane` setting."),
   IDEMPOTENCY_SCOPE(
       9,
       "idempotency_scope",
@@ -180,7 +180,8 @@ public enum Setting {
       integer(0, 1_000_000_000_000L),
       null,
       Scope.QUEUE_LIMIT,
-      "Maximum number of pending messages of each tenant. Further messages are rejected.",
+      "Maximum number of waiting messages of each tenant: pending, scheduled and retrying messages,"
+          + " schedules, and follow-ups of batches. Further messages are rejected.",
       "backlog.%s/*"),
   PER_LANE_CONCURRENCY(
       50,
@@ -235,7 +236,7 @@ public enum Setting {
       PER_TENANT_BACKLOG.type,
       null,
       Scope.TENANT,
-      "Maximum number of pending messages. Further messages are rejected.",
+      "Maximum number of waiting messages, counted as for `per_tenant.backlog`.",
       "backlog.%s"),
   WEIGHT(
       24,

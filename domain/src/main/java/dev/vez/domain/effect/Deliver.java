@@ -20,6 +20,7 @@ import dev.vez.domain.message.MessageMetadata;
  * @param deadlineMicros deadline of the lease, in microseconds of log time
  * @param isTimed whether the queue charges the worker time for the message
  * @param isLastAttempt whether one more failed attempt makes the message a dead letter
+ * @param maxAttempts the queue's limit, or else the broker's; 0 for none
  * @param settings the settings of the queue, some of which the consumer enforces
  * @param progress what an earlier attempt has last reported; empty for none
  */
@@ -33,6 +34,7 @@ public record Deliver(
     long deadlineMicros,
     boolean isTimed,
     boolean isLastAttempt,
+    int maxAttempts,
     Settings settings,
     Bytes progress)
     implements Effect {

@@ -13,11 +13,12 @@ public final class ErrorPattern {
 
   /**
    * Replaces each word that contains a digit or an {@code @} with {@code *}, except names of
-   * exceptions. A word is ASCII, and may contain hyphens, underscores and inner dots.
+   * exceptions, and the job type in a prefix such as {@code [sync-v2]}. A word is ASCII, and may
+   * contain hyphens, underscores and inner dots.
    */
   public static String of(String error) {
-    StringBuilder pattern = new StringBuilder();
-    int at = 0;
+    int at = typePrefixLength(error);
+    StringBuilder pattern = new StringBuilder().append(error, 0, at);
     while (at < error.length() && pattern.length() < LENGTH_MAX) {
       int end = at;
       boolean isId = false;
@@ -34,6 +35,11 @@ public final class ErrorPattern {
       at = end;
     }
     return pattern.toString();
+  }
+
+  private static int typePrefixLength(String error) {
+    int end = error.startsWith("[") ? error.indexOf(' ') : -1;
+    return end > 0 && end < LENGTH_MAX && error.charAt(end - 1) == ']' ? end : 0;
   }
 
   private static boolean isInWord(String text, int at) {

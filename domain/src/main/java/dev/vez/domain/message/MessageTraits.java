@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepMillis for how long its outcome is kept after it has ended; 0 for not at all
  * @param source name of the queue in which a dead letter has failed; empty for other messages, and
  *     in the source's own {@code NAME.dlq}
+ * @param released what a dead letter regains in a redrive; null for nothing
  */
 public record MessageTraits(
     String uniqueKey,
@@ -23,31 +24,49 @@ public record MessageTraits(
     @Nullable BatchRef batch,
     @Nullable BatchCounts counts,
     long keepMillis,
-    String source) {
+    String source,
+    @Nullable ReleasedKey released) {
+
+  /**
+   * The unique key that a message had before it became a dead letter, and its {@code keepMillis}.
+   */
+  public record ReleasedKey(String uniqueKey, long keepMillis) {}
 
   /** The message has no unique key and never expires. */
   public static final MessageTraits NONE = new MessageTraits("", 0, 0);
 
   /** Creates the traits of a message that belongs to no batch and keeps no outcome. */
   public MessageTraits(String uniqueKey, long sinceMicros, long expiresMicros) {
-    this(uniqueKey, sinceMicros, expiresMicros, null, null, 0, "");
+    this(uniqueKey, sinceMicros, expiresMicros, null, null, 0, "", null);
   }
 
-  /** Returns the traits of a dead letter, which has no unique key. */
-  public static MessageTraits ofDeadLetter(String source, long expiresMicros) {
-    return source.isEmpty() && expiresMicros == 0
-        ? NONE
-        : new MessageTraits("", 0, expiresMicros, null, null, 0, source);
+  /** Returns the traits as a dead letter, which leaves its batch and releases its unique key. */
+  public MessageTraits asDeadLetter(String newSource, long newExpiresMicros) {
+    ReleasedKey key = uniqueKey.isEmpty() ? released : new ReleasedKey(uniqueKey, keepMillis);
+    return new MessageTraits("", 0, newExpiresMicros, null, counts, 0, newSource, key).canonical();
+  }
+
+  /** Returns the traits after a redrive at this log time, with a key or none. */
+  public MessageTraits asRedriven(@Nullable ReleasedKey key, long nowMicros) {
+    return key == null
+        ? NONE.withCounts(counts).canonical()
+        : new MessageTraits(
+            key.uniqueKey(), nowMicros, 0, null, counts, key.keepMillis(), "", null);
+  }
+
+  /** Returns {@link #NONE} if it is equal. Most messages share that object, which saves memory. */
+  public MessageTraits canonical() {
+    return equals(NONE) ? NONE : this;
   }
 
   public MessageTraits withBatch(@Nullable BatchRef newBatch) {
     return new MessageTraits(
-        uniqueKey, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source);
+        uniqueKey, sinceMicros, expiresMicros, newBatch, counts, keepMillis, source, released);
   }
 
   public MessageTraits withCounts(@Nullable BatchCounts newCounts) {
     return new MessageTraits(
-        uniqueKey, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source);
+        uniqueKey, sinceMicros, expiresMicros, batch, newCounts, keepMillis, source, released);
   }
 
   /** Returns the approximate heap size in bytes, 0 for {@link #NONE}. */
@@ -57,6 +76,7 @@ public record MessageTraits(
         : 80
             + uniqueKey.length()
             + source.length()
+            + (released == null ? 0 : 64 + released.uniqueKey().length())
             + (batch == null ? 0 : 128 + batch.uniqueKey().length());
   }
 

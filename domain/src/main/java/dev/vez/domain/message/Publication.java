@@ -11,8 +11,11 @@ public sealed interface Publication {
   /** Longest time for which an outcome is kept, in milliseconds: seven days. */
   long KEEP_MILLIS_MAX = 604_800_000;
 
-  /** Returns the unique key for replacing and cancelling, unique in the queue; empty for none. */
+  /** Returns the unique key, which includes the tenant; empty for none. */
   String uniqueKey();
+
+  /** Returns what happens if a message of the same kind holds the key. */
+  OnConflict onConflict();
 
   /** Returns the batch to join, or null. */
   default @Nullable BatchRef batch() {
@@ -34,19 +37,28 @@ public sealed interface Publication {
       String uniqueKey,
       long maxDelayMillis,
       long keepMillis,
-      @Nullable BatchRef batch)
+      @Nullable BatchRef batch,
+      OnConflict onConflict)
       implements Publication {
 
     /** A message without any options. */
     public static final Message PLAIN = new Message(0, 0, "", 0);
 
-    /** Creates a message that keeps no outcome and joins no batch. */
+    /** Creates a message that keeps no outcome and joins no batch. Its key, if any, replaces. */
     public Message(long delayMillis, long ttlMillis, String uniqueKey, long maxDelayMillis) {
-      this(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, 0, null);
+      this(
+          delayMillis,
+          ttlMillis,
+          uniqueKey,
+          maxDelayMillis,
+          0,
+          null,
+          uniqueKey.isEmpty() ? OnConflict.FAIL : OnConflict.REPLACE);
     }
 
     public Message withBatch(@Nullable BatchRef joined) {
-      return new Message(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keepMillis, joined);
+      return new Message(
+          delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keepMillis, joined, onConflict);
     }
 
     public boolean isPlain() {
@@ -60,9 +72,21 @@ public sealed interface Publication {
    * @param timeoutMillis how long the follow-up waits for its members; positive
    * @param keepMillis how long the outcome is kept
    * @param batch the enclosing batch, or null
+   * @param isSkippable whether it is skipped, instead of rejected, if another batch holds its key
    */
-  record FollowUp(String uniqueKey, long timeoutMillis, long keepMillis, @Nullable BatchRef batch)
-      implements Publication {}
+  record FollowUp(
+      String uniqueKey,
+      long timeoutMillis,
+      long keepMillis,
+      @Nullable BatchRef batch,
+      boolean isSkippable)
+      implements Publication {
+
+    @Override
+    public OnConflict onConflict() {
+      return isSkippable ? OnConflict.SKIP : OnConflict.FAIL;
+    }
+  }
 
   /**
    * A recurring schedule.
@@ -71,5 +95,11 @@ public sealed interface Publication {
    * @param ttlMillis time to live of each run; -1 leaves it to the script and the queue
    */
   record Schedule(String uniqueKey, Recurrence rule, long firstDelayMillis, long ttlMillis)
-      implements Publication {}
+      implements Publication {
+
+    @Override
+    public OnConflict onConflict() {
+      return OnConflict.REPLACE;
+    }
+  }
 }

@@ -17,14 +17,6 @@ public enum RowKind {
   /** The kept outcome of a message that has ended. When due, it is removed. */
   RESULT;
 
-  /** Whether the row will be delivered, so that a replacement inherits from it. */
-  public boolean isJob() {
-    return switch (this) {
-      case MESSAGE, DEAD_LETTER, FOLLOW_UP -> true;
-      case SCHEDULE, RESULT -> false;
-    };
-  }
-
   /** Whether nothing is left to run, cancel or replace. */
   public boolean hasEnded() {
     return switch (this) {

@@ -1,6 +1,5 @@
 package dev.vez.domain.queue;
 
-import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.MessageId;
@@ -67,20 +66,15 @@ final class IdempotencyKeys {
             (key, stored, current) -> group.write(key.queue(), stored, current));
   }
 
-  /**
-   * Decides about a message with an idempotency key, without changing anything.
-   *
-   * @param refusal why the message is rejected unless it is a duplicate, or null
-   */
-  PublishMessages.MessageOutcome decide(
-      MessageQueue queue, NewMessage message, PublishMessages.@Nullable MessageOutcome refusal) {
-    IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
-    if (earlier != null
-        && earlier.published().compareTo(of(queue).validFrom) >= 0
-        && (earlier.isInWindow(group.logTimeMicros()) || outlastsWindow(queue, earlier))) {
-      return new PublishMessages.MessageOutcome.DuplicateKey(earlier.message());
-    }
-    return refusal == null ? PublishMessages.MessageOutcome.Accepted.INSTANCE : refusal;
+  /** Returns the message of which a new one is a duplicate, or null. */
+  @Nullable MessageId findOriginal(MessageQueue queue, NewMessage message) {
+    IdempotencyKeyRecord earlier =
+        message.idempotencyKey().isEmpty() ? null : find(queue, message.idempotencyKey());
+    return earlier != null
+            && earlier.published().compareTo(of(queue).validFrom) >= 0
+            && (earlier.isInWindow(group.logTimeMicros()) || outlastsWindow(queue, earlier))
+        ? earlier.message()
+        : null;
   }
 
   /**
@@ -94,8 +88,8 @@ final class IdempotencyKeys {
   }
 
   /** Stores the idempotency key of a message that was accepted. */
-  void add(MessageQueue queue, NewMessage message, MessagePosition published) {
-    IdempotencyKeyRecord earlier = find(queue, message.idempotencyKey());
+  void add(MessageQueue queue, String key, MessageId message, MessagePosition published) {
+    IdempotencyKeyRecord earlier = find(queue, key);
     long end = group.logTimeMicros() + windowMicros(queue);
     if (earlier != null && earlier.isInWindow(group.logTimeMicros())) {
       // A reset has invalidated it. Its check record remains, and that key contains its time.
@@ -105,17 +99,11 @@ final class IdempotencyKeys {
         queue,
         earlier,
         new IdempotencyKeyRecord(
-            queue.id,
-            message.idempotencyKey(),
-            message.id(),
-            published,
-            end,
-            /* checks= */ 0,
-            /* page= */ List.of()));
+            queue.id, key, message, published, end, /* checks= */ 0, /* page= */ List.of()));
   }
 
   /**
-   * Stores a page of a retry key, and restarts its window.
+   * Stores a page of a retry key or the receipt of a closed batch, and restarts its window.
    *
    * @param earlier the stored version of the page, or null
    */

@@ -1,5 +1,6 @@
 package dev.vez.domain.queue;
 
+import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.command.PublishMessages.MessageOutcome;
@@ -7,12 +8,14 @@ import dev.vez.domain.hash.XxHash64;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.BatchRef;
+import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
+import dev.vez.domain.queue.lifecycle.KeyClaims;
 import dev.vez.domain.queue.lifecycle.Publications;
 import dev.vez.domain.queue.lifecycle.Schedules;
 import dev.vez.domain.queue.lifecycle.WaitingMessages;
@@ -26,7 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts or rejects new messages. */
+/** Accepts, skips or rejects new messages, and closes the batches of producers. */
 final class Publisher {
 
   private final GroupState group;
@@ -35,6 +38,7 @@ final class Publisher {
   private final Schedules schedules;
   private final IdempotencyKeys idempotencyKeys;
   private final BatchMembers members;
+  private final KeyClaims claims;
 
   Publisher(
       GroupState group,
@@ -42,13 +46,15 @@ final class Publisher {
       Publications publications,
       Schedules schedules,
       IdempotencyKeys idempotencyKeys,
-      BatchMembers members) {
+      BatchMembers members,
+      KeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
     this.publications = publications;
     this.schedules = schedules;
     this.idempotencyKeys = idempotencyKeys;
     this.members = members;
+    this.claims = claims;
   }
 
   PublishMessages.Outcome publish(PublishMessages command) {
@@ -74,12 +80,18 @@ final class Publisher {
           first == null
               ? decide(queue, messages.get(i), command)
               : new MessageOutcome.RetriedRequest(first);
-      if (outcome instanceof MessageOutcome.Accepted) {
+      if (MessageOutcome.isStored(outcome)) {
         put(queue, messages.get(i));
         if (accepted != null) {
           accepted.add(i, messages.get(i).id());
         }
-      } else if (outcomes == null) {
+      } else if (outcome instanceof MessageOutcome.Skipped(var holder)
+          && !messages.get(i).idempotencyKey().isEmpty()) {
+        // A repeat of this request must not create the job once the holder has ended.
+        idempotencyKeys.add(
+            queue, messages.get(i).idempotencyKey(), holder, group.entry.nextPosition());
+      }
+      if (outcomes == null && !(outcome instanceof MessageOutcome.Accepted)) {
         outcomes = new ArrayList<>(Collections.nCopies(i, MessageOutcome.Accepted.INSTANCE));
       }
       if (outcomes != null) {
@@ -92,20 +104,61 @@ final class Publisher {
   }
 
   private MessageOutcome decide(MessageQueue queue, NewMessage message, PublishMessages command) {
+    MessageId first = idempotencyKeys.findOriginal(queue, message);
+    if (first != null) {
+      return new MessageOutcome.DuplicateKey(first);
+    }
     BatchRef batch = message.publication().batch();
-    MessageOutcome refusal =
-        batch == null || members.isOpen(batch)
-            ? refuseAtFullBacklog(queue, message)
-            : new MessageOutcome.BatchClosed();
-    if (refusal == null
-        && !group.fairLimits.allowsTenant(queue, message.tenant(), command.tenantBytesMax())) {
-      refusal = new MessageOutcome.TooManyTenants();
+    if (batch != null && !members.isOpen(batch)) {
+      return new MessageOutcome.BatchClosed();
     }
-    if (!message.idempotencyKey().isEmpty()) {
-      // A duplicate gets the ID of the first message, however full the backlog is.
-      return idempotencyKeys.decide(queue, message, refusal);
+    MessageOutcome outcome =
+        resolve(claims.find(queue, message.publication().uniqueKey()), message);
+    if (!MessageOutcome.isStored(outcome)) {
+      return outcome;
     }
-    return refusal == null ? MessageOutcome.Accepted.INSTANCE : refusal;
+    MessageOutcome full = refuseAtFullBacklog(queue, message);
+    if (full != null) {
+      return full;
+    }
+    return group.fairLimits.allowsTenant(queue, message.tenant(), command.tenantBytesMax())
+        ? outcome
+        : new MessageOutcome.TooManyTenants();
+  }
+
+  /** Returns what the claim to its unique key, if any, means for a new message. */
+  static MessageOutcome resolve(@Nullable KeyClaim claim, NewMessage message) {
+    if (claim == null) {
+      return MessageOutcome.Accepted.INSTANCE;
+    }
+    return switch (claim.resolve(message)) {
+      case FAIL -> new MessageOutcome.Conflict(claim, KeyClaim.of(message).kind());
+      case SKIP -> new MessageOutcome.Skipped(claim.message());
+      case REPLACE -> new MessageOutcome.Replaced();
+    };
+  }
+
+  CloseBatch.Outcome close(CloseBatch command) {
+    BatchRef batch = command.batch();
+    if (command.isCancelled()) {
+      publications.cancelBatch(batch);
+      return new CloseBatch.Closed();
+    }
+    MessageQueue queue = group.queue(batch.queue());
+    if (queue == null) {
+      return new CloseBatch.Aborted();
+    }
+    // A batch leaves no trace, so a retry needs a receipt to tell a finished batch from an aborted
+    // one.
+    String receipt = "!" + batch.id().toString() + batch.uniqueKey();
+    if (members.isOpen(batch)) {
+      members.close(batch);
+      idempotencyKeys.putPage(
+          queue, receipt, null, List.of(batch.id()), CloseBatch.RETRY_WINDOW_MILLIS);
+    }
+    return members.isActive(batch) || idempotencyKeys.find(queue, receipt) != null
+        ? new CloseBatch.Closed()
+        : new CloseBatch.Aborted();
   }
 
   private @Nullable MessageOutcome refuseAtFullBacklog(MessageQueue queue, NewMessage message) {
@@ -124,7 +177,7 @@ final class Publisher {
         : new MessageOutcome.BacklogFull(max);
   }
 
-  /** Enqueues a message that was accepted. */
+  /** Stores a message that was accepted. */
   void put(MessageQueue queue, NewMessage message) {
     Flow flow = queue.flowFor(message.tenant());
     MessagePosition position = group.entry.nextPosition();
@@ -142,7 +195,7 @@ final class Publisher {
       case Publication.Schedule schedule -> schedules.publish(flow, info, schedule);
     }
     if (!message.idempotencyKey().isEmpty()) {
-      idempotencyKeys.add(queue, message, position);
+      idempotencyKeys.add(queue, message.idempotencyKey(), message.id(), position);
     }
     group.report(ActivityListener.Event.PUBLISHED, flow, "");
   }

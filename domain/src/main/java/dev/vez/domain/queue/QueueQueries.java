@@ -1,14 +1,17 @@
 package dev.vez.domain.queue;
 
 import dev.vez.domain.catalogue.Catalogue;
+import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.MessageCursor;
+import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.queue.backlog.Lanes;
+import dev.vez.domain.queue.lifecycle.WaitingMessage;
 import dev.vez.domain.queue.query.DeliveryStatusReader;
 import dev.vez.domain.queue.query.LoadEstimator;
 import dev.vez.domain.queue.query.WaitSampler;
@@ -341,6 +344,11 @@ public final class QueueQueries {
   /** Returns the current lease of a message, whichever consumer has it. */
   public Optional<LeaseRecord> lease(QueueId id, MessageId message) {
     return queue(id).map(queue -> queue.lease(message)).map(Lease::toRecord);
+  }
+
+  /** Returns the message of a late ack, if it still waits at that place. */
+  public Optional<MessageMetadata> returned(AckReturnedMessage ack) {
+    return Optional.ofNullable(parts.settlements.findReturned(ack)).map(WaitingMessage::message);
   }
 
   private Optional<MessageQueue> queue(QueueId id) {

@@ -101,8 +101,8 @@ public class QueueStateMachine implements StateMachine {
    *   <li>{@code spreadSettings}: afterwards, changed settings have reached flows and limits.
    *   <li>{@code promoteReady}: afterwards, every message that could be delivered is in its flow.
    *   <li>{@code dispatch}: afterwards, no consumer has credit that a flow could use.
-   *   <li>{@code promoteReady} again, because dispatching drops expired messages, which can
-   *       complete batches. The next entry delivers their follow-ups.
+   *   <li>{@code promoteReady} again, because dispatching drops expired and cancelled messages,
+   *       which can complete batches. The next entry delivers their follow-ups.
    *   <li>{@code commit}: afterwards, the mutations and effects are complete, and memory holds
    *       nothing that the store will not hold.
    * </ol>
@@ -267,7 +267,7 @@ public class QueueStateMachine implements StateMachine {
       case PublishMessages c -> parts.publisher.publish(c);
       case AckMessages c -> parts.settlements.ack(c);
       case AckAndPublish c -> parts.publishingAcks.run(c);
-      case CloseBatch(var batch) -> parts.batchMembers.close(batch);
+      case CloseBatch c -> parts.publisher.close(c);
       case NackMessage c -> parts.settlements.nack(c);
       case ExtendLease c -> parts.settlements.extend(c);
       case ReleaseLeases c -> parts.settlements.release(c);

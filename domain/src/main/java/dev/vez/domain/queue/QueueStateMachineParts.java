@@ -15,6 +15,7 @@ import dev.vez.domain.queue.lifecycle.EndedMessages;
 import dev.vez.domain.queue.lifecycle.FailedDeliveries;
 import dev.vez.domain.queue.lifecycle.FollowUps;
 import dev.vez.domain.queue.lifecycle.JobStatusReader;
+import dev.vez.domain.queue.lifecycle.KeyClaims;
 import dev.vez.domain.queue.lifecycle.LeaseExpiry;
 import dev.vez.domain.queue.lifecycle.MessageChanges;
 import dev.vez.domain.queue.lifecycle.Publications;
@@ -93,11 +94,12 @@ final class QueueStateMachineParts {
 
     batchMembers = new BatchMembers(group, uniqueKeys);
     endedMessages = new EndedMessages(group, uniqueKeys, results, batchMembers);
-    waiting = new WaitingMessages(group, backlog, lanes, uniqueKeys, endedMessages);
-    deadLetters = new DeadLetters(group, waiting, endedMessages);
-    followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters);
+    waiting = new WaitingMessages(group, backlog, lanes, uniqueKeys, endedMessages, batchMembers);
+    KeyClaims claims = new KeyClaims(group, uniqueKeys, waiting, batchMembers);
+    deadLetters = new DeadLetters(group, waiting, endedMessages, claims);
+    followUps = new FollowUps(group, uniqueKeys, batchMembers, waiting, deadLetters, endedMessages);
     publications =
-        new Publications(group, waiting, uniqueKeys, endedMessages, leases, batchMembers);
+        new Publications(group, waiting, uniqueKeys, endedMessages, leases, batchMembers, claims);
     schedules = new Schedules(group, waiting, uniqueKeys, endedMessages, publications);
     jobStatuses = new JobStatusReader(group, uniqueKeys, waiting);
     delayedMessages =
@@ -112,8 +114,9 @@ final class QueueStateMachineParts {
             group, leases, throttler, waiting, failedDeliveries, endedMessages, results);
     idempotencyKeys = new IdempotencyKeys(group);
     publisher =
-        new Publisher(group, waiting, publications, schedules, idempotencyKeys, batchMembers);
-    publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers);
+        new Publisher(
+            group, waiting, publications, schedules, idempotencyKeys, batchMembers, claims);
+    publishingAcks = new PublishingAcks(group, settlements, publisher, batchMembers, claims);
     consumers = new ConsumerRegistry(group, settlements);
     roundRobin =
         new DeficitRoundRobin(group, backlog, lanes, waiting, leases, throttler, workerTime);

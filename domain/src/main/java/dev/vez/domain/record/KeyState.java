@@ -16,14 +16,21 @@ public sealed interface KeyState {
    * The batch for which a follow-up waits.
    *
    * @param isClosed whether only the acks of members can add members
+   * @param isCancelled whether its members are dropped at their turn, and its follow-up never runs.
+   *     Implies {@code isClosed}
    */
-  record Batch(BatchCounts counts, boolean isClosed) implements KeyState {
+  record Batch(BatchCounts counts, boolean isClosed, boolean isCancelled) implements KeyState {
     /** Returns the batch of a waiting follow-up. A new follow-up has no state yet. */
     public static Batch of(KeyState state) {
-      return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false);
+      return state instanceof Batch batch ? batch : new Batch(BatchCounts.ZERO, false, false);
     }
 
-    /** Whether the follow-up can be released. */
+    /** Returns the counts as clients see them. */
+    public BatchCounts reportedCounts() {
+      return isClosed && !isCancelled ? counts : counts.asPartial();
+    }
+
+    /** Whether the follow-up has nothing left to wait for. */
     public boolean isComplete() {
       return isClosed && counts.unfinished() == 0;
     }

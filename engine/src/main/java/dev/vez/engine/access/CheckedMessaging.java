@@ -48,12 +48,13 @@ record CheckedMessaging(Caller caller, Messaging messaging) implements Messaging
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String named, BatchKey batch) {
+  public CompletionStage<Result<Done>> closeBatch(
+      String named, BatchKey batch, boolean isCancelled) {
     String tenant = named.isEmpty() ? caller.tenant() : named;
     return AccessControl.ifPermitted(
         caller,
         permissions -> mayProduce(permissions, batch.queue(), tenant),
-        () -> messaging.closeBatch(tenant, batch));
+        () -> messaging.closeBatch(tenant, batch, isCancelled));
   }
 
   private @Nullable Rejection mayProduce(Permissions permissions, String queue, String tenant) {

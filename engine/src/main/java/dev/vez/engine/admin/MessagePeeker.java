@@ -67,13 +67,14 @@ final class MessagePeeker {
     }
     if (problem == null) {
       problem =
-          RequestValidator.size("name", peek.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX);
+          RequestValidator.size(
+              "unique_key", peek.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX);
     }
     if (problem == null) {
       problem = RequestValidator.laneOf(peek.tenant(), peek.lane());
     }
     if (problem == null && !peek.lane().isEmpty() && !(peek.uniqueKey() + peek.place()).isEmpty()) {
-      problem = new InvalidArgument("lane", "cannot be combined with name or place");
+      problem = new InvalidArgument("lane", "cannot be combined with unique_key or place");
     }
     if (problem == null && (peek.limit() < 0 || peek.limit() > Peek.LIMIT_MAX)) {
       problem =
@@ -342,7 +343,10 @@ final class MessagePeeker {
           view.message()
               .with(
                   new MessageTraits(
-                      ScopedKey.keyOf(traits.uniqueKey()),
+                      ScopedKey.keyOf(
+                          traits.released() == null
+                              ? traits.uniqueKey()
+                              : traits.released().uniqueKey()),
                       traits.sinceMicros(),
                       traits.expiresMicros()),
                   view.message().publishedAtMillis()),

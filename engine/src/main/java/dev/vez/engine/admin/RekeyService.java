@@ -186,7 +186,7 @@ final class RekeyService {
       boolean isRestricted,
       CompletableFuture<Result<ScriptPreview.Sample>> answer) {
     EnqueueHook hook =
-        input -> new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.requestedTenant()));
+        input -> new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.fallbackTenant()));
     if (!script.isEmpty()) {
       HookCompiler permitted = isRestricted ? compiler.restrictedTo(queue.name()) : compiler;
       switch (permitted.compileOnEnqueue(script)) {

@@ -9,6 +9,7 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.LimitAmount;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestValidator {
 
   private static final int QUEUE_NAME_LENGTH_MAX = 255;
+  private static final int TYPE_BYTES_MAX = 128;
 
   /** Maximum size of a cron expression, and of a time zone. */
   private static final int RULE_BYTES_MAX = 256;
@@ -148,7 +150,55 @@ public final class RequestValidator {
     if (problem == null) {
       problem = amounts(message.content().limits());
     }
+    if (problem == null) {
+      problem = type(message.content().type());
+    }
+    if (problem == null && !message.idempotencyKey().isEmpty()) {
+      problem = withIdempotencyKey(message.options());
+    }
     return problem == null ? options(message.options()) : problem;
+  }
+
+  /** Errors are prefixed with the type in brackets, and the prefix must be recognizable. */
+  private static @Nullable InvalidArgument type(String type) {
+    for (int i = 0; i < type.length(); i++) {
+      char c = type.charAt(i);
+      if (c == '[' || c == ']' || Character.isSpaceChar(c) || Character.isISOControl(c)) {
+        return new InvalidArgument(
+            "type", "must not contain whitespace, control characters or brackets");
+      }
+    }
+    return size("type", type, TYPE_BYTES_MAX);
+  }
+
+  private static @Nullable InvalidArgument withIdempotencyKey(PublishOptions options) {
+    if (options.batch() != null) {
+      return new InvalidArgument(
+          "idempotency_key",
+          "a member of a batch cannot have one, because the follow-up would not wait for a duplicate; give the batch a unique key instead");
+    }
+    return options.isIdKey() && options.uniqueKey().isEmpty()
+        ? new InvalidArgument(
+            "id_as_key", "cannot be combined with idempotency_key; set unique_key instead")
+        : null;
+  }
+
+  private static @Nullable InvalidArgument onConflict(PublishOptions options) {
+    String problem =
+        switch (options.onConflict()) {
+          case null -> "unknown value; use fail, skip or replace";
+          case FAIL -> null;
+          case OnConflict _ when options.uniqueKey().isEmpty() -> "requires unique_key";
+          case SKIP ->
+              options.recurrence() == null
+                  ? null
+                  : "a schedule always updates the existing schedule; omit on_conflict";
+          case REPLACE ->
+              options.batchTimeoutMillis() == 0
+                  ? null
+                  : "a batch cannot replace a batch; use skip, or cancel the old batch and wait for its end";
+        };
+    return problem == null ? null : new InvalidArgument("on_conflict", problem);
   }
 
   /** Checks a tenant as producers send it; empty for none. */
@@ -198,10 +248,14 @@ public final class RequestValidator {
     if (problem == null) {
       problem = duration("ttl_ms", options.ttlMillis());
     }
+    if (problem == null) {
+      problem = onConflict(options);
+    }
     if (problem == null && options.maxDelayMillis() != 0) {
       problem =
-          options.uniqueKey().isEmpty()
-              ? new InvalidArgument("max_delay_ms", "requires the message to have a name")
+          options.onConflict() != OnConflict.REPLACE
+              ? new InvalidArgument(
+                  "max_delay_ms", "requires unique_key, and on_conflict set to replace")
               : options.maxDelayMillis() < options.delayMillis()
                   ? new InvalidArgument(
                       "max_delay_ms",
@@ -219,13 +273,13 @@ public final class RequestValidator {
       problem = followUp(options);
     }
     return problem == null
-        ? size("name", options.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX)
+        ? size("unique_key", options.uniqueKey(), PublishOptions.UNIQUE_KEY_BYTES_MAX)
         : problem;
   }
 
   private static @Nullable InvalidArgument keep(PublishOptions options) {
-    if (options.uniqueKey().isEmpty()) {
-      return new InvalidArgument("keep_ms", "requires the message to have a name");
+    if (options.uniqueKey().isEmpty() && !options.isIdKey()) {
+      return new InvalidArgument("keep_ms", "requires unique_key or id_as_key");
     }
     return options.keepMillis() > Publication.KEEP_MILLIS_MAX
         ? exceeded(
@@ -236,7 +290,7 @@ public final class RequestValidator {
   /** The cron expression and the zone are checked when the first time is computed. */
   private static @Nullable InvalidArgument schedule(PublishOptions options, Recurrence rule) {
     if (options.uniqueKey().isEmpty()) {
-      return new InvalidArgument("repeat", "a schedule must have a name");
+      return new InvalidArgument("repeat", "a schedule must have a unique key");
     }
     if (options.delayMillis() > 0 || options.maxDelayMillis() != 0 || options.keepMillis() != 0) {
       return new InvalidArgument(
@@ -269,7 +323,7 @@ public final class RequestValidator {
   public static @Nullable Rejection lookup(Lookup request) {
     Rejection problem = existingQueue("queue", request.queue());
     if (problem == null) {
-      problem = names("name", List.of(request.uniqueKey()));
+      problem = uniqueKeys("unique_key", List.of(request.uniqueKey()));
     }
     if (problem == null && request.waitMillis() > Lookup.WAIT_MILLIS_MAX) {
       problem = exceeded("wait_ms", "milliseconds", Lookup.WAIT_MILLIS_MAX, request.waitMillis());
@@ -294,7 +348,7 @@ public final class RequestValidator {
 
   private static @Nullable InvalidArgument followUp(PublishOptions options) {
     if (options.uniqueKey().isEmpty()) {
-      return new InvalidArgument("name", "the follow-up of a batch must have a name");
+      return new InvalidArgument("unique_key", "the follow-up of a batch must have a unique key");
     }
     return options.delayMillis() > 0 || options.ttlMillis() > 0 || options.maxDelayMillis() > 0
         ? new InvalidArgument(
@@ -307,7 +361,7 @@ public final class RequestValidator {
   public static @Nullable InvalidArgument batchKey(BatchKey batch) {
     InvalidArgument problem = queueName("batch.queue", batch.queue());
     if (problem == null) {
-      problem = names("batch.name", List.of(batch.uniqueKey()));
+      problem = uniqueKeys("batch.unique_key", List.of(batch.uniqueKey()));
     }
     return problem == null && MessageId.parse(batch.messageId()).isEmpty()
         ? new InvalidArgument(
@@ -325,16 +379,16 @@ public final class RequestValidator {
             .formatted(Publication.MILLIS_MAX, millis));
   }
 
-  /** Checks the names of messages to cancel. */
-  public static @Nullable InvalidArgument names(String field, List<String> names) {
-    if (names.isEmpty() || names.contains("")) {
-      return new InvalidArgument(field, "a message name is required");
+  /** Checks the keys by which a request identifies messages. */
+  public static @Nullable InvalidArgument uniqueKeys(String field, List<String> keys) {
+    if (keys.isEmpty() || keys.contains("")) {
+      return new InvalidArgument(field, "a unique key is required");
     }
-    if (names.size() > CancelRequest.KEYS_MAX) {
-      return exceeded(field, "names", CancelRequest.KEYS_MAX, names.size());
+    if (keys.size() > CancelRequest.KEYS_MAX) {
+      return exceeded(field, "keys", CancelRequest.KEYS_MAX, keys.size());
     }
-    for (String name : names) {
-      InvalidArgument problem = size(field, name, PublishOptions.UNIQUE_KEY_BYTES_MAX);
+    for (String key : keys) {
+      InvalidArgument problem = size(field, key, PublishOptions.UNIQUE_KEY_BYTES_MAX);
       if (problem != null) {
         return problem;
       }

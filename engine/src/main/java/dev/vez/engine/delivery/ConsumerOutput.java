@@ -2,6 +2,7 @@ package dev.vez.engine.delivery;
 
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.result.Rejection;
@@ -89,6 +90,10 @@ final class ConsumerOutput {
       isFlushDue = false;
       sink.flush();
     }
+  }
+
+  void stop(LeasedMessage job) {
+    sink.stop(job);
   }
 
   /** Tells the transport that the subscription has ended. */

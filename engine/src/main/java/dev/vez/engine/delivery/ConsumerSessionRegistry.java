@@ -13,6 +13,7 @@ import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settled;
+import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.SubscribeRequest;
 import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.result.Rejection;
@@ -59,6 +60,7 @@ final class ConsumerSessionRegistry {
   private final Consumer<LeaderTask> groupThread;
   private final Executor deliveryThread;
   private final Consumer<ConsumerSubscription> resuming;
+  private final ReturnedMessages returned;
 
   /** Why this node is no longer the leader, null during the term. */
   private @Nullable Rejection end;
@@ -74,13 +76,15 @@ final class ConsumerSessionRegistry {
       Consumer<InternalCommand> proposer,
       Consumer<LeaderTask> groupThread,
       Executor deliveryThread,
-      Consumer<ConsumerSubscription> resuming) {
+      Consumer<ConsumerSubscription> resuming,
+      ReturnedMessages returned) {
     this.term = term;
     this.clock = clock;
     this.proposer = proposer;
     this.groupThread = groupThread;
     this.deliveryThread = deliveryThread;
     this.resuming = resuming;
+    this.returned = returned;
   }
 
   // Called by any thread
@@ -108,6 +112,12 @@ final class ConsumerSessionRegistry {
         },
         reason -> subscription.accepted().complete(Result.rejected(reason)));
     return subscription.accepted();
+  }
+
+  /** Whether a settlement is an ack with messages whose lease has already expired. */
+  boolean isLatePublishingAck(Settlement settlement) {
+    return settlement instanceof Settlement.AckAndPublish
+        && returned.contains(settlement.message());
   }
 
   /** Runs a task for a session on the group thread, unless the session has been removed. */

@@ -51,6 +51,10 @@ final class ConsumerSubscription implements Subscription {
 
   private volatile boolean foundNothing;
 
+  // Guarded by this.
+  private int lateAcks;
+  private long heldCredit;
+
   ConsumerSubscription(
       ConsumerId id,
       SubscribeRequest request,
@@ -118,8 +122,33 @@ final class ConsumerSubscription implements Subscription {
 
   @Override
   public void grant(long messages) {
-    credit.grant(messages);
-    requestRaise();
+    if (!holdsBack(messages)) {
+      credit.grant(messages);
+      requestRaise();
+    }
+  }
+
+  /**
+   * An ack with messages waits for their scripts. If the ack is late, credit must not overtake it,
+   * or the job would be delivered again.
+   */
+  private synchronized boolean holdsBack(long messages) {
+    if (lateAcks > 0) {
+      heldCredit += Math.min(messages, Long.MAX_VALUE - heldCredit);
+    }
+    return lateAcks > 0;
+  }
+
+  private synchronized void beginLateAck() {
+    lateAcks++;
+  }
+
+  /** Returns the credit that was held back. */
+  private synchronized long endLateAck() {
+    lateAcks--;
+    long held = heldCredit;
+    heldCredit = 0;
+    return held;
   }
 
   @Override
@@ -151,7 +180,9 @@ final class ConsumerSubscription implements Subscription {
 
   @Override
   public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
+    boolean isLate = false;
     for (Settlement each : input.settlements()) {
+      isLate |= consumers.isLatePublishingAck(each);
       LeaseId lease = each.message().lease();
       if (!(each instanceof Settlement.Extend)) {
         resumed.remove(lease);
@@ -160,7 +191,11 @@ final class ConsumerSubscription implements Subscription {
         resumed.put(lease, each.message());
       }
     }
-    return settler.apply(input);
+    if (!isLate) {
+      return settler.apply(input);
+    }
+    beginLateAck();
+    return settler.apply(input).whenComplete((_, _) -> grant(endLateAck()));
   }
 
   @Override

@@ -94,6 +94,7 @@ final class DeliveryEffectRunner {
                 payload == null
                     ? deliveries.readAhead().get(deliver.message().published())
                     : payload);
+        case EntryDeliveries.Step.Stop(var consumer, var job) -> consumer.output().stop(job);
         case EntryDeliveries.Step.Close(var consumer, var close) -> close(consumer, close);
       }
     }
@@ -180,7 +181,7 @@ final class DeliveryEffectRunner {
       Deliver deliver,
       MessageContent content,
       FailureHistory failures) {
-    String name = deliver.message().traits().uniqueKey();
+    String key = deliver.message().traits().uniqueKey();
     return new Delivery(
         consumer.request().queue(),
         deliver.lease(),
@@ -191,14 +192,15 @@ final class DeliveryEffectRunner {
         millisLeft(deliver.deadlineMicros()),
         deliver.isTimed(),
         deliver.isLastAttempt(),
+        deliver.maxAttempts(),
         deliver.settings(),
         consumer.output().needsFirstLease()
             ? failures
                 .leasedAt(deliver.startMicros() / 1_000 + clockOffsetMillis)
                 .firstLeaseMillis()
             : 0,
-        name.isEmpty() ? "" : ScopedKey.keyOf(name),
-        name.isEmpty() ? Bytes.EMPTY : deliver.progress(),
+        ScopedKey.keyOf(key),
+        key.isEmpty() ? Bytes.EMPTY : deliver.progress(),
         batchOf(deliver));
   }
 

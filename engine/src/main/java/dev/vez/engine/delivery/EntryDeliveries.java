@@ -5,6 +5,7 @@ import dev.vez.domain.effect.CloseConsumer;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.effect.Deliver;
 import dev.vez.domain.effect.Effect;
+import dev.vez.domain.effect.JobStopped;
 import dev.vez.domain.effect.LeaseOverdue;
 import dev.vez.domain.effect.MessagesDropped;
 import dev.vez.domain.effect.RekeyNeeded;
@@ -17,6 +18,7 @@ import dev.vez.domain.effect.ThrottleDecisions;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.LeasedMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,6 +67,12 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
           if (session != null) {
             session.terminate();
             steps.add(new Step.Close(session.subscription(), close));
+          }
+        }
+        case JobStopped(var consumer, var job) -> {
+          ConsumerSession session = consumers.find(consumer);
+          if (session != null) {
+            steps.add(new Step.Stop(session.subscription(), job));
           }
         }
         case ScheduleTick _ -> {} // Handled by the group thread.
@@ -126,6 +134,9 @@ record EntryDeliveries(List<Step> steps, Map<MessagePosition, Bytes> readAhead) 
      */
     record HandOut(ConsumerSubscription consumer, Deliver deliver, @Nullable Bytes payload)
         implements Step {}
+
+    /** Tell a consumer to stop a job. */
+    record Stop(ConsumerSubscription consumer, LeasedMessage job) implements Step {}
 
     /** End the stream of a consumer. */
     record Close(ConsumerSubscription consumer, CloseConsumer close) implements Step {}

@@ -18,9 +18,9 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.QueueStateMachine;
-import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
@@ -81,7 +81,7 @@ public final class QueueGroup {
   private final SerialExecutor deliveryExecutor;
   private final PayloadCache payloadCache;
   private final CompletionWaiters<SweepId, Long> sweeps = new CompletionWaiters<>();
-  private final LookupWaiters nameWaiters = new LookupWaiters();
+  private final LookupWaiters lookupWaiters = new LookupWaiters();
   private final GroupPorts ports;
   private final QueueMetrics meter;
   private final Runnable onServing;
@@ -239,12 +239,13 @@ public final class QueueGroup {
   }
 
   /**
-   * Reads the payload of a leased message. Empty if the lease has ended, or this node does not lead
-   * the group. Unlike all other methods, this one blocks while it reads from the store.
+   * Reads the payload of a message that has or had a lease. Empty if the message has ended, or this
+   * node does not lead the group. Unlike all other methods, this one blocks while it reads from the
+   * store.
    */
-  public Optional<Bytes> readPayload(LeaseRecord lease) {
+  public Optional<Bytes> readPayload(QueueId queue, MessageMetadata message, LeaseId lease) {
     LeaderTerm current = leaderTerm;
-    return current == null ? Optional.empty() : current.readPayload(lease);
+    return current == null ? Optional.empty() : current.readPayload(queue, message, lease);
   }
 
   /**
@@ -270,8 +271,8 @@ public final class QueueGroup {
   }
 
   /** The callers that wait for the end of a named message. */
-  public LookupWaiters nameWaiters() {
-    return nameWaiters;
+  public LookupWaiters lookupWaiters() {
+    return lookupWaiters;
   }
 
   private void reportCompleted(List<Effect> effects) {
@@ -373,16 +374,17 @@ public final class QueueGroup {
               replica::proposeAsLeader,
               replica::submitTask,
               QueueGroup.this::runDelivery,
-              deliveries::resume);
+              deliveries::resume,
+              returnedMessages);
       leaseHolders = new LeaseHolders(consumers, logClock.nowMicros());
       failureEffects = new FailureEffectRunner(replica::propose, failureJudge.get(), leaseHolders);
     }
 
-    Optional<Bytes> readPayload(LeaseRecord lease) {
+    Optional<Bytes> readPayload(QueueId queue, MessageMetadata message, LeaseId lease) {
       try {
-        Optional<Bytes> payload = messages.payload(lease.queue(), lease.message());
+        Optional<Bytes> payload = messages.payload(queue, message);
         if (payload.isEmpty()) {
-          requireEnded(lease.queue(), lease.message().id(), lease.id(), () -> {});
+          requireEnded(queue, message.id(), lease, () -> {});
         }
         return payload;
       } catch (RuntimeException failure) {
@@ -457,7 +459,7 @@ public final class QueueGroup {
         ended.messages.close();
         ended.consumers.terminateAll(reason);
       }
-      nameWaiters.wakeAll();
+      lookupWaiters.wakeAll();
       sweeps.stepDown(
           new Rejection.OutcomeUnknown(
               "the leader has changed. The new leader will finish the purge or redrive,"
@@ -538,8 +540,8 @@ public final class QueueGroup {
                   || !applied.effects().contains(new ScheduleTick(asked.logTimeMicros())));
         }
       }
-      Runnable endedNames = nameWaiters.endedBy(applied.mutations());
-      if (applied.effects().isEmpty() && metrics == null && endedNames == null) {
+      Runnable endedLookups = lookupWaiters.endedBy(applied.mutations());
+      if (applied.effects().isEmpty() && metrics == null && endedLookups == null) {
         return null;
       }
       return () -> {
@@ -555,8 +557,8 @@ public final class QueueGroup {
           failures.run();
         }
         reportCompleted(applied.effects());
-        if (endedNames != null) {
-          endedNames.run();
+        if (endedLookups != null) {
+          endedLookups.run();
         }
         if (metrics != null) {
           metrics.run();

@@ -178,9 +178,13 @@ public final class QueueMetrics {
       if (skipped > 0) {
         add(of(runs.queue(), tallies), QueueEvent.RUN_SKIPPED, skipped);
       }
-    } else if (command instanceof AckAndPublish ack && outcome instanceof AckAndPublish.Published) {
+    } else if (command instanceof AckAndPublish ack
+        && outcome instanceof AckAndPublish.Published(var skipped)) {
       add(of(ack.queue(), tallies), QueueEvent.ACKED, 1);
-      ack.publish().forEach(each -> count(each, new PublishMessages.Published(), tallies));
+      for (PublishMessages each : ack.publish()) {
+        long stored = each.messages().stream().filter(it -> !skipped.contains(it.id())).count();
+        add(of(each.queue(), tallies), QueueEvent.PUBLISHED, stored);
+      }
     } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {
       add(of(stop.queue(), tallies), QueueEvent.STOPPED, 1);
     } else if (command instanceof FailLeases fail

@@ -89,15 +89,19 @@ final class ReturnedMessages {
     latest.put(message.message(), new Returned(message, entry.index()));
   }
 
+  /** Whether a message has returned to its queue since this lease began. */
+  synchronized boolean contains(LeasedMessage message) {
+    Returned found = latest.get(message.id());
+    return found != null && found.index() > message.lease().index();
+  }
+
   /**
    * Returns the command that acks a message, or null if the message has not returned to this queue
    * since its lease began.
    */
   synchronized @Nullable AckReturnedMessage find(QueueId queue, LeasedMessage message) {
     Returned found = latest.get(message.id());
-    return found != null
-            && found.ack().queue().equals(queue)
-            && found.index() > message.lease().index()
+    return found != null && found.ack().queue().equals(queue) && contains(message)
         ? found.ack()
         : null;
   }

@@ -4,7 +4,9 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.CatalogueView;
@@ -69,7 +71,7 @@ final class EnqueueHookStage {
     }
     HookResult<EnqueueHookOutput> result =
         script == null
-            ? new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.requestedTenant()))
+            ? new HookResult.Decided<>(EnqueueHookOutput.withoutScript(input.fallbackTenant()))
             : run(script, input);
     if (!(result instanceof HookResult.Decided<EnqueueHookOutput>(var ofScript))) {
       return result;
@@ -140,20 +142,14 @@ final class EnqueueHookStage {
     if (problem != null) {
       return problem;
     }
-    EnqueueHookOutput output = EnqueueHookOutput.withoutScript(tenant);
+    EnqueueHookOutput output = EnqueueHookOutput.withoutScript(content.fallbackTenant());
     QueueScript<EnqueueHook> script = queue.onEnqueue();
     if (script != null && !runner.isEnabled()) {
       return new Rejection.ScriptFailed(queue.name(), ScriptRunner.OFF);
     }
     if (script != null) {
       EnqueueHook.Input input =
-          new EnqueueHook.Input(
-              queue.name(),
-              content.headers(),
-              content.payload().size(),
-              tenant,
-              limits,
-              content.lane());
+          EnqueueHook.Input.of(queue.name(), content, content.payload().size());
       switch (run(script, input)) {
         case HookResult.Decided<EnqueueHookOutput>(var decided) -> output = decided;
         case HookResult.Failed<EnqueueHookOutput>(var cause, var reason) -> {
@@ -174,8 +170,12 @@ final class EnqueueHookStage {
     long nowMillis = clock.wallMillis();
     PublishOptions requested = call.next().options();
     if (requested.recurrence() == null) {
-      Publication publication = rules.publication(tenant, requested.orElse(output.options()));
-      call.resolveNext(ids.next(), output, publication, rules, nowMillis);
+      MessageId id = ids.next();
+      PublishOptions options = requested.orElse(output.options());
+      if (options.isIdKey() && options.uniqueKey().isEmpty()) {
+        options = options.withKey(id.toString(), OnConflict.FAIL);
+      }
+      call.resolveNext(id, output, rules.publication(tenant, options), rules, nowMillis);
       return null;
     }
     switch (times.publication(tenant, requested, requested.recurrence(), nowMillis)) {

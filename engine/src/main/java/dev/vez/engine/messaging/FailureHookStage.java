@@ -110,7 +110,7 @@ final class FailureHookStage {
     /** Reads the payload only now, so that nacks that wait need little memory. */
     void run(LeaseRecord lease) {
       group
-          .readPayload(lease)
+          .readPayload(lease.queue(), lease.message(), lease.id())
           .ifPresentOrElse(
               payload -> judge(lease, payload),
               () -> propose(lease.id(), new NackVerdict.Backoff())); // The group rejects it.
@@ -127,7 +127,8 @@ final class FailureHookStage {
               unjudged.error(),
               unjudged.kind(),
               content.requestedTenant(),
-              content.limits());
+              content.limits(),
+              content.type());
       NackVerdict verdict =
           switch (runner.run(script, hook -> hook.run(input, script::warn))) {
             case HookResult.Decided<NackVerdict>(var decided) ->

@@ -83,7 +83,7 @@ final class LookupService {
 
     /** Registers the waiter first, so that it cannot miss an end that follows the read. */
     void read() {
-      CompletableFuture<Boolean> ended = group.nameWaiters().add(queue.id(), uniqueKey);
+      CompletableFuture<Boolean> ended = group.lookupWaiters().add(queue.id(), uniqueKey);
       var _ =
           group
               .<Optional<JobStatus>>ask(

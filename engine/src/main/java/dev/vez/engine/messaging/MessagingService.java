@@ -1,6 +1,7 @@
 package dev.vez.engine.messaging;
 
 import dev.vez.domain.command.CancelMessages;
+import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
@@ -192,7 +193,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   public CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request) {
     Rejection refusal = refusal(RequestValidator.existingQueue("queue", request.queue()));
     if (refusal == null) {
-      refusal = RequestValidator.names("names", request.uniqueKeys());
+      refusal = RequestValidator.uniqueKeys("unique_keys", request.uniqueKeys());
     }
     if (refusal == null) {
       refusal = RequestValidator.tenant(request.tenant());
@@ -207,7 +208,7 @@ public final class MessagingService implements Messaging, FailureJudge {
             new PendingSettlement.Cancellation(
                 queue,
                 request.uniqueKeys().stream()
-                    .map(name -> ScopedKey.of(request.tenant(), name))
+                    .map(key -> ScopedKey.of(request.tenant(), key))
                     .toList()));
   }
 
@@ -222,7 +223,8 @@ public final class MessagingService implements Messaging, FailureJudge {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
+  public CompletionStage<Result<Done>> closeBatch(
+      String tenant, BatchKey batch, boolean isCancelled) {
     Rejection refusal = refusal(RequestValidator.tenant(tenant));
     if (refusal != null) {
       return rejected(refusal);
@@ -233,7 +235,8 @@ public final class MessagingService implements Messaging, FailureJudge {
       case Result.Accepted<BatchRef>(var ref) ->
           queue == null
               ? notFound(batch.queue(), null)
-              : submitted(new PendingSettlement.BatchClosure(queue, ref));
+              : submitted(
+                  new PendingSettlement.BatchClosure(queue, new CloseBatch(ref, isCancelled)));
     };
   }
 

@@ -141,18 +141,17 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
     if (joined != null) {
       switch (batches.resolve(tenant, joined)) {
         case Result.Accepted<BatchRef>(var ref) -> {
-          if (replacesFollowUp(publication, ref)) {
+          if (ref.queue().equals(queue.id()) && ref.uniqueKey().equals(publication.uniqueKey())) {
             rejectNext(
                 new Rejection.InvalidArgument(
-                    "name",
-                    "a member cannot have the same name as its follow-up, which it would replace"));
+                    "unique_key", "a member cannot have the same key as its follow-up"));
             return;
           }
           publication =
               switch (publication) {
                 case Publication.Message member -> member.withBatch(ref);
-                case Publication.FollowUp(var name, var timeout, var keep, _) ->
-                    new Publication.FollowUp(name, timeout, keep, ref);
+                case Publication.FollowUp(var key, var timeout, var keep, _, var isSkippable) ->
+                    new Publication.FollowUp(key, timeout, keep, ref, isSkippable);
                 case Publication.Schedule _ ->
                     throw new IllegalStateException("A schedule cannot join a batch");
               };
@@ -195,15 +194,11 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
       return;
     }
     messages.add(message);
-    results.add(Result.accepted(new PublishedMessage(id)));
+    results.add(
+        Result.accepted(
+            new PublishedMessage(
+                id, PublishedMessage.Status.CREATED, ScopedKey.keyOf(publication.uniqueKey()))));
     bytes += size;
-  }
-
-  /** A new follow-up with the same name is allowed, because it starts the batch again. */
-  private boolean replacesFollowUp(Publication member, BatchRef batch) {
-    return member instanceof Publication.Message
-        && batch.queue().equals(queue.id())
-        && batch.uniqueKey().equals(member.uniqueKey());
   }
 
   /** Approximate size of a message's tenant and shared limits in a log entry. */
@@ -293,8 +288,8 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
         Iterator<PublishMessages.MessageOutcome> next = judgements.iterator();
         results.replaceAll(
             each ->
-                each instanceof Result.Accepted<PublishedMessage>
-                    ? judged(each, next.next())
+                each instanceof Result.Accepted<PublishedMessage>(var resolved)
+                    ? judged(resolved, next.next())
                     : each);
         releaseKeys();
         accept(results);
@@ -322,13 +317,19 @@ final class PendingPublish extends PendingRequest<List<Result<PublishedMessage>>
   }
 
   private Result<PublishedMessage> judged(
-      Result<PublishedMessage> resolved, PublishMessages.MessageOutcome judgement) {
+      PublishedMessage resolved, PublishMessages.MessageOutcome judgement) {
     return switch (judgement) {
-      case PublishMessages.MessageOutcome.Accepted() -> resolved;
+      case PublishMessages.MessageOutcome.Accepted() -> Result.accepted(resolved);
+      case PublishMessages.MessageOutcome.Replaced() ->
+          Result.accepted(resolved.as(resolved.id(), PublishedMessage.Status.REPLACED));
+      case PublishMessages.MessageOutcome.Skipped(var holder) ->
+          Result.accepted(resolved.as(holder, PublishedMessage.Status.SKIPPED));
+      case PublishMessages.MessageOutcome.Conflict(var claim, var kind) ->
+          Result.rejected(new Rejection.UniqueKeyConflict(claim, kind));
       case PublishMessages.MessageOutcome.DuplicateKey(var first) ->
-          Result.accepted(new PublishedMessage(first, /* isDuplicate= */ true));
+          Result.accepted(resolved.as(first, PublishedMessage.Status.DUPLICATE));
       case PublishMessages.MessageOutcome.RetriedRequest(var first) ->
-          Result.accepted(new PublishedMessage(first));
+          Result.accepted(resolved.as(first, PublishedMessage.Status.CREATED));
       case PublishMessages.MessageOutcome.BacklogFull(var max) ->
           Result.rejected(new Rejection.TenantBacklogFull(max, BACKLOG_RETRY_AFTER_MILLIS));
       case PublishMessages.MessageOutcome.BatchClosed() ->

@@ -346,9 +346,9 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
   static final class BatchClosure extends PendingSettlement<Done> {
     private final BatchRef batch;
 
-    BatchClosure(QueueDescriptor queue, BatchRef batch) {
-      super(queue, new CloseBatch(batch));
-      this.batch = batch;
+    BatchClosure(QueueDescriptor queue, CloseBatch command) {
+      super(queue, command);
+      this.batch = command.batch();
     }
 
     @Override
@@ -358,7 +358,10 @@ abstract class PendingSettlement<T> extends PendingRequest<T> {
 
     @Override
     public void answered(CommandOutcome outcome) {
-      accept(Done.INSTANCE);
+      switch ((CloseBatch.Outcome) outcome) {
+        case CloseBatch.Closed() -> accept(Done.INSTANCE);
+        case CloseBatch.Aborted() -> refused(new Rejection.BatchClosed());
+      }
     }
   }
 

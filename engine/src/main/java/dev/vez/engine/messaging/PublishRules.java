@@ -3,12 +3,14 @@ package dev.vez.engine.messaging;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.engine.admission.ScopedKey;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.result.Rejection;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,25 +68,31 @@ record PublishRules(Settings settings, String boundTenant) {
 
   /**
    * Completes what the message and the script ask for with the queue's defaults. The maximum delay
-   * is at least the delay, and only exists with a name.
+   * is at least the delay, and only exists with a unique key.
    */
   Publication publication(String requestedTenant, PublishOptions requested) {
-    String name = ScopedKey.of(requestedTenant, requested.uniqueKey());
+    String key = ScopedKey.of(requestedTenant, requested.uniqueKey());
+    OnConflict onConflict = Objects.requireNonNull(requested.onConflict());
     if (requested.batchTimeoutMillis() > 0) {
       // Only its batch decides when a follow-up runs.
       return new Publication.FollowUp(
-          name, requested.batchTimeoutMillis(), requested.keepMillis(), null);
+          key,
+          requested.batchTimeoutMillis(),
+          requested.keepMillis(),
+          null,
+          onConflict == OnConflict.SKIP);
     }
     long delay = orDefault(requested.delayMillis(), Setting.DELAY);
     long ttl = orDefault(requested.ttlMillis(), Setting.TTL);
-    if (name.isEmpty()) {
+    if (key.isEmpty()) {
       return delay == 0 && ttl == 0
           ? Publication.Message.PLAIN
           : new Publication.Message(delay, ttl, "", 0);
     }
     long maxDelay =
         requested.maxDelayMillis() == 0 ? 0 : Math.max(delay, requested.maxDelayMillis());
-    return new Publication.Message(delay, ttl, name, maxDelay, requested.keepMillis(), null);
+    return new Publication.Message(
+        delay, ttl, key, maxDelay, requested.keepMillis(), null, onConflict);
   }
 
   private long orDefault(long millis, Setting setting) {

@@ -1,14 +1,17 @@
 package dev.vez.engine.messaging;
 
 import dev.vez.domain.command.AckAndPublish;
+import dev.vez.domain.command.AckReturnedMessage;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.message.Publication;
+import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.catalogue.QueueDescriptor;
@@ -22,6 +25,7 @@ import dev.vez.ports.delivery.BatchKey;
 import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.Settled;
 import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.hooks.EnqueueHookOutput;
 import dev.vez.ports.limit.Client;
 import dev.vez.ports.limit.FairQuota;
 import dev.vez.ports.result.Rejection;
@@ -38,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares acks that publish messages. It reads the job's tenant, runs the scripts of the new
- * messages on a hook thread, and proposes one command. The lease may end in the meantime, so the
- * command is valid only for the lease that was read.
+ * messages on a hook thread, and proposes one command. The command is valid only for the lease that
+ * was read or, if the ack is late, for the place to which the message has returned.
  */
 final class PublishingAckStage {
   /** Number of messages after which other tasks can use the hook thread. */
@@ -71,13 +75,24 @@ final class PublishingAckStage {
    */
   CompletionStage<Result<Settled>> settle(
       QueueDescriptor queue, Settlement.AckAndPublish ack, List<QueueDescriptor> targets) {
-    Call call = new Call(queue, ack, targets);
-    CompletableFuture<Void> _ =
-        group
-            .<Optional<LeaseRecord>>ask(queries -> queries.lease(queue.id(), ack.message().id()))
-            .thenAccept(call::onLease);
-    return call;
+    // If the lease expires or the message moves while the scripts run, the second call finds it.
+    return new Call(queue, ack, targets)
+        .start()
+        .thenCompose(
+            result ->
+                result instanceof Result.Rejected(Rejection.LeaseNotFound _)
+                    ? new Call(queue, ack, targets).start()
+                    : CompletableFuture.completedFuture(result));
   }
+
+  /**
+   * The job that an ack ends.
+   *
+   * @param tenant whose turns it takes
+   * @param returned where it waits if the ack is late; otherwise null
+   */
+  private record Job(
+      String tenant, MessageMetadata message, @Nullable AckReturnedMessage returned) {}
 
   /** Prefixes the name of an invalid field with {@code publish.}, its path in the ack. */
   static Rejection inAck(Rejection reason) {
@@ -95,11 +110,11 @@ final class PublishingAckStage {
     /** One for each message whose script has run. */
     private final List<PendingPublish> resolved = new ArrayList<>();
 
-    /** The batches that these messages open, by queue and name. */
+    /** The batches that these messages open, by queue and unique key. */
     private final Map<BatchKey, BatchRef> opened = new HashMap<>();
 
-    /** Null if the caller's lease has ended. */
-    private @Nullable LeaseRecord lease;
+    /** Null if the job has ended, or was delivered again. */
+    private @Nullable Job job;
 
     /** The job's tenant as its producer sent it; null until it is read. */
     private @Nullable String tenant;
@@ -113,12 +128,28 @@ final class PublishingAckStage {
       this.targets = targets;
     }
 
-    void onLease(Result<Optional<LeaseRecord>> result) {
+    Call start() {
+      var _ = group.<Optional<Job>>ask(this::findJob).thenAccept(this::onJob);
+      return this;
+    }
+
+    private Optional<Job> findJob(QueueQueries queries) {
+      Optional<LeaseRecord> lease = queries.lease(queue.id(), ack.message().id());
+      AckReturnedMessage returned =
+          lease.isPresent() ? null : group.findReturned(queue.id(), ack.message());
+      return returned == null
+          ? lease
+              .filter(it -> it.id().equals(ack.message().lease()))
+              .map(it -> new Job(it.tenant(), it.message(), null))
+          : queries.returned(returned).map(it -> new Job(returned.tenant(), it, returned));
+    }
+
+    private void onJob(Result<Optional<Job>> result) {
       switch (result) {
-        case Result.Rejected<Optional<LeaseRecord>>(var reason) -> refused(reason);
-        case Result.Accepted<Optional<LeaseRecord>>(var current) -> {
-          lease = current.filter(it -> it.id().equals(ack.message().lease())).orElse(null);
-          if (lease == null) {
+        case Result.Rejected<Optional<Job>>(var reason) -> refused(reason);
+        case Result.Accepted<Optional<Job>>(var found) -> {
+          job = found.orElse(null);
+          if (job == null) {
             // Let the state machine reject the ack: a deposed leader may have read stale state.
             group.submit(this);
           } else {
@@ -134,13 +165,14 @@ final class PublishingAckStage {
       if (tenant == null) {
         tenant =
             group
-                .readPayload(Objects.requireNonNull(lease))
+                .readPayload(
+                    queue.id(), Objects.requireNonNull(job).message(), ack.message().lease())
                 .map(payload -> new MessageContent(payload).requestedTenant())
                 .orElse(null);
       }
       String ofJob = tenant;
       if (ofJob == null) {
-        lease = null;
+        job = null;
         group.submit(this);
         return;
       }
@@ -168,7 +200,12 @@ final class PublishingAckStage {
         }
         content = content.withRequestedTenant(ofJob);
       }
-      PublishInput.Message message = new PublishInput.Message(content, "", next.options());
+      PublishInput.Message message = new PublishInput.Message(inherit(content), "", next.options());
+      if (message.content().encoded().size() > limits.messageBytesMax()) {
+        return new Rejection.InvalidArgument(
+            "payload",
+            "with the job's tenant and lane, the message exceeds server.max_message_bytes");
+      }
       PendingPublish call =
           new PendingPublish(
               target,
@@ -198,8 +235,19 @@ final class PublishingAckStage {
                   .formatted(PendingPublish.bytesMax(limits)));
     }
 
+    /** Adds the job's lane, and the tenant that the job's script has chosen. */
+    private MessageContent inherit(MessageContent content) {
+      Job parent = Objects.requireNonNull(job);
+      String lane = parent.message().lane().name();
+      MessageContent inLane =
+          lane.isEmpty() || content.hasLane() ? content : content.withLane(lane);
+      return parent.tenant().equals(EnqueueHookOutput.tenantOrDefault(content.requestedTenant()))
+          ? inLane
+          : inLane.withInheritedTenant(parent.tenant());
+    }
+
     private Result<BatchRef> resolveBatch(String ofJob, BatchKey batch) {
-      BatchRef own = Objects.requireNonNull(lease).message().traits().batch();
+      BatchRef own = Objects.requireNonNull(job).message().traits().batch();
       boolean isOwn =
           own != null && MessageId.parse(batch.messageId()).equals(Optional.of(own.id()));
       BatchRef found = isOwn ? own : opened.get(batch);
@@ -236,11 +284,12 @@ final class PublishingAckStage {
     public Command command() {
       return new AckAndPublish(
           queue.id(),
-          lease == null
+          job == null
               ? new LeasedMessage(ack.message().id(), FailureHookStage.UNMATCHABLE)
               : ack.message(),
           ack.report(),
-          resolved.stream().map(PendingPublish::command).toList());
+          resolved.stream().map(PendingPublish::command).toList(),
+          job == null ? null : job.returned());
     }
 
     @Override
@@ -255,22 +304,27 @@ final class PublishingAckStage {
 
     @Override
     public void answered(CommandOutcome outcome) {
-      String job = ack.message().id().toString();
+      String id = ack.message().id().toString();
       switch ((AckAndPublish.Outcome) outcome) {
-        case AckAndPublish.Published() -> {
-          resolved.forEach(PendingPublish::releaseKeys);
-          accept(Settled.APPLIED);
-        }
+        case AckAndPublish.Published _ -> finish(Settled.APPLIED);
+        case AckAndPublish.Dropped() -> finish(Settled.CANCELLED);
+        case AckAndPublish.Conflict(var claim, var kind) ->
+            refused(new Rejection.UniqueKeyConflict(claim, kind));
         case AckAndPublish.Refused(var index, var isQueueMissing) ->
             refused(
                 isQueueMissing
                     ? new Rejection.QueueNotFound(targets.get(index).name())
                     : resolved.get(index).tooManyTenants());
-        case AckAndPublish.Dropped _, CommandOutcome.LeaseNotFound _ ->
-            refused(new Rejection.LeaseNotFound(queue.name(), job));
-        case CommandOutcome.LeaseLost _ -> refused(new Rejection.LeaseLost(queue.name(), job));
+        case CommandOutcome.LeaseNotFound _ ->
+            refused(new Rejection.LeaseNotFound(queue.name(), id));
+        case CommandOutcome.LeaseLost _ -> refused(new Rejection.LeaseLost(queue.name(), id));
         case CommandOutcome.QueueNotFound() -> refused(new Rejection.QueueNotFound(queue.name()));
       }
+    }
+
+    private void finish(Settled result) {
+      resolved.forEach(PendingPublish::releaseKeys);
+      accept(result);
     }
 
     @Override

@@ -234,7 +234,7 @@ final class ScheduleRunner {
               new PublishOptions(
                   output.options().delayMillis(),
                   ttlMillis == PublishOptions.UNSET ? output.options().ttlMillis() : ttlMillis,
-                  /* name= */ "",
+                  /* uniqueKey= */ "",
                   /* maxDelayMillis= */ 0);
           yield new NewMessage(
                   ids.next(),

@@ -449,7 +449,7 @@ public final class RandomRecords {
   private KeyState nameState() {
     return switch (random.nextInt(5)) {
       case 0 -> KeyState.NONE;
-      case 1 -> new KeyState.Batch(counts(), random.nextBoolean());
+      case 1 -> new KeyState.Batch(counts(), random.nextBoolean(), random.nextBoolean());
       case 2 -> new KeyState.Progress(Bytes.wrap(new byte[random.nextInt(3)]));
       case 3 -> oneOf(List.of(KeyState.Outcome.values()));
       default ->

@@ -124,7 +124,7 @@ public final class SampleRecords {
             "tenant-9",
             Place.of(137, RowKind.FOLLOW_UP),
             new MessagePosition(138, 139),
-            new KeyState.Batch(new BatchCounts(201, 202, 203, 204), true)),
+            new KeyState.Batch(new BatchCounts(201, 202, 203, 204, true), true, true)),
         new LaneRecord(
             queue,
             "tenant-10",

@@ -42,12 +42,13 @@ public interface Messaging {
   CompletionStage<Result<JobStatus>> lookup(Lookup request);
 
   /**
-   * Closes a batch of jobs. Also succeeds if it is already closed, or its follow-up no longer
-   * waits.
+   * Closes a batch of jobs. Also succeeds if it is already closed, but not if it has timed out, or
+   * was cancelled or purged.
    *
    * @param tenant the tenant with which the follow-up was published; empty for none
+   * @param isCancelled cancels the batch instead, if its follow-up still waits
    */
-  CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch);
+  CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch, boolean isCancelled);
 
   /**
    * Attaches a consumer.

@@ -6,13 +6,27 @@ import dev.vez.domain.id.MessageId;
  * A message that the broker has accepted.
  *
  * @param id its ID
- * @param isDuplicate whether this is an earlier message with the same idempotency key, so that
- *     nothing was stored
+ * @param status what the publish did
+ * @param uniqueKey the key for lookups and cancellations; empty for none
  */
-public record PublishedMessage(MessageId id, boolean isDuplicate) {
+public record PublishedMessage(MessageId id, Status status, String uniqueKey) {
 
-  /** A new message. */
+  /** The statuses, as {@code vez.v1.PublishStatus} describes them. */
+  public enum Status {
+    CREATED,
+    DUPLICATE,
+    SKIPPED,
+    REPLACED
+  }
+
+  /** A new message without a unique key. */
   public PublishedMessage(MessageId id) {
-    this(id, false);
+    this(id, Status.CREATED, "");
+  }
+
+  /** Returns this result for another message. A key that is the ID changes with the ID. */
+  public PublishedMessage as(MessageId other, Status newStatus) {
+    return new PublishedMessage(
+        other, newStatus, uniqueKey.equals(id.toString()) ? other.toString() : uniqueKey);
   }
 }

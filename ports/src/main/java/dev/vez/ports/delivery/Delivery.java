@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param isTimed whether the queue charges the worker time for the message, so that the consumer
  *     should report it
  * @param isLastAttempt whether one more failed attempt makes the message a dead letter
+ * @param maxAttempts failed attempts after which a message is a dead letter; 0 for no limit
  * @param settings the settings of the queue, some of which the consumer enforces
  * @param firstLeaseMillis log time of the first delivery whose attempt has counted, or of this
  *     delivery, in epoch milliseconds. Only valid with {@link DeliverySink#needsFirstLease}
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress what an earlier attempt has last reported; empty for none
  * @param batch the batch of jobs of which it is a member; null for none, or if the queue of the
  *     follow-up was deleted
- * @param bytes its {@link MessageSize}, including its tenant and limit unique keys
+ * @param bytes its {@link MessageSize}, including its tenant and limit names
  */
 public record Delivery(
     String queue,
@@ -38,6 +39,7 @@ public record Delivery(
     long leaseMillis,
     boolean isTimed,
     boolean isLastAttempt,
+    int maxAttempts,
     Settings settings,
     long firstLeaseMillis,
     String uniqueKey,
@@ -67,9 +69,10 @@ public record Delivery(
         leaseMillis,
         isTimed,
         isLastAttempt,
+        /* maxAttempts= */ 0,
         settings,
         /* firstLeaseMillis= */ 0,
-        /* unique key= */ "",
+        /* uniqueKey= */ "",
         /* progress= */ Bytes.EMPTY,
         /* batch= */ null);
   }
@@ -85,6 +88,7 @@ public record Delivery(
       long leaseMillis,
       boolean isTimed,
       boolean isLastAttempt,
+      int maxAttempts,
       Settings settings,
       long firstLeaseMillis,
       String uniqueKey,
@@ -100,6 +104,7 @@ public record Delivery(
         leaseMillis,
         isTimed,
         isLastAttempt,
+        maxAttempts,
         settings,
         firstLeaseMillis,
         uniqueKey,

@@ -1,5 +1,6 @@
 package dev.vez.ports.delivery;
 
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.result.Rejection;
 
 /**
@@ -30,6 +31,12 @@ public interface DeliverySink {
 
   /** Delivers a message that is leased to this consumer. */
   void deliver(Delivery delivery);
+
+  /**
+   * Reports that a job should stop. Its delivery may still follow. Protocols without such a notice
+   * ignore it.
+   */
+  default void stop(LeasedMessage job) {}
 
   /**
    * Called when no more messages follow for now. The transport should send what it has buffered.

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  * request to the delivery, so a new field needs no code in the broker.
  *
  * <p>The fields are those of {@code vez.v1.NewMessage} in protobuf: headers (2), payload (3),
- * tenant (11), limits (12), lane (13), and all from 16 on. The broker sets the other fields of a
- * delivery.
+ * tenant (11), limits (12), lane (13), type (16), and all from 19 on. Only the broker sets the
+ * inherited tenant (18). The broker sets the other fields of a delivery.
  *
  * @param encoded the fields, in any order
  */
@@ -28,7 +28,9 @@ public record MessageContent(Bytes encoded) {
   private static final int TENANT = 11;
   private static final int LIMITS = 12;
   private static final int LANE = 13;
-  private static final int FIRST_OF_CLIENTS = 16;
+  private static final int TYPE = 16;
+  private static final int INHERITED_TENANT = 18;
+  private static final int FIRST_OF_CLIENTS = 19;
 
   /** Encodes headers and a payload. */
   public static MessageContent of(Map<String, String> headers, Bytes payload) {
@@ -59,12 +61,13 @@ public record MessageContent(Bytes encoded) {
             isShared(fields)
                 || fields.isContent(TENANT)
                 || fields.isContent(LIMITS)
-                || fields.isContent(LANE));
+                || fields.isContent(LANE)
+                || fields.isContent(TYPE));
   }
 
   /**
-   * Like {@link #ofRequest}, for a {@code fila.v1.EnqueueRequest}. That protocol has neither tenant
-   * nor limits, so fields with their numbers are unvalidated, and are dropped.
+   * Like {@link #ofRequest}, for a {@code fila.v1.EnqueueRequest}. That protocol has no tenant,
+   * limits, lane or type, so fields with their numbers are unvalidated, and are dropped.
    */
   public static MessageContent ofFilaRequest(Bytes message) {
     return selected(message, MessageContent::isShared);
@@ -130,6 +133,25 @@ public record MessageContent(Bytes encoded) {
     return text(LANE);
   }
 
+  /** Whether the producer has sent a lane, even an empty one. */
+  public boolean hasLane() {
+    return selected(encoded, fields -> fields.isContent(LANE)).encoded.size() > 0;
+  }
+
+  /** Returns the job type; empty for none. */
+  public String type() {
+    return text(TYPE);
+  }
+
+  /**
+   * Returns whose turns the message takes unless its script chooses a tenant: the inherited tenant,
+   * or else the requested one. Empty for none.
+   */
+  public String fallbackTenant() {
+    String inherited = text(INHERITED_TENANT);
+    return inherited.isEmpty() ? requestedTenant() : inherited;
+  }
+
   private String text(int field) {
     Bytes text = last(field);
     return text.size() == 0
@@ -178,6 +200,11 @@ public record MessageContent(Bytes encoded) {
   /** Returns a copy with another tenant. */
   public MessageContent withRequestedTenant(String tenant) {
     return withText(TENANT, tenant);
+  }
+
+  /** Returns a copy with the tenant that a script chose for the job that publishes this message. */
+  public MessageContent withInheritedTenant(String tenant) {
+    return withText(INHERITED_TENANT, tenant);
   }
 
   /** Returns a copy with another lane. */
@@ -244,7 +271,7 @@ public record MessageContent(Bytes encoded) {
   }
 
   private static void write(int field, Bytes content, ByteArrayOutputStream out) {
-    out.write(field << 3 | FieldScanner.LENGTH_PREFIXED);
+    writeVarint(field << 3 | FieldScanner.LENGTH_PREFIXED, out);
     writeVarint(content.size(), out);
     out.write(content.array(), content.offset(), content.size());
   }

@@ -1,5 +1,6 @@
 package dev.vez.ports.delivery;
 
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param recurrence makes the message a schedule, or null
  * @param batch the batch of jobs that the message joins, or null
  * @param batchTimeoutMillis if positive, makes the message a {@link Publication.FollowUp}
+ * @param onConflict what happens if the unique key is held; null for a value that this version does
+ *     not know
+ * @param isIdKey whether the message's ID is its unique key, unless it has another key
  */
 public record PublishOptions(
     long delayMillis,
@@ -25,7 +29,9 @@ public record PublishOptions(
     long keepMillis,
     @Nullable Recurrence recurrence,
     @Nullable BatchKey batch,
-    long batchTimeoutMillis) {
+    long batchTimeoutMillis,
+    @Nullable OnConflict onConflict,
+    boolean isIdKey) {
 
   /** Leaves a duration to the script or the queue. */
   public static final long UNSET = -1;
@@ -36,14 +42,33 @@ public record PublishOptions(
   /** No option is set. */
   public static final PublishOptions NONE = new PublishOptions(UNSET, UNSET, "", 0);
 
-  /** Creates the options of a message that has no batch, keeps no outcome and does not repeat. */
+  /** Creates the options that a script can choose. The unique key of a script replaces. */
   public PublishOptions(long delayMillis, long ttlMillis, String uniqueKey, long maxDelayMillis) {
-    this(delayMillis, ttlMillis, uniqueKey, maxDelayMillis, 0, null, null, 0);
+    this(
+        delayMillis,
+        ttlMillis,
+        uniqueKey,
+        maxDelayMillis,
+        0,
+        null,
+        null,
+        0,
+        uniqueKey.isEmpty() ? OnConflict.FAIL : OnConflict.REPLACE,
+        /* isIdKey= */ false);
   }
 
   public PublishOptions withBatch(@Nullable BatchKey joined, long timeout) {
     return new PublishOptions(
-        delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keepMillis, recurrence, joined, timeout);
+        delayMillis,
+        ttlMillis,
+        uniqueKey,
+        maxDelayMillis,
+        keepMillis,
+        recurrence,
+        joined,
+        timeout,
+        onConflict,
+        isIdKey);
   }
 
   /** Returns a copy that takes the unset options from {@code other}. */
@@ -58,11 +83,36 @@ public record PublishOptions(
             keepMillis,
             recurrence,
             batch,
-            batchTimeoutMillis);
+            batchTimeoutMillis,
+            uniqueKey.isEmpty() ? other.onConflict : onConflict,
+            isIdKey);
   }
 
   public PublishOptions with(long keep, @Nullable Recurrence rule) {
     return new PublishOptions(
-        delayMillis, ttlMillis, uniqueKey, maxDelayMillis, keep, rule, batch, batchTimeoutMillis);
+        delayMillis,
+        ttlMillis,
+        uniqueKey,
+        maxDelayMillis,
+        keep,
+        rule,
+        batch,
+        batchTimeoutMillis,
+        onConflict,
+        isIdKey);
+  }
+
+  public PublishOptions withKey(String key, OnConflict rule) {
+    return new PublishOptions(
+        delayMillis,
+        ttlMillis,
+        key,
+        maxDelayMillis,
+        keepMillis,
+        recurrence,
+        batch,
+        batchTimeoutMillis,
+        rule,
+        isIdKey);
   }
 }

@@ -6,7 +6,7 @@ public enum Settled {
   APPLIED,
   /**
    * The lease was extended, but the job was cancelled or stopped. The lease ends 30 seconds after
-   * that at the latest.
+   * that at the latest. For an ack with messages: the job was cancelled, and has published nothing.
    */
   CANCELLED
 }

@@ -34,6 +34,8 @@ public interface EnqueueHook {
    * @param requestedTenant as the producer has sent it; empty for none
    * @param limits the amounts that the producer has given, by shared limit
    * @param lane as the producer has sent it; empty for none
+   * @param type the job type; empty for none
+   * @param fallbackTenant applies if the script chooses no tenant; empty for none
    */
   record Input(
       String queue,
@@ -41,15 +43,17 @@ public interface EnqueueHook {
       int payloadSize,
       String requestedTenant,
       Map<String, Integer> limits,
-      String lane) {
-    /** Creates the input for a message without a lane. */
+      String lane,
+      String type,
+      String fallbackTenant) {
+    /** Creates the input for a message without a lane or type. */
     public Input(
         String queue,
         Map<String, String> headers,
         int payloadSize,
         String tenant,
         Map<String, Integer> limits) {
-      this(queue, headers, payloadSize, tenant, limits, "");
+      this(queue, headers, payloadSize, tenant, limits, "", "", tenant);
     }
 
     /** Creates the input for a message without tenant and limits. */
@@ -65,7 +69,9 @@ public interface EnqueueHook {
           payloadSize,
           content.requestedTenant(),
           content.limits(),
-          content.lane());
+          content.lane(),
+          content.type(),
+          content.fallbackTenant());
     }
   }
 }

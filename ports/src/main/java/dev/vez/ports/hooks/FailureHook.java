@@ -38,6 +38,7 @@ public interface FailureHook {
    * @param reason how the attempt failed
    * @param tenant as the producer has sent it; empty for none
    * @param limits the amounts that the producer has given, by shared limit
+   * @param type the job type; empty for none
    */
   record Input(
       String queue,
@@ -47,12 +48,13 @@ public interface FailureHook {
       String error,
       FailedAttempt.Kind reason,
       String tenant,
-      Map<String, Integer> limits) {
+      Map<String, Integer> limits,
+      String type) {
 
     /** Creates the input for a nack of a message without tenant and limits. */
     public Input(
         String queue, MessageId id, Map<String, String> headers, int attempts, String error) {
-      this(queue, id, headers, attempts, error, FailedAttempt.Kind.NACKED, "", Map.of());
+      this(queue, id, headers, attempts, error, FailedAttempt.Kind.NACKED, "", Map.of(), "");
     }
 
     public Input {

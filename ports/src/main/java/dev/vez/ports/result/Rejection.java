@@ -1,5 +1,7 @@
 package dev.vez.ports.result;
 
+import dev.vez.domain.message.KeyClaim;
+
 /** Why a request was rejected. Texts are for users and never contain payloads or keys. */
 public sealed interface Rejection {
 
@@ -83,16 +85,23 @@ public sealed interface Rejection {
   /**
    * The tenant of the message has reached its backlog limit. Nothing was done.
    *
-   * @param max maximum number of pending messages
+   * @param max the limit
    * @param retryAfterMillis earliest time for a retry, 1 or greater
    */
   record TenantBacklogFull(long max, long retryAfterMillis) implements Rejection {}
 
   /**
-   * The message cannot join its batch of jobs, because the batch is closed or its follow-up no
-   * longer waits. Nothing was done.
+   * A batch is no longer open: it was closed, cancelled or purged, or has timed out. Nothing was
+   * done.
    */
   record BatchClosed() implements Rejection {}
+
+  /**
+   * An unfinished message holds the unique key. Nothing was done.
+   *
+   * @param rejected what the publish would have created
+   */
+  record UniqueKeyConflict(KeyClaim claim, KeyClaim.Kind rejected) implements Rejection {}
 
   /**
    * A node cannot become the leader yet. Nothing was changed.

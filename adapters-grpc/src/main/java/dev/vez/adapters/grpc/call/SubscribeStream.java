@@ -23,8 +23,11 @@ import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.WorkerInfo;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,13 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
 
   private final UnansweredRequests<Settled> settling = new UnansweredRequests<>(this);
   private final int maxPublishBytes;
+
+  /** Stop notices that wait for the transport, or for their deliveries. At most one per lease. */
+  private final NavigableSet<LeasedMessage> stops =
+      new ConcurrentSkipListSet<>(Comparator.comparing(LeasedMessage::lease));
+
+  /** The lease of the last delivery that was sent. Only used by {@link #send}. */
+  private LeaseId lastSent = LeaseId.NONE;
 
   /** Only used by the transport's thread. */
   private @Nullable String queue;
@@ -161,6 +171,12 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
   }
 
   @Override
+  public void stop(LeasedMessage job) {
+    stops.add(job);
+    flush();
+  }
+
+  @Override
   boolean isAnswered() {
     return settling.isEmpty();
   }
@@ -181,15 +197,31 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
             settling.answerNext(
                 (sequence, result) -> response.addSettled(SettleCodec.response(sequence, result)));
       }
+      addStops(response);
       LeaseId last = isEnding() ? null : addDeliveries(current, response);
-      if (response.getSettledCount() == 0 && last == null) {
+      if (hasOnlyDeliveries(response) && last == null) {
         return;
       }
       call.sendMessage(response.build());
       if (last != null) {
+        lastSent = last;
         current.sent(last, response.getDeliveriesCount());
       }
     }
+  }
+
+  /** A notice must not overtake its delivery, because clients ignore unknown leases. */
+  private void addStops(SubscribeResponse.Builder response) {
+    while (response.getStoppedCount() < RESPONSE_DELIVERIES
+        && !stops.isEmpty()
+        && stops.first().lease().compareTo(lastSent) <= 0) {
+      LeasedMessage job = stops.removeFirst();
+      response.addStopped(LeaseToken.of(job.id(), job.lease()));
+    }
+  }
+
+  private static boolean hasOnlyDeliveries(SubscribeResponse.Builder response) {
+    return response.getSettledCount() == 0 && response.getStoppedCount() == 0;
   }
 
   /**
@@ -200,7 +232,7 @@ public final class SubscribeStream extends DeliveryStream<SubscribeRequest, Subs
       Subscription current, SubscribeResponse.Builder response) {
     LeaseId last = null;
     // The largest messages leave no room for answers to settlements.
-    int bytesLeft = response.getSettledCount() == 0 ? Integer.MAX_VALUE : RESPONSE_BYTES_MAX;
+    int bytesLeft = hasOnlyDeliveries(response) ? Integer.MAX_VALUE : RESPONSE_BYTES_MAX;
     long nowNanos = clock.monotonicNanos();
     while (response.getDeliveriesCount() < RESPONSE_DELIVERIES) {
       Waiting next = nextDelivery(current, bytesLeft, nowNanos);

@@ -9,14 +9,14 @@ import dev.vez.protos.vez.v1.Delivery;
 public final class BatchTypes {
   private BatchTypes() {}
 
-  public static BatchKey name(BatchRef batch) {
-    return new BatchKey(batch.getQueue(), batch.getName(), batch.getMessageId());
+  public static BatchKey key(BatchRef batch) {
+    return new BatchKey(batch.getQueue(), batch.getUniqueKey(), batch.getMessageId());
   }
 
   static BatchRef ref(BatchKey batch) {
     return BatchRef.newBuilder()
         .setQueue(batch.queue())
-        .setName(batch.uniqueKey())
+        .setUniqueKey(batch.uniqueKey())
         .setMessageId(batch.messageId())
         .build();
   }
@@ -27,6 +27,7 @@ public final class BatchTypes {
         .setSucceeded(counts.succeeded())
         .setFailed(counts.failed())
         .setDropped(counts.dropped())
+        .setAllSucceeded(counts.allSucceeded())
         .build();
   }
 

@@ -12,7 +12,7 @@ import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Repeat;
 import java.util.concurrent.CompletionStage;
 
-/** Converts lookups of named messages between protobuf and the types of the API port. */
+/** Converts lookups between protobuf and the types of the API port. */
 public final class LookupCodec {
 
   private LookupCodec() {}
@@ -26,7 +26,7 @@ public final class LookupCodec {
     return new Lookup(
         request.getQueue(),
         request.getTenant(),
-        request.getName(),
+        request.getUniqueKey(),
         Integer.toUnsignedLong(request.getWaitMs()),
         cancelled);
   }
@@ -48,8 +48,8 @@ public final class LookupCodec {
     }
     switch (status.details()) {
       case KeyState.Progress(var progress) -> response.setProgress(WireTypes.shared(progress));
-      case KeyState.Batch(var counts, var isClosed) ->
-          response.setCounts(BatchTypes.counts(counts)).setClosed(isClosed);
+      case KeyState.Batch batch ->
+          response.setCounts(BatchTypes.counts(batch.reportedCounts())).setClosed(batch.isClosed());
       case KeyState.Schedule schedule ->
           response
               .setRepeat(repeat(schedule.rule()))

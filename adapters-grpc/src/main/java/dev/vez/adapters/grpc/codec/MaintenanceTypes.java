@@ -31,7 +31,7 @@ public final class MaintenanceTypes {
         request.getQueue(),
         state(request.getState()),
         request.hasTenant() ? request.getTenant() : null,
-        request.getName(),
+        request.getUniqueKey(),
         request.getPageToken(),
         Integer.toUnsignedLong(request.getLimit()),
         request.getPayloads(),
@@ -101,7 +101,7 @@ public final class MaintenanceTypes {
       encoded.setRemainingMs(peeked.remainingMillis());
     }
     addDetails(peeked.details(), encoded);
-    encoded.setName(message.traits().uniqueKey()).setPlace(peeked.place());
+    encoded.setUniqueKey(message.traits().uniqueKey()).setPlace(peeked.place());
     FailedAttempt failure = peeked.failure();
     if (failure != null) {
       encoded
@@ -124,11 +124,12 @@ public final class MaintenanceTypes {
       KeyState details, dev.vez.protos.vez.v1.PeekedMessage.Builder encoded) {
     switch (details) {
       case KeyState.Progress(var progress) -> encoded.setProgress(WireTypes.shared(progress));
-      case KeyState.Batch(var counts, var isClosed) ->
+      case KeyState.Batch batch ->
           encoded
               .setState(MessageState.MESSAGE_STATE_WAITING_FOR_BATCH)
-              .setCounts(BatchTypes.counts(counts))
-              .setClosed(isClosed);
+              .setCounts(BatchTypes.counts(batch.reportedCounts()))
+              .setClosed(batch.isClosed())
+              .setCancelled(batch.isCancelled());
       case KeyState.Schedule schedule ->
           encoded
               .setState(MessageState.MESSAGE_STATE_RECURRING)

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.vez.adapters.grpc.codec.ParsedRequest.Understood;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.RetryKey;
 import dev.vez.ports.api.PublishInput;
@@ -18,6 +19,7 @@ import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.Repeat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,12 +66,19 @@ public final class PublishCodec {
         new PublishOptions(
             message.hasDelayMs() ? WireTypes.count(message.getDelayMs()) : PublishOptions.UNSET,
             message.hasTtlMs() ? WireTypes.count(message.getTtlMs()) : PublishOptions.UNSET,
-            message.getName(),
+            message.getUniqueKey(),
             WireTypes.count(message.getMaxDelayMs()),
             WireTypes.count(message.getKeepMs()),
             message.hasRepeat() ? recurrence(message.getRepeat()) : null,
-            message.hasBatch() ? BatchTypes.name(message.getBatch()) : null,
-            WireTypes.count(message.getBatchTimeoutMs()));
+            message.hasBatch() ? BatchTypes.key(message.getBatch()) : null,
+            WireTypes.count(message.getBatchTimeoutMs()),
+            switch (message.getOnConflict()) {
+              case ON_CONFLICT_FAIL -> OnConflict.FAIL;
+              case ON_CONFLICT_SKIP -> OnConflict.SKIP;
+              case ON_CONFLICT_REPLACE -> OnConflict.REPLACE;
+              case UNRECOGNIZED -> null;
+            },
+            message.getIdAsKey());
     return options.equals(PublishOptions.NONE) ? PublishOptions.NONE : options;
   }
 
@@ -132,7 +141,14 @@ public final class PublishCodec {
       case Result.Accepted<PublishedMessage>(var message) ->
           PublishResult.newBuilder()
               .setMessageId(message.id().toString())
-              .setDuplicate(message.isDuplicate())
+              .setStatus(
+                  switch (message.status()) {
+                    case CREATED -> PublishStatus.PUBLISH_STATUS_CREATED;
+                    case DUPLICATE -> PublishStatus.PUBLISH_STATUS_DUPLICATE;
+                    case SKIPPED -> PublishStatus.PUBLISH_STATUS_SKIPPED;
+                    case REPLACED -> PublishStatus.PUBLISH_STATUS_REPLACED;
+                  })
+              .setUniqueKey(message.uniqueKey())
               .build();
       case Result.Rejected<PublishedMessage>(var reason) ->
           PublishResult.newBuilder().setFailure(failure(reason)).build();

@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc.codec;
 
+import dev.vez.domain.message.KeyClaim;
 import dev.vez.ports.result.Rejection;
 import dev.vez.protos.vez.v1.ErrorReason;
 import io.grpc.Status.Code;
@@ -95,14 +96,21 @@ record RejectionDetails(
           of(
                   Code.RESOURCE_EXHAUSTED,
                   ErrorReason.TENANT_BACKLOG_FULL,
-                  "this message's tenant already has %d pending messages (limit: the backlog or per_tenant.backlog setting)",
+                  "this message's tenant has reached its backlog limit of %d, which counts pending, scheduled and retrying messages, schedules, and follow-ups of batches (limit: the backlog or per_tenant.backlog setting)",
                   max)
               .retried(retryAfterMillis, "");
       case Rejection.BatchClosed() ->
           of(
               Code.FAILED_PRECONDITION,
               ErrorReason.BATCH_CLOSED,
-              "the batch is not open: it was closed, cancelled or replaced, has timed out, or does not exist for this tenant");
+              "the batch is no longer open: it was closed, cancelled or purged, or has timed out");
+      case Rejection.UniqueKeyConflict(var claim, var rejected) ->
+          of(
+              Code.ALREADY_EXISTS,
+              ErrorReason.UNIQUE_KEY_CONFLICT,
+              "the unique key is held by message %s, %s",
+              claim.message(),
+              alternatives(claim.kind(), rejected));
       case Rejection.NodeBehind(var nodeId, var entries) ->
           of(
               Code.FAILED_PRECONDITION,
@@ -144,5 +152,26 @@ record RejectionDetails(
 
   private RejectionDetails retried(long afterMillis, String leader) {
     return new RejectionDetails(code, reason, text, afterMillis, leader);
+  }
+
+  /** Describes the holder of a unique key, and what the producer can do. */
+  private static String alternatives(KeyClaim.Kind holder, KeyClaim.Kind rejected) {
+    String otherKind =
+        ". Jobs, schedules and batches never replace or skip each other: use another key, or cancel the holder";
+    return switch (holder) {
+      case MESSAGE ->
+          "an unfinished job"
+              + (holder == rejected
+                  ? ". Set on_conflict to skip or replace, or use another key. To name a kind of job, set its type instead"
+                  : otherKind);
+      case BATCH ->
+          "the follow-up of an unfinished batch"
+              + (holder == rejected
+                  ? ". Set on_conflict to skip, use another key, or cancel that batch and wait for its end with lookup"
+                  : otherKind);
+      case SCHEDULE -> "a schedule" + otherKind;
+      case CANCELLED_BATCH ->
+          "the follow-up of a cancelled batch, until its running members have ended and workers have reached the others. Wait for that with lookup, or use another key";
+    };
   }
 }

@@ -69,14 +69,19 @@ final class VezServiceMethods {
                         .messaging(by.caller())
                         .cancel(
                             new CancelRequest(
-                                request.getQueue(), request.getTenant(), request.getNamesList())),
+                                request.getQueue(),
+                                request.getTenant(),
+                                request.getUniqueKeysList())),
                 VezServiceMethods::cancelled)
             .unary(
                 VezServiceGrpc.getCloseBatchMethod(),
                 (request, by) ->
                     useCases
                         .messaging(by.caller())
-                        .closeBatch(request.getTenant(), BatchTypes.name(request.getBatch())),
+                        .closeBatch(
+                            request.getTenant(),
+                            BatchTypes.key(request.getBatch()),
+                            request.getCancel()),
                 _ -> CloseBatchResponse.getDefaultInstance())
             .unaryLong(
                 VezServiceGrpc.getLookupMethod(),

@@ -319,7 +319,10 @@ public final class StoreSalvage {
     }
     // A batch whose counts are lost must time out, because its follow-up must not start early.
     return place.kind() == RowKind.FOLLOW_UP
-        ? new KeyState.Batch(new BatchCounts(Integer.MAX_VALUE, 0, 0, 0), true)
+        ? new KeyState.Batch(
+            new BatchCounts(Integer.MAX_VALUE, 0, 0, 0),
+            /* isClosed= */ true,
+            /* isCancelled= */ false)
         : KeyState.NONE;
   }
 

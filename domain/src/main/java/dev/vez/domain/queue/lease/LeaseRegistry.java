@@ -2,7 +2,9 @@ package dev.vez.domain.queue.lease;
 
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.effect.Deliver;
+import dev.vez.domain.effect.JobStopped;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.backlog.Backlog;
@@ -84,6 +86,7 @@ public final class LeaseRegistry {
             lease.deadlineMicros(),
             queue.ring.isByTime(),
             queue.areUsedUp(lease.message.nextAttempt()) && queue.deadLetterQueue() != null,
+            queue.maxAttempts(),
             queue.settings(),
             progress.apply(queue, lease.message)));
     lanes.delivered(lease);
@@ -135,7 +138,10 @@ public final class LeaseRegistry {
    * @param isCancelled whether the message is dropped unless the worker acks it
    */
   public void stop(Lease lease, boolean isCancelled) {
-    lease.stop(isCancelled);
+    if (lease.stop(isCancelled)) {
+      group.entry.effect(
+          new JobStopped(lease.consumer, new LeasedMessage(lease.message.id(), lease.id)));
+    }
     change(lease, lease.state(), lease.deadlineMicros());
   }
 

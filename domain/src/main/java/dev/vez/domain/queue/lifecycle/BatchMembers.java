@@ -1,6 +1,5 @@
 package dev.vez.domain.queue.lifecycle;
 
-import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
@@ -10,6 +9,7 @@ import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.UniqueKeyRecord;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +40,36 @@ public final class BatchMembers {
     return batch != null && !batch.isClosed();
   }
 
-  public CommandOutcome.Applied close(BatchRef ref) {
-    KeyState.Batch batch = find(ref);
-    if (batch != null) {
-      set(ref, new KeyState.Batch(batch.counts(), /* isClosed= */ true));
-    }
-    return new CommandOutcome.Applied();
+  /** Whether the follow-up of a batch is waiting to be released. */
+  public boolean isActive(BatchRef ref) {
+    return find(ref) != null && !isCancelled(ref);
+  }
+
+  /** Whether the members of a batch are dropped at their turn. False for null. */
+  public boolean isCancelled(@Nullable BatchRef ref) {
+    KeyState.Batch batch = ref == null ? null : find(ref);
+    return batch != null && batch.isCancelled();
+  }
+
+  /** Whether a row is the follow-up of a cancelled batch. */
+  boolean isCancelledFollowUp(WaitingMessage row) {
+    return row.place().kind() == RowKind.FOLLOW_UP && isCancelled(batchOf(row));
+  }
+
+  /** Returns the batch for which a follow-up waits. */
+  static BatchRef batchOf(WaitingMessage followUp) {
+    MessageMetadata message = followUp.message();
+    return new BatchRef(followUp.flow().queue.id, message.traits().uniqueKey(), message.id());
+  }
+
+  /** Closes an open batch. */
+  public void close(BatchRef ref) {
+    close(ref, /* isCancelled= */ false);
+  }
+
+  void close(BatchRef ref, boolean isCancelled) {
+    BatchCounts counts = Objects.requireNonNull(find(ref)).counts();
+    set(ref, new KeyState.Batch(counts, /* isClosed= */ true, isCancelled));
   }
 
   /** Counts a new message if it is a member. */
@@ -55,16 +79,23 @@ public final class BatchMembers {
 
   /** Counts the end of a message if it is a member. */
   void ended(MessageMetadata message, Ending ending) {
-    count(
-        message,
-        ending == Ending.ACKED ? SUCCEEDED : ending == Ending.DEAD_LETTERED ? FAILED : DROPPED);
+    BatchCounts change =
+        ending == Ending.ACKED ? SUCCEEDED : ending == Ending.DEAD_LETTERED ? FAILED : DROPPED;
+    count(message, hasFailedMembers(message) ? change.asPartial() : change);
+  }
+
+  private static boolean hasFailedMembers(MessageMetadata message) {
+    BatchCounts nested = message.traits().counts();
+    return nested != null && !nested.allSucceeded();
   }
 
   private void count(MessageMetadata message, BatchCounts change) {
     BatchRef ref = message.traits().batch();
     KeyState.Batch batch = ref == null ? null : find(ref);
     if (ref != null && batch != null) {
-      set(ref, new KeyState.Batch(batch.counts().plus(change), batch.isClosed()));
+      set(
+          ref,
+          new KeyState.Batch(batch.counts().plus(change), batch.isClosed(), batch.isCancelled()));
     }
   }
 

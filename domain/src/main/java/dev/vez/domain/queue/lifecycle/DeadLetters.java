@@ -5,7 +5,6 @@ import dev.vez.domain.config.SharedLimitsSetting;
 import dev.vez.domain.effect.DeadLetterQueueMissing;
 import dev.vez.domain.id.MessagePosition;
 import dev.vez.domain.id.QueueId;
-import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailureHistory;
 import dev.vez.domain.message.MessageMetadata;
@@ -43,17 +42,20 @@ public final class DeadLetters {
   private final WaitingMessages waiting;
 
   private final EndedMessages ended;
+  private final KeyClaims claims;
 
   /** Number of dead letters in this entry whose queue has no dead-letter queue, by queue. */
   private final TreeMap<QueueId, Integer> missing = new TreeMap<>();
 
   private long bytes;
 
-  public DeadLetters(GroupState group, WaitingMessages waiting, EndedMessages ended) {
+  public DeadLetters(
+      GroupState group, WaitingMessages waiting, EndedMessages ended, KeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
 
     this.ended = ended;
+    this.claims = claims;
   }
 
   /** Starts a new entry, or another part of it with a limit of its own. */
@@ -102,8 +104,11 @@ public final class DeadLetters {
         message.failuresHash());
     long ttlMicros = target.settings().number(Setting.TTL) * 1_000;
     MessageTraits traits =
-        MessageTraits.ofDeadLetter(
-            sourceOf(flow.queue, target), ttlMicros == 0 ? 0 : group.logTimeMicros() + ttlMicros);
+        message
+            .traits()
+            .asDeadLetter(
+                sourceOf(flow.queue, target),
+                ttlMicros == 0 ? 0 : group.logTimeMicros() + ttlMicros);
     copy(flow, target, moved(message, traits).inLaneAt(MessagePosition.NONE));
   }
 
@@ -117,7 +122,7 @@ public final class DeadLetters {
     releaseKey(flow, message, history);
     ended.leaveBatch(message);
     Place place = new Place.Delayed(group.logTimeMicros(), RowKind.DEAD_LETTER);
-    waiting.put(flow, place, position, withoutTraits(message));
+    waiting.put(flow, place, position, moved(message, message.traits().asDeadLetter("", 0)));
   }
 
   /**
@@ -145,12 +150,18 @@ public final class DeadLetters {
   }
 
   /**
-   * Moves a dead letter back to its queue, with no attempts. The message also gets the shared
-   * limits that the queue has begun to require since the message was published.
+   * Moves a dead letter back to its queue, with no attempts, and with its unique key if that is
+   * free. The message also gets the shared limits that the queue has begun to require since the
+   * message was published.
    */
   public void redrive(WaitingMessage letter, MessageQueue parent) {
     waiting.end(letter, Ending.REDRIVEN);
-    MessageMetadata message = withoutTraits(letter.message()).withoutAttempts();
+    MessageTraits traits = letter.message().traits();
+    MessageTraits.ReleasedKey key = traits.released();
+    boolean isFree = key != null && claims.reclaim(parent, key.uniqueKey());
+    MessageMetadata message =
+        moved(letter.message(), traits.asRedriven(isFree ? key : null, group.logTimeMicros()))
+            .withoutAttempts();
     SharedLimitsSetting required = SharedLimitsSetting.of(parent.settings());
     if (!required.entries().isEmpty()) {
       SortedMap<String, Integer> limits =
@@ -162,21 +173,13 @@ public final class DeadLetters {
     copy(letter.flow(), parent, message.inLaneAt(message.published())); // It joins its lane again.
   }
 
-  /** A message leaves its unique key, expiry and batch behind when it moves to another queue. */
-  private static MessageMetadata withoutTraits(MessageMetadata message) {
-    return moved(message, MessageTraits.NONE);
-  }
-
-  /** Returns a message with its traits in another queue. A follow-up keeps its counts. */
   private static MessageMetadata moved(MessageMetadata message, MessageTraits traits) {
-    BatchCounts counts = message.traits().counts();
-    return message.with(
-        counts == null ? traits : traits.withCounts(counts), message.publishedAtMillis());
+    return message.with(traits, message.publishedAtMillis());
   }
 
   /**
    * Appends a message of an earlier entry to the flow of its tenant in another queue. It keeps its
-   * enqueue position. Its weight is used only if the flow there is new.
+   * publish position. Its weight is used only if the flow there is new.
    */
   private void copy(Flow from, MessageQueue to, MessageMetadata message) {
     QueueId queue = from.queue.id;

@@ -246,7 +246,7 @@ public final class FailedDeliveries {
           case NackVerdict.Backoff _, NackVerdict.DeadLetter _ -> backoffMillis;
         };
     long dueMicros = group.logTimeMicros() + delayMillis * 1_000;
-    if (verdict instanceof NackVerdict.Pause || queue.keepsOrder()) {
+    if (verdict instanceof NackVerdict.Pause || queue.keepsOrder(message)) {
       holdBack(lease, dueMicros);
       waiting.putBack(lease, message);
     } else if (delayMillis > 0) {

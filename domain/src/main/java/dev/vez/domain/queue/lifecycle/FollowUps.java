@@ -22,18 +22,21 @@ public final class FollowUps {
   private final BatchMembers members;
   private final WaitingMessages waiting;
   private final DeadLetters deadLetters;
+  private final EndedMessages ended;
 
   public FollowUps(
       GroupState group,
       UniqueKeys uniqueKeys,
       BatchMembers members,
       WaitingMessages waiting,
-      DeadLetters deadLetters) {
+      DeadLetters deadLetters,
+      EndedMessages ended) {
     this.group = group;
     this.uniqueKeys = uniqueKeys;
     this.members = members;
     this.waiting = waiting;
     this.deadLetters = deadLetters;
+    this.ended = ended;
   }
 
   /**
@@ -49,22 +52,39 @@ public final class FollowUps {
         MessageQueue queue = group.existingQueue(ref.queue());
         WaitingMessage row =
             waiting.find(queue, Objects.requireNonNull(uniqueKeys.find(queue, ref.uniqueKey())));
-        waiting.remove(row);
-        release(row, batch);
-        hasReleased = true;
+        if (batch.isCancelled()) {
+          timeOutNow(row);
+        } else {
+          waiting.remove(row);
+          release(row, batch);
+          hasReleased = true;
+        }
       }
     }
     members.changed.clear();
     return hasReleased;
   }
 
+  /**
+   * Leaves the end of a cancelled batch to the next entry. Ending it here could complete the
+   * enclosing batch, and so cascade without a bound.
+   */
+  private void timeOutNow(WaitingMessage row) {
+    if (row.place().micros() > group.logTimeMicros()) {
+      waiting.remove(row);
+      Place due = new Place.Delayed(group.logTimeMicros(), RowKind.FOLLOW_UP);
+      waiting.put(row.flow(), due, row.position(), row.message());
+    }
+  }
+
   /** Handles a follow-up whose timeout has ended, and whose row was already removed. */
   void timeOut(WaitingMessage row) {
     MessageQueue queue = row.flow().queue;
-    BatchRef ref = new BatchRef(queue.id, row.message().traits().uniqueKey(), row.message().id());
-    KeyState.Batch batch = Objects.requireNonNull(members.find(ref));
+    KeyState.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
     MessageQueue target = queue.deadLetterQueue();
-    if (batch.isComplete()) {
+    if (batch.isCancelled()) {
+      ended.end(queue, withCounts(row, batch), Ending.CANCELLED);
+    } else if (batch.isComplete()) {
       release(row, batch); // This entry has removed the last members.
     } else if (target == null) {
       deadLetters.noteMissing(queue);
@@ -108,6 +128,6 @@ public final class FollowUps {
   /** Returns the follow-up with its final counts. Its time in the queue starts now. */
   private MessageMetadata withCounts(WaitingMessage row, KeyState.Batch batch) {
     MessageMetadata message = row.message();
-    return message.with(message.traits().withCounts(batch.counts()), group.wallMillis());
+    return message.with(message.traits().withCounts(batch.reportedCounts()), group.wallMillis());
   }
 }

@@ -57,7 +57,11 @@ public final class JobStatusReader {
               details);
       case FOLLOW_UP ->
           unfinished(
-              State.WAITING_FOR_BATCH, queue, message, leftMicros, KeyState.Batch.of(details));
+              KeyState.Batch.of(details).isCancelled() ? State.CANCELLING : State.WAITING_FOR_BATCH,
+              queue,
+              message,
+              leftMicros,
+              KeyState.Batch.of(details));
       case SCHEDULE ->
           details instanceof KeyState.Schedule schedule
               ? unfinished(

@@ -2,6 +2,7 @@ package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CommandOutcome;
+import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.Place;
@@ -12,13 +13,15 @@ import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
 import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
+import dev.vez.domain.record.KeyState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores follow-ups and messages with options, and cancels messages by unique key. A new message
- * replaces the holder of its unique key, unless the holder is running.
+ * Stores follow-ups and messages with options, in place of whatever had their unique key, and
+ * cancels messages by key.
  */
 public final class Publications {
 
@@ -28,6 +31,7 @@ public final class Publications {
   private final UniqueKeys uniqueKeys;
   private final LeaseRegistry leases;
   private final BatchMembers members;
+  private final KeyClaims claims;
 
   public Publications(
       GroupState group,
@@ -35,16 +39,18 @@ public final class Publications {
       UniqueKeys uniqueKeys,
       EndedMessages ended,
       LeaseRegistry leases,
-      BatchMembers members) {
+      BatchMembers members,
+      KeyClaims claims) {
     this.group = group;
     this.waiting = waiting;
     this.uniqueKeys = uniqueKeys;
     this.ended = ended;
     this.leases = leases;
     this.members = members;
+    this.claims = claims;
   }
 
-  /** Enqueues a message whose payload is already written. */
+  /** Stores a message whose payload is already written. */
   public void publish(Flow flow, MessageMetadata message, Publication.Message options) {
     put(flow, message, options, /* heldAt= */ null);
   }
@@ -53,7 +59,13 @@ public final class Publications {
   public void publish(Flow flow, MessageMetadata message, Publication.FollowUp followUp) {
     var options =
         new Publication.Message(
-            0, 0, followUp.uniqueKey(), 0, followUp.keepMillis(), followUp.batch());
+            0,
+            0,
+            followUp.uniqueKey(),
+            0,
+            followUp.keepMillis(),
+            followUp.batch(),
+            followUp.onConflict());
     long timeoutMicros = group.logTimeMicros() + followUp.timeoutMillis() * 1_000;
     put(flow, message, options, new Place.Delayed(timeoutMicros, RowKind.FOLLOW_UP));
   }
@@ -65,14 +77,14 @@ public final class Publications {
         options.uniqueKey().isEmpty()
             ? null
             : supersede(queue, options.uniqueKey(), /* isCancelled= */ false);
-    if (earlier != null && !earlier.place().kind().isJob()) {
+    if (earlier != null && claims.endingOf(earlier) != null) {
       endReplaced(earlier);
       earlier = null;
     }
     long now = group.logTimeMicros();
-    boolean isUpdate = earlier != null && !earlier.message().traits().hasExpired(now);
+
     long sinceMicros =
-        earlier != null && isUpdate && earlier.message().attempts() == 0
+        earlier != null && earlier.message().attempts() == 0
             ? earlier.message().traits().sinceMicros()
             : now;
     long dueMicros = now + options.delayMillis() * 1_000;
@@ -89,7 +101,8 @@ public final class Publications {
                 options.batch(),
                 /* counts= */ null,
                 options.keepMillis(),
-                /* source= */ ""),
+                /* source= */ "",
+                /* released= */ null),
             message.publishedAtMillis() + (dueMicros - now) / 1_000);
 
     Place place = heldAt;
@@ -107,8 +120,7 @@ public final class Publications {
     flow.turns.setWeight(message.weight());
     if (earlier == null || earlier.flow() != flow) {
       waiting.put(flow, place, message.published(), scheduled);
-    } else if (isUpdate
-        && Place.isPending(place)
+    } else if (Place.isPending(place)
         && place.equals(earlier.place())
         && !queue.sweeps.isPurged(earlier.position())) {
       // Otherwise, a message that is updated often would never be delivered. A purge must not find
@@ -119,7 +131,7 @@ public final class Publications {
       waiting.put(flow, place, message.published(), scheduled);
     }
     if (earlier != null) {
-      ended.end(queue, earlier.message(), isUpdate ? Ending.REPLACED : Ending.EXPIRED);
+      ended.end(queue, earlier.message(), Ending.REPLACED);
     }
   }
 
@@ -132,7 +144,9 @@ public final class Publications {
   }
 
   private void endReplaced(WaitingMessage earlier) {
-    waiting.end(earlier, earlier.place().kind().hasEnded() ? Ending.FORGOTTEN : Ending.REPLACED);
+    Ending ending = Objects.requireNonNullElse(claims.endingOf(earlier), Ending.REPLACED);
+    uniqueKeys.remove(earlier.flow().queue, earlier.message()); // So that no outcome is kept.
+    waiting.end(earlier, ending);
   }
 
   /**
@@ -167,9 +181,27 @@ public final class Publications {
     if (found == null) {
       return CancelMessages.Result.RUNNING;
     }
+    if (found.place().kind() == RowKind.FOLLOW_UP) {
+      cancelBatch(BatchMembers.batchOf(found));
+      return CancelMessages.Result.CANCELLED;
+    }
     boolean isExpired = found.message().traits().hasExpired(group.logTimeMicros());
     waiting.end(found, isExpired ? Ending.EXPIRED : Ending.CANCELLED);
     return isExpired ? CancelMessages.Result.NOT_FOUND : CancelMessages.Result.CANCELLED;
+  }
+
+  /**
+   * Cancels a batch, unless its follow-up no longer waits. It keeps its key while it has members.
+   */
+  public void cancelBatch(BatchRef ref) {
+    KeyState.Batch batch = members.find(ref);
+    if (batch != null && batch.counts().unfinished() > 0) {
+      members.close(ref, /* isCancelled= */ true);
+    } else if (batch != null) {
+      MessageQueue queue = group.existingQueue(ref.queue());
+      UniqueKeys.Holder holder = Objects.requireNonNull(uniqueKeys.find(queue, ref.uniqueKey()));
+      waiting.end(waiting.find(queue, holder), Ending.CANCELLED);
+    }
   }
 
   /**

@@ -19,7 +19,6 @@ import dev.vez.domain.queue.stats.ActivityListener;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.KeyState.Schedule;
 import dev.vez.domain.record.PayloadRecord;
-import dev.vez.domain.record.Sweep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +91,7 @@ public final class Schedules {
     if (schedule == null) {
       // The salvage of a damaged store has lost the rule.
       ended.end(flow.queue, row.message(), Ending.CANCELLED);
-    } else if (!(isCancelled(row) && waiting.endIfCancelled(row))) {
+    } else if (!(row.isCancelledWithTenant() && waiting.endIfCancelled(row))) {
       Place later = new Place.Delayed(group.logTimeMicros() + ASK_AGAIN_MICROS, RowKind.SCHEDULE);
       waiting.put(flow, later, row.position(), row.message());
       group.entry.effect(new ScheduleDue(flow.queue.id, flow.tenant, row.message(), schedule));
@@ -117,7 +116,7 @@ public final class Schedules {
       NewMessage run = answer.run();
       if (!hasSameId(row, answer)
           || !hasSameTime(schedule, answer)
-          || isCancelled(row)
+          || row.isCancelledWithTenant()
           || (run != null
               && !group.fairLimits.allowsTenant(queue, run.tenant(), command.tenantBytesMax()))) {
         continue;
@@ -145,12 +144,6 @@ public final class Schedules {
 
   private static boolean hasSameTime(Schedule schedule, RunSchedules.Answer answer) {
     return schedule.dueMicros() == answer.dueMicros();
-  }
-
-  /** Whether a cancellation of its tenant has begun, and has not reached the schedule yet. */
-  private static boolean isCancelled(WaitingMessage row) {
-    Sweep cancellation = row.flow().queue.sweeps.cancellationOf(row.flow(), row.position());
-    return cancellation != null && !cancellation.task().isReset();
   }
 
   /** Whether the last run was still in the queue when this entry began. */

@@ -9,6 +9,7 @@ import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.StopJob;
+import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.WorkReport;
@@ -88,6 +89,13 @@ public final class Settlements {
     group.report(ActivityListener.Event.SUCCEEDED, lease.flow, "");
   }
 
+  /** Ends a job as succeeded, although its lease has expired. */
+  public void ack(WaitingMessage job, Bytes result) {
+    waiting.remove(job);
+    ended.end(job.flow().queue, job.message(), Ending.ACKED, result);
+    group.report(ActivityListener.Event.SUCCEEDED, job.flow(), "");
+  }
+
   /** Ends a cancelled or replaced job without success, although its worker has acked it. */
   public void drop(Lease lease, WorkReport report) {
     leases.end(lease, report);
@@ -96,17 +104,20 @@ public final class Settlements {
   }
 
   public CommandOutcome ackReturned(AckReturnedMessage command) {
+    WaitingMessage found = findReturned(command);
+    if (found == null) {
+      return new CommandOutcome.LeaseNotFound();
+    }
+    ack(found, command.result());
+    return new CommandOutcome.Applied();
+  }
+
+  /** Returns the message of a late ack, or null if the message has left that place. */
+  public @Nullable WaitingMessage findReturned(AckReturnedMessage command) {
     MessageQueue queue = group.queue(command.queue());
     Flow flow = queue == null ? null : queue.flow(command.tenant());
     WaitingMessage found = waiting.find(flow, command.place(), command.position());
-    if (found == null || !found.message().id().equals(command.message())) {
-      return new CommandOutcome.LeaseNotFound();
-    }
-    waiting.remove(found);
-    ended.end(found.flow().queue, found.message(), Ending.ACKED, command.result());
-
-    group.report(ActivityListener.Event.SUCCEEDED, found.flow(), "");
-    return new CommandOutcome.Applied();
+    return found != null && found.message().id().equals(command.message()) ? found : null;
   }
 
   public NackMessage.Outcome nack(NackMessage command) {

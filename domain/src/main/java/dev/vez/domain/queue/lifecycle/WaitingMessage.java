@@ -10,6 +10,7 @@ import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.LaneMessageRecord;
 import dev.vez.domain.record.MessageRecord;
 import dev.vez.domain.record.StateRecord;
+import dev.vez.domain.record.Sweep;
 import dev.vez.domain.record.UnkeyedMessageRecord;
 
 /**
@@ -20,6 +21,12 @@ import dev.vez.domain.record.UnkeyedMessageRecord;
  */
 public record WaitingMessage(
     Flow flow, Place place, MessagePosition position, MessageMetadata message) {
+
+  /** Whether a cancellation of its tenant has begun, and has not reached the row yet. */
+  public boolean isCancelledWithTenant() {
+    Sweep cancellation = flow.queue.sweeps.cancellationOf(flow, position);
+    return cancellation != null && !(cancellation.task().isReset() && place.kind().survivesPurge());
+  }
 
   StateRecord toRecord() {
     QueueId queue = flow.queue.id;

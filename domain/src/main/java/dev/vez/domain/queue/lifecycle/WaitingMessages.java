@@ -33,17 +33,24 @@ public final class WaitingMessages {
   final Lanes lanes;
   private final UniqueKeys uniqueKeys;
   private final EndedMessages ended;
+  private final BatchMembers members;
 
   /** Queues for which the current entry has asked the leader for keys. */
   private final SequencedSet<QueueId> needingRekey = new LinkedHashSet<>();
 
   public WaitingMessages(
-      GroupState group, Backlog backlog, Lanes lanes, UniqueKeys uniqueKeys, EndedMessages ended) {
+      GroupState group,
+      Backlog backlog,
+      Lanes lanes,
+      UniqueKeys uniqueKeys,
+      EndedMessages ended,
+      BatchMembers members) {
     this.group = group;
     this.backlog = backlog;
     this.lanes = lanes;
     this.uniqueKeys = uniqueKeys;
     this.ended = ended;
+    this.members = members;
   }
 
   /**
@@ -159,17 +166,30 @@ public final class WaitingMessages {
    */
   public boolean dropFirst(Flow flow, boolean isInTurn) {
     Sweep cancellation = backlog.cancellationOfFirst(flow);
+    boolean isCancelled = cancellation != null || isFirstOfCancelledBatch(flow);
     if (cancellation != null) {
       flow.queue.setSweep(cancellation.advanced(cancellation.next(), 1, 0));
-    } else if (!backlog.hasExpired(flow)) {
+    } else if (!isCancelled && !backlog.hasExpired(flow)) {
       return false;
     }
     lanes.dropFirst(flow);
     ended.end(
         flow.queue,
         backlog.removeFirst(flow, isInTurn),
-        cancellation == null ? Ending.EXPIRED : Ending.CANCELLED);
+        isCancelled ? Ending.CANCELLED : Ending.EXPIRED);
     return true;
+  }
+
+  private boolean isFirstOfCancelledBatch(Flow flow) {
+    return flow.pending() > 0 && members.isCancelled(backlog.peekFirst(flow).traits().batch());
+  }
+
+  /**
+   * Whether a purge can remove a row that it has read from the store. A cancelled batch must stay,
+   * or its members would run after all.
+   */
+  public boolean isPurgeable(WaitingMessage row) {
+    return !members.isCancelledFollowUp(row);
   }
 
   /**

@@ -170,13 +170,18 @@ public final class Lease {
         : Math.min(stopMicros, cancellation.startMicros() + LeaseRecord.STOP_GRACE_MICROS);
   }
 
-  /** Starts the grace period of its job, unless it has started already. */
-  public void stop(boolean isCancelled) {
+  /**
+   * Starts the grace period of its job, unless it has started already. Returns whether it starts
+   * now.
+   */
+  public boolean stop(boolean isCancelled) {
+    boolean isFirst = stopMicros == LeaseRecord.NOT_STOPPED;
     stopMicros =
         Math.min(stopMicros, flow.queue.group.logTimeMicros + LeaseRecord.STOP_GRACE_MICROS);
     if (isCancelled) {
       fate = LeaseRecord.Fate.CANCELLED;
     }
+    return isFirst;
   }
 
   /**

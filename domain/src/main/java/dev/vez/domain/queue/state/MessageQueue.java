@@ -8,6 +8,7 @@ import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.DelayedCounts;
+import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.stats.QueueCounts;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.FlowRecord;
@@ -164,9 +165,14 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
         : group.settings().maxAttempts();
   }
 
-  /** Whether a retried or snoozed message keeps its position, and pauses its lane or flow. */
-  public boolean keepsOrder() {
-    return settings().flag(Setting.KEEP_ORDER);
+  /**
+   * Whether a retried or snoozed message keeps its position, and pauses its lane or flow. If the
+   * queue is set up for lanes, a message without a lane must not pause them all.
+   */
+  public boolean keepsOrder(MessageMetadata message) {
+    boolean hasLanes =
+        settings.has(Setting.PER_LANE_CONCURRENCY) || settings.has(Setting.PER_LANE_RATE);
+    return settings.flag(Setting.KEEP_ORDER) && (message.lane().isActive() || !hasLanes);
   }
 
   /** Whether this number of failed attempts reaches {@link #maxAttempts}. */
@@ -348,11 +354,10 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
   }
 
   /**
-   * Returns the lease of the message that has a name, or null. A kept outcome has no lease,
-   * although a redriven message with the same ID may be running.
+   * Returns the lease of the message that has a unique key, or null. A kept outcome has no lease.
    */
-  public @Nullable Lease leaseOf(UniqueKeyRecord name) {
-    return name.place().kind().hasEnded() ? null : lease(name.message());
+  public @Nullable Lease leaseOf(UniqueKeyRecord key) {
+    return key.place().kind().hasEnded() ? null : lease(key.message());
   }
 
   /** Returns the lease that began first, or null if there is none. */

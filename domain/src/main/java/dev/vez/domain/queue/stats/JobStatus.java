@@ -35,6 +35,7 @@ public record JobStatus(
     RUNNING,
     RETRYING,
     WAITING_FOR_BATCH,
+    CANCELLING,
     RECURRING,
     SUCCEEDED,
     DEAD,

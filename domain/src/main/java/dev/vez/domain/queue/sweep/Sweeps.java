@@ -220,6 +220,8 @@ public final class Sweeps {
         && switch (sweep.task()) {
           case SweepTask.Purge purge ->
               message.message().publishedAtMillis() < purge.publishedBeforeMillis()
+                  && (message.state() == MessageState.LEASED
+                      || waiting.isPurgeable(locate(queue, message)))
                   && (!message.kind().survivesPurge()
                       || (purge.isCancellation() && !purge.isReset()));
           case SweepTask.Redrive redrive ->

@@ -1,0 +1,96 @@
+package dev.vez.domain.queue.lifecycle;
+
+import dev.vez.domain.id.MessageId;
+import dev.vez.domain.message.KeyClaim;
+import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
+import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
+import dev.vez.domain.queue.state.MessageQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a unique key is held. A key can be free although it still has a record: that of a
+ * kept outcome, or of a message that has expired or was cancelled, and has not been removed yet.
+ */
+public final class KeyClaims {
+
+  private final GroupState group;
+  private final UniqueKeys uniqueKeys;
+  private final WaitingMessages waiting;
+  private final BatchMembers members;
+
+  public KeyClaims(
+      GroupState group, UniqueKeys uniqueKeys, WaitingMessages waiting, BatchMembers members) {
+    this.group = group;
+    this.uniqueKeys = uniqueKeys;
+    this.waiting = waiting;
+    this.members = members;
+  }
+
+  /** Returns the claim to a key, or null if the key is free or empty. */
+  public @Nullable KeyClaim find(MessageQueue queue, String uniqueKey) {
+    UniqueKeys.Holder holder = uniqueKey.isEmpty() ? null : uniqueKeys.find(queue, uniqueKey);
+    if (holder == null) {
+      return null;
+    }
+    MessageId id = holder.record().message();
+    Lease lease = queue.leaseOf(holder.record());
+    if (lease != null) {
+      return lease.isLast() ? null : new KeyClaim(id, kindOfJob(lease.message));
+    }
+    WaitingMessage row = waiting.find(queue, holder);
+    if (endingOf(row) != null) {
+      return null;
+    }
+    return new KeyClaim(
+        id,
+        switch (row.place().kind()) {
+          case MESSAGE, DEAD_LETTER, RESULT -> kindOfJob(row.message());
+          case SCHEDULE -> KeyClaim.Kind.SCHEDULE;
+          case FOLLOW_UP ->
+              members.isCancelledFollowUp(row)
+                      || members.isCancelled(row.message().traits().batch())
+                  ? KeyClaim.Kind.CANCELLED_BATCH
+                  : KeyClaim.Kind.BATCH;
+        });
+  }
+
+  private static KeyClaim.Kind kindOfJob(MessageMetadata message) {
+    return message.traits().counts() == null ? KeyClaim.Kind.MESSAGE : KeyClaim.Kind.BATCH;
+  }
+
+  /** Returns how a row that has lost its claim ends, or null if the row still holds its key. */
+  @Nullable Ending endingOf(WaitingMessage row) {
+    MessageTraits traits = row.message().traits();
+    return switch (row.place().kind()) {
+      case RESULT -> Ending.FORGOTTEN;
+      case SCHEDULE -> row.isCancelledWithTenant() ? Ending.CANCELLED : null;
+      case FOLLOW_UP ->
+          row.isCancelledWithTenant() && !members.isCancelledFollowUp(row)
+              ? Ending.CANCELLED
+              : null;
+      case MESSAGE, DEAD_LETTER -> {
+        if (row.isCancelledWithTenant() || members.isCancelled(traits.batch())) {
+          yield Ending.CANCELLED;
+        }
+        yield traits.hasExpired(group.logTimeMicros()) ? Ending.EXPIRED : null;
+      }
+    };
+  }
+
+  /**
+   * Frees a key for a redriven message, unless another message has the key. A kept outcome is
+   * removed.
+   *
+   * @return whether the key is free now
+   */
+  boolean reclaim(MessageQueue queue, String uniqueKey) {
+    UniqueKeys.Holder holder = uniqueKeys.find(queue, uniqueKey);
+    if (holder != null && holder.record().place().kind().hasEnded()) {
+      waiting.end(waiting.find(queue, holder), Ending.FORGOTTEN);
+      return true;
+    }
+    return holder == null;
+  }
+}
