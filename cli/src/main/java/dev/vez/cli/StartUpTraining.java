@@ -52,7 +52,7 @@ final class StartUpTraining {
   private static final int MESSAGES = 5_000;
   private static final int FILA_ROUNDS = 300;
   private static final int FILA_CALLS = 5;
-  private static final Message MESSAGE = Message.of(new byte[1_024]);
+  private static final Message MESSAGE = Message.of(QUEUE, new byte[1_024]);
   private static final long LEADING_MILLIS = 500;
 
   private StartUpTraining() {}
@@ -133,7 +133,7 @@ final class StartUpTraining {
     Thread.ofPlatform().daemon().name("server").start(() -> VezCommand.main(command));
     try (VezClient client = VezClient.of(new BrokerAddress("127.0.0.1", port))) {
       // The client retries until the server accepts calls.
-      client.publish(QUEUE, MESSAGE);
+      client.publish(MESSAGE);
     }
   }
 
@@ -148,7 +148,7 @@ final class StartUpTraining {
     try (VezClient client = VezClient.of(last, ClientOptions.DEFAULT)) {
       client.declareQueue(QUEUE);
       Consumer _ = client.consume(QUEUE, 1, _ -> {});
-      client.publishAll(QUEUE, Collections.nCopies(MESSAGES, MESSAGE));
+      client.publishAll(Collections.nCopies(MESSAGES, MESSAGE));
       transferLeadership(client);
     } finally {
       // One by one, so that each node can transfer leadership to a remaining node.

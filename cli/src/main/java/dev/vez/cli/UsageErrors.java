@@ -27,6 +27,12 @@ public final class UsageErrors {
     }
     String word = unmatched.getUnmatched().getFirst();
     CommandLine line = failure.getCommandLine();
+    if (word.matches("--name(=.*)?") && line.getCommandSpec().findOption("--unique-key") != null) {
+      return "Unknown option '--name'; use --unique-key to identify a single job"
+          + (line.getCommandSpec().findOption("--type") == null
+              ? ""
+              : ", or --type for the kind of job");
+    }
     if (unmatched.isUnknownOption()) {
       return "Unknown option '" + word + "'" + advice(word, line.getCommandSpec().optionsMap());
     }

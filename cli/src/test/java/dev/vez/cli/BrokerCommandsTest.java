@@ -859,6 +859,7 @@ final class BrokerCommandsTest {
     assertThat(broker.requests)
         .containsExactly(
             NewMessage.newBuilder()
+                .setIdAsKey(true)
                 .putHeaders("a", "1")
                 .putHeaders("b", "x=y")
                 .setPayload(ByteString.copyFromUtf8("hällo"))
@@ -872,6 +873,7 @@ final class BrokerCommandsTest {
     assertThat(broker.requests)
         .containsExactly(
             NewMessage.newBuilder()
+                .setIdAsKey(true)
                 .setTenant("acme")
                 .putLimits("llm:tokens", 950)
                 .setTtlMs(0)
@@ -898,7 +900,11 @@ final class BrokerCommandsTest {
     vez("publish", "orders", "--file", file.toString());
 
     assertThat(broker.requests)
-        .containsExactly(NewMessage.newBuilder().setPayload(ByteString.copyFrom(bytes)).build());
+        .containsExactly(
+            NewMessage.newBuilder()
+                .setIdAsKey(true)
+                .setPayload(ByteString.copyFrom(bytes))
+                .build());
   }
 
   @Test
@@ -906,7 +912,9 @@ final class BrokerCommandsTest {
     Invocation run = vez("publish", "orders", "hello", "--count", "600", "--output", "json");
 
     assertThat(run.out().lines()).hasSize(600).allMatch(line -> line.startsWith("{\"message_id\""));
-    assertThat(broker.requests).hasSize(600);
+    assertThat(broker.requests)
+        .hasSize(600)
+        .noneMatch(message -> ((NewMessage) message).getIdAsKey());
   }
 
   @ParameterizedTest
@@ -1014,10 +1022,23 @@ final class BrokerCommandsTest {
         .hasSize(2);
   }
 
-  @Test
-  void shouldWaitForResultInSeveralCalls() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "publish mail text --name n",
+        "publish mail --name=n text",
+        "batch open mail text --name n"
+      })
+  void shouldExplainWhatToUseInsteadOfAName(String line) {
+    assertThat(vez(line.split(" ")).err()).contains("--unique-key", "--type");
+    assertThat(broker.requests).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JOB_STATE_RUNNING", "JOB_STATE_CANCELLING"})
+  void shouldWaitForResultInSeveralCalls(JobState unfinished) {
     LookupResponse.Builder job = LookupResponse.newBuilder().setMessageId("id-1");
-    broker.lookups.add(job.setState(JobState.JOB_STATE_RUNNING).build());
+    broker.lookups.add(job.setState(unfinished).build());
     broker.lookups.add(
         job.setState(JobState.JOB_STATE_SUCCEEDED)
             .setResult(ByteString.copyFromUtf8("42"))
@@ -1026,16 +1047,25 @@ final class BrokerCommandsTest {
     assertThat(vez("lookup", "llm", "doc", "--tenant", "acme", "--wait", "25s"))
         .isEqualTo(printed("State:    succeeded\nID:       id-1\nResult:   42\n"));
     LookupRequest.Builder request =
-        LookupRequest.newBuilder().setQueue("llm").setTenant("acme").setName("doc");
+        LookupRequest.newBuilder().setQueue("llm").setTenant("acme").setUniqueKey("doc");
     assertThat(broker.requests)
         .containsExactly(request.setWaitMs(20_000).build(), request.setWaitMs(5_000).build());
   }
 
   @Test
   void shouldPublishScheduleAndKeptJob() {
-    vez("publish", "reports", "{}", "--name", "n", "--cron", "0 2 * * *", "--zone", "Asia/Tokyo");
-    vez("publish", "reports", "{}", "--name", "n", "--every", "15m");
-    vez("publish", "reports", "{}", "--name", "n", "--keep", "1h");
+    vez(
+        "publish",
+        "reports",
+        "{}",
+        "--unique-key",
+        "n",
+        "--cron",
+        "0 2 * * *",
+        "--zone",
+        "Asia/Tokyo");
+    vez("publish", "reports", "{}", "--unique-key", "n", "--every", "15m");
+    vez("publish", "reports", "{}", "--unique-key", "n", "--keep", "1h");
 
     assertThat(broker.requests)
         .map(NewMessage.class::cast)
@@ -1090,7 +1120,7 @@ final class BrokerCommandsTest {
             CancelRequest.newBuilder()
                 .setQueue("mail")
                 .setTenant("acme")
-                .addNames("invoice")
+                .addUniqueKeys("invoice")
                 .build(),
             StopJobRequest.newBuilder()
                 .setQueue("mail")
@@ -1366,11 +1396,17 @@ final class BrokerCommandsTest {
         "publish orders text --count 0",
         "publish orders text --header Vez-Source=mail",
         "publish orders text --every 1m",
-        "publish orders text --keep 1m",
-        "publish orders text --name n --every 10ms",
-        "publish orders text --name n --every 1m --cron x",
-        "publish orders text --name n --zone UTC",
-        "publish orders text --name n --cron x --zone Atlantis",
+        "publish orders text --keep 1m --idempotency-key k",
+        "publish orders text --on-conflict skip",
+        "publish orders text --unique-key=",
+        "publish orders text --unique-key k --on-conflict merge",
+        "publish orders text --unique-key k --max-delay 1m",
+        "batch open orders text --on-conflict skip",
+        "batch open orders text --unique-key k --on-conflict replace",
+        "publish orders text --unique-key n --every 10ms",
+        "publish orders text --unique-key n --every 1m --cron x",
+        "publish orders text --unique-key n --zone UTC",
+        "publish orders text --unique-key n --cron x --zone Atlantis",
         "publish orders text --limit llm=0",
         "publish orders text --limit llm=much",
         "publish orders text --header novalue",

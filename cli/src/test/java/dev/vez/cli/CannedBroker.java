@@ -44,6 +44,7 @@ import dev.vez.protos.vez.v1.PreviewScriptResponse;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.PurgeMessagesRequest;
 import dev.vez.protos.vez.v1.PurgeMessagesResponse;
 import dev.vez.protos.vez.v1.ReceiveRequest;
@@ -356,7 +357,12 @@ final class CannedBroker implements AutoCloseable {
               PublishResponse.newBuilder().setSequence(request.getSequence());
           for (NewMessage message : request.getMessagesList()) {
             requests.add(message);
-            response.addResults(PublishResult.newBuilder().setMessageId("id-" + requests.size()));
+            response.addResults(
+                PublishResult.newBuilder()
+                    .setMessageId("id-" + requests.size())
+                    .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                    .setUniqueKey(
+                        message.getIdAsKey() ? "id-" + requests.size() : message.getUniqueKey()));
           }
           to.onNext(response.build());
         }

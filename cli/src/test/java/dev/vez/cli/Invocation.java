@@ -20,8 +20,12 @@ public record Invocation(int code, String out, String err) {
 
   /** Runs {@code vez} with these arguments and environment variables. */
   public static Invocation in(Map<String, String> environment, String... args) {
+    return in(environment, new StringWriter(), args);
+  }
+
+  /** Runs {@code vez} with a standard error that another thread can watch. */
+  public static Invocation in(Map<String, String> environment, StringWriter err, String... args) {
     StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
     int code = VezCommand.run(environment, new PrintWriter(out), new PrintWriter(err), args);
     return new Invocation(code, out.toString(), err.toString());
   }

@@ -41,6 +41,22 @@ final class ScriptCommandsTest {
   }
 
   @Test
+  void shouldPassTheTypeToBothHooks() throws IOException {
+    String script =
+        script(
+                """
+                function on_enqueue(msg) return { lane = msg.type } end
+                function on_failure(msg) print(msg.type) return {} end
+                """)
+            .toString();
+
+    assertThat(Invocation.of("script", "run", script, "--hook=on_enqueue", "--type=mail").out())
+        .contains("lane           mail\n");
+    assertThat(Invocation.of("script", "run", script, "--hook=on_failure", "--type=mail").out())
+        .startsWith("print: mail\n");
+  }
+
+  @Test
   void shouldFailOnUnknownKeys() throws IOException {
     String script =
         script("function on_enqueue(msg) return { tenat = 'a', ttl_ms = 5 } end").toString();

@@ -38,7 +38,7 @@ public final class VezQueue implements ComparedQueue {
 
   @Override
   public CompletionStage<?> send(ByteString payload) {
-    return producer.send(NAME, Message.of(payload));
+    return producer.send(Message.of(NAME, payload));
   }
 
   @Override

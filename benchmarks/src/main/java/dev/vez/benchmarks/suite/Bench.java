@@ -240,17 +240,17 @@ final class Bench {
 
   /** Publishes {@code count} messages over a stream. */
   static void fill(VezClient client, String queue, int count, IntFunction<Map<String, String>> of) {
-    publish(client, queue, count, i -> Message.of(payload()).headers(of.apply(i)));
+    publish(client, count, i -> Message.of(queue, payload()).headers(of.apply(i)));
   }
 
   /** Publishes {@code count} messages over a stream, and waits until all are accepted. */
-  static void publish(VezClient client, String queue, int count, IntFunction<Message> message) {
+  static void publish(VezClient client, int count, IntFunction<Message> message) {
     CompletableFuture<Void> failed = new CompletableFuture<>();
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       for (int i = 0; i < count && !failed.isDone(); i++) {
         CompletionStage<?> _ =
             producer
-                .send(queue, message.apply(i))
+                .send(message.apply(i))
                 .whenComplete(
                     (_, failure) -> {
                       if (failure != null) {

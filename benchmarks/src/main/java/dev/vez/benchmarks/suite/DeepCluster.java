@@ -97,10 +97,9 @@ record DeepCluster(String group, int tenants, String heap, ToIntFunction<Bench> 
     long start = System.nanoTime();
     Bench.publish(
         client,
-        BACKLOG,
         count,
         i ->
-            Message.of(Bench.payload().substring(0, PAYLOAD_BYTES))
+            Message.of(BACKLOG, Bench.payload().substring(0, PAYLOAD_BYTES))
                 .tenant("tenant-" + i / run % tenants));
     return count / secondsSince(start);
   }

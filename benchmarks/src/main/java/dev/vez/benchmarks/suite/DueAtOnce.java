@@ -98,7 +98,7 @@ final class DueAtOnce implements Workload {
       for (int i = 0; i < messages; i++) {
         var _ =
             producer.send(
-                "mail", Message.of(Bench.payload()).headers(Map.of("tenant", NEWSLETTER)).at(due));
+                Message.of("mail", Bench.payload()).headers(Map.of("tenant", NEWSLETTER)).at(due));
       }
     }
     if (Instant.now().isAfter(due)) {

@@ -63,7 +63,7 @@ final class Feed implements AutoCloseable {
         new Feed(
             (_, _, payload) ->
                 producer.send(
-                    queue, Message.of(payload).idempotencyKey(UUID.randomUUID().toString())),
+                    Message.of(queue, payload).idempotencyKey(UUID.randomUUID().toString())),
             producer::close,
             feed -> {
               while (feed.isGoing()) {
@@ -142,7 +142,7 @@ final class Feed implements AutoCloseable {
     Producer producer = client.producer(options);
     return started(
         new Feed(
-            (queue, headers, payload) -> producer.send(queue, Message.of(payload).headers(headers)),
+            (queue, headers, payload) -> producer.send(Message.of(queue, payload).headers(headers)),
             producer::close,
             loop));
   }

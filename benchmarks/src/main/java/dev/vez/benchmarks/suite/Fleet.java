@@ -63,7 +63,7 @@ final class Fleet implements Workload {
       ClusterUnderTest cluster, List<Runnable> closers, String prefix, Figures figures)
       throws Exception {
     cluster.client(1).declareQueue(QUEUE);
-    Bench.publish(cluster.client(1), QUEUE, MESSAGES, i -> Message.of("job").tenant("t" + i % 100));
+    Bench.publish(cluster.client(1), MESSAGES, i -> Message.of(QUEUE, "job").tenant("t" + i % 100));
     var leader = cluster.node(cluster.leader());
     long heap = leader.heapBytes();
     AtomicLong jobs = new AtomicLong();

@@ -78,13 +78,10 @@ final class LaneCardinality implements Workload {
   /** Returns the name of the queue. */
   private static String fill(VezClient client, int lanes) {
     String queue = "lanes-" + lanes;
-    Message plain = Message.of(Bench.payload().substring(0, PAYLOAD_BYTES));
+    Message plain = Message.of(queue, Bench.payload().substring(0, PAYLOAD_BYTES));
     client.declareQueue(queue);
     Bench.publish(
-        client,
-        queue,
-        MESSAGES,
-        number -> lanes == 0 ? plain : plain.lane("lane-" + number % lanes));
+        client, MESSAGES, number -> lanes == 0 ? plain : plain.lane("lane-" + number % lanes));
     return queue;
   }
 

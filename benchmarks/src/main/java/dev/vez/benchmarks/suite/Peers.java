@@ -100,7 +100,7 @@ final class Peers implements Workload {
       client.declareQueue("warm-up");
       try (Consumer _ = client.consume("warm-up", ConsumeOptions.DEFAULT, _ -> {})) {
         for (long end = System.nanoTime() + WARM_UP_MILLIS * 1_000_000; System.nanoTime() < end; ) {
-          client.publish("warm-up", Message.of(Bench.payload()));
+          client.publish(Message.of("warm-up", Bench.payload()));
         }
       }
     }

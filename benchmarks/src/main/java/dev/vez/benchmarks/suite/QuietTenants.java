@@ -158,10 +158,10 @@ final class QuietTenants implements Workload {
   private static void flood(VezClient client, String queue, long millis) {
     Bench.publish(
         client,
-        queue,
         (int) (2 * HANDLERS * millis / JOB_MILLIS),
         _ ->
             job(
+                queue,
                 SleepingWorker.NOISY,
                 ThreadLocalRandom.current().nextInt(JOB_MILLIS * 3 / 4, JOB_MILLIS * 5 / 4 + 1)));
   }
@@ -172,7 +172,7 @@ final class QuietTenants implements Workload {
     LockSupport.parkNanos(random.nextLong(TimeUnit.MILLISECONDS.toNanos(JOB_MILLIS)));
     String tenant = "quiet-" + random.nextInt(TENANTS);
     long start = System.nanoTime();
-    client.publish(queue, job(tenant, JOB_MILLIS));
+    client.publish(job(queue, tenant, JOB_MILLIS));
     try {
       String line = worker.readLine();
       if (!line.equals(tenant)) {
@@ -184,7 +184,7 @@ final class QuietTenants implements Workload {
     return System.nanoTime() - start;
   }
 
-  private static Message job(String tenant, int millis) {
-    return Message.of(String.valueOf(millis)).tenant(tenant);
+  private static Message job(String queue, String tenant, int millis) {
+    return Message.of(queue, String.valueOf(millis)).tenant(tenant);
   }
 }

@@ -82,7 +82,7 @@ final class SteadyLoad implements AutoCloseable {
       long given = System.nanoTime();
       CompletionStage<?> _ =
           producer
-              .send(queue, Message.of(Bench.payload()))
+              .send(Message.of(queue, Bench.payload()))
               .thenAccept(
                   id -> {
                     long now = System.nanoTime();

@@ -71,6 +71,7 @@ public final class Suite extends BaseCommand {
           new QuietTenants(),
           new LuaHook(),
           new TenantField(),
+          new Handles(),
           new Memory(),
           new Compaction(),
           new TenantCardinality(),

@@ -47,7 +47,7 @@ final class TenantField implements Workload {
           String queue = QUEUES.get(i);
           long processor = broker.processorNanos();
           long start = System.nanoTime();
-          Bench.publish(client, queue, MESSAGES_PER_ROUND, number -> message(queue, number));
+          Bench.publish(client, MESSAGES_PER_ROUND, number -> message(queue, number));
           if (round >= 0) {
             rates[i][round] = MESSAGES_PER_ROUND * 1e9 / (System.nanoTime() - start);
             micros[i][round] = (broker.processorNanos() - processor) / 1e3 / MESSAGES_PER_ROUND;
@@ -62,7 +62,7 @@ final class TenantField implements Workload {
   }
 
   private static Message message(String queue, int number) {
-    Message message = Message.of(Bench.payload().substring(0, PAYLOAD_BYTES));
+    Message message = Message.of(queue, Bench.payload().substring(0, PAYLOAD_BYTES));
     String tenant = "tenant-" + number % TENANTS;
     return queue.equals("field") ? message.tenant(tenant) : message.header("tenant", tenant);
   }

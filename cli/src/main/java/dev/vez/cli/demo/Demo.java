@@ -191,12 +191,12 @@ public final class Demo {
 
   private void publish(VezClient client, Semaphore room, String tenant, int number)
       throws InterruptedException {
-    Message message = Message.of(tenant + " " + number).header(TENANT, tenant);
     for (String queue : List.of(TURNS, ARRIVAL)) {
+      Message message = Message.of(queue, tenant + " " + number).header(TENANT, tenant);
       room.acquire();
       failIfAnyFailed();
       CompletionStage<Published> sent =
-          client.send(queue, queue.equals(TURNS) ? message.tenant(tenant) : message);
+          client.send(queue.equals(TURNS) ? message.tenant(tenant) : message);
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);

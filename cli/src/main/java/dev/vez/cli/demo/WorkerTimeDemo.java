@@ -106,7 +106,7 @@ final class WorkerTimeDemo {
     Semaphore room = new Semaphore(PIPELINE);
     for (long i = 0; i < jobs; i++) {
       room.acquire();
-      CompletionStage<Published> sent = client.send(QUEUE, Message.of("").tenant(tenant));
+      CompletionStage<Published> sent = client.send(Message.of(QUEUE, "").tenant(tenant));
       sent.whenComplete(
           (id, problem) -> {
             failure.compareAndSet(null, problem);

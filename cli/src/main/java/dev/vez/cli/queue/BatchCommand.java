@@ -6,15 +6,18 @@ import dev.vez.cli.support.BrokerOptions;
 import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.CommandFailure;
 import dev.vez.cli.support.DurationConverter;
+import dev.vez.cli.support.Polling;
 import dev.vez.cli.support.Route;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.client.VezException;
 import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
-import dev.vez.protos.vez.v1.JobState;
-import dev.vez.protos.vez.v1.LookupRequest;
+import dev.vez.protos.vez.v1.ErrorReason;
 import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.OnConflict;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.RetryKey;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.time.Duration;
@@ -36,11 +39,14 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Example:",
-      "  batch=$(vez batch open mail 'import done' --name import-7 --tenant acme)",
+      "  batch=$(vez batch open mail 'done' --unique-key import-7 --tenant acme)",
       "  vez batch add $batch rows 'row 1' 'row 2' --tenant acme",
       "  vez batch close $batch --tenant acme"
     })
 public final class BatchCommand {
+
+  /** Replaces the ID of a skipped batch, so that a script cannot change the existing batch. */
+  private static final String SKIPPED = "skipped";
 
   /** Options before the name of the subcommand. */
   @Mixin @Nullable BrokerOptions broker;
@@ -53,7 +59,7 @@ public final class BatchCommand {
         description = "The tenant of the follow-up and of all members.")
     String tenant = "";
 
-    /** Publishes a message, and fails if it is rejected. */
+    /** Publishes a message. The result may be a rejection. */
     final PublishResult publish(
         BrokerSession session, String queue, String payload, NewMessage.Builder message) {
       message.setTenant(tenant).setPayload(ByteString.copyFromUtf8(payload));
@@ -63,10 +69,17 @@ public final class BatchCommand {
               .setWindowMs(BrokerSession.SEND_TIMEOUT.toMillis());
       PublishRequest request =
           PublishRequest.newBuilder().setQueue(queue).addMessages(message).setRetry(retry).build();
-      PublishResult result =
-          session.callRepeatable(VezServiceGrpc.getPublishMessagesMethod(), request).getResults(0);
+      return session
+          .callRepeatable(VezServiceGrpc.getPublishMessagesMethod(), request)
+          .getResults(0);
+    }
+
+    static PublishResult requireAccepted(PublishResult result) {
       if (result.hasFailure()) {
-        throw new CommandFailure(TerminalText.of(result.getFailure().getMessage()));
+        boolean isClosed = result.getFailure().getReason().equals(ErrorReason.BATCH_CLOSED.name());
+        throw new CommandFailure(
+            TerminalText.of(result.getFailure().getMessage())
+                + (isClosed ? "; or --tenant is wrong" : ""));
       }
       return result;
     }
@@ -88,13 +101,28 @@ public final class BatchCommand {
     }
 
     @Override
+    protected final void run(BrokerSession session) {
+      if (batch.getMessageId().equals(SKIPPED)) {
+        note("Nothing to do: the batch was skipped");
+      } else {
+        change(session);
+      }
+    }
+
+    abstract void change(BrokerSession session);
+
+    @Override
     protected final void check() {
       String[] parts = text.split("/", 3);
       if (parts.length < 3) {
-        throw usageError("BATCH must be QUEUE/ID/NAME, as printed by `vez batch open`");
+        throw usageError("BATCH must be QUEUE/ID/KEY, as printed by `vez batch open`");
       }
       batch =
-          BatchRef.newBuilder().setQueue(parts[0]).setMessageId(parts[1]).setName(parts[2]).build();
+          BatchRef.newBuilder()
+              .setQueue(parts[0])
+              .setMessageId(parts[1])
+              .setUniqueKey(parts[2])
+              .build();
     }
   }
 
@@ -102,8 +130,14 @@ public final class BatchCommand {
   @Command(
       name = "open",
       description = "Publishes the follow-up of a new batch, and prints the batch.",
-      footer = {"", "Example: vez batch open mail 'import done' --name import-7 --tenant acme"})
+      footer = {"", "Example: vez batch open mail 'done' --unique-key import-7 --tenant acme"})
   static final class Open extends OfTenant {
+    /** A batch never replaces another. */
+    enum Conflict {
+      FAIL,
+      SKIP
+    }
+
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue of the follow-up.")
     private String queue = "";
 
@@ -114,10 +148,21 @@ public final class BatchCommand {
     private String payload = "";
 
     @Option(
-        names = "--name",
-        paramLabel = "NAME",
-        description = "Name for `vez lookup` and `vez cancel` (default: a random one).")
-    private @Nullable String name;
+        names = "--unique-key",
+        paramLabel = "KEY",
+        description = "Key for `vez lookup` and `vez cancel` (default: a random one).")
+    private @Nullable String uniqueKey;
+
+    @Option(
+        names = "--on-conflict",
+        paramLabel = "ACTION",
+        description =
+            "If an unfinished batch holds the key: fail (default) or skip. For a skipped batch,"
+                + " `vez batch add` and `vez batch close` do nothing and succeed.")
+    private @Nullable Conflict onConflict;
+
+    @Option(names = "--type", paramLabel = "TYPE", description = "Job type of the follow-up.")
+    private String type = "";
 
     @Option(
         names = "--batch-timeout",
@@ -133,6 +178,9 @@ public final class BatchCommand {
 
     @Override
     protected void check() {
+      if (onConflict != null && uniqueKey == null) {
+        throw usageError("--on-conflict requires --unique-key");
+      }
       if (timeout.toMillis() < 1) {
         throw usageError("--batch-timeout must be at least 1ms");
       }
@@ -140,17 +188,24 @@ public final class BatchCommand {
 
     @Override
     protected void run(BrokerSession session) {
-      String chosen = name == null ? UUID.randomUUID().toString() : name;
-      String id =
-          publish(
-                  session,
-                  queue,
-                  payload,
-                  NewMessage.newBuilder().setName(chosen).setBatchTimeoutMs(timeout.toMillis()))
-              .getMessageId();
+      NewMessage.Builder followUp =
+          NewMessage.newBuilder()
+              .setType(type)
+              .setUniqueKey(uniqueKey == null ? UUID.randomUUID().toString() : uniqueKey)
+              .setBatchTimeoutMs(timeout.toMillis());
+      if (onConflict == Conflict.SKIP) {
+        followUp.setOnConflict(OnConflict.ON_CONFLICT_SKIP);
+      }
+      PublishResult result = requireAccepted(publish(session, queue, payload, followUp));
+      String key = result.getUniqueKey();
+      String id = result.getMessageId();
+      if (result.getStatus() == PublishStatus.PUBLISH_STATUS_SKIPPED) {
+        note("Skipped: an unfinished batch already holds the key \"" + TerminalText.of(key) + "\"");
+        id = SKIPPED;
+      }
       print(
-          BatchRef.newBuilder().setQueue(queue).setName(chosen).setMessageId(id).build(),
-          String.join("/", queue, id, chosen));
+          BatchRef.newBuilder().setQueue(queue).setUniqueKey(key).setMessageId(id).build(),
+          String.join("/", queue, id, key));
     }
   }
 
@@ -170,12 +225,40 @@ public final class BatchCommand {
         description = "Payload of a member, as text.")
     private List<String> payloads = new ArrayList<>();
 
+    @Option(names = "--type", paramLabel = "TYPE", description = "Job type of the members.")
+    private String type = "";
+
+    @Option(
+        names = "--wait",
+        paramLabel = "DURATION",
+        converter = DurationConverter.class,
+        description = "How long each member waits if the tenant's backlog is full (default: 1m).")
+    private Duration wait = Duration.ofMinutes(1);
+
+    private boolean hasWaited;
+
     @Override
-    protected void run(BrokerSession session) {
+    void change(BrokerSession session) {
       for (String payload : payloads) {
-        PublishResult member =
-            publish(session, queue, payload, NewMessage.newBuilder().setBatch(batch));
+        PublishResult member = requireAccepted(publishWithBackpressure(session, payload));
         print(member, member.getMessageId());
+      }
+    }
+
+    private PublishResult publishWithBackpressure(BrokerSession session, String payload) {
+      long start = System.nanoTime();
+      while (true) {
+        PublishResult result =
+            publish(session, queue, payload, NewMessage.newBuilder().setType(type).setBatch(batch));
+        if (!result.getFailure().getReason().equals(ErrorReason.TENANT_BACKLOG_FULL.name())
+            || !wait.minusNanos(System.nanoTime() - start).isPositive()) {
+          return result;
+        }
+        if (!hasWaited) {
+          hasWaited = true;
+          note("The tenant's backlog is full; waiting for workers");
+        }
+        Polling.pause();
       }
     }
   }
@@ -183,29 +266,32 @@ public final class BatchCommand {
   /** {@code vez batch close}. */
   @Command(
       name = "close",
-      description = "Closes a batch. Its follow-up runs once all members have finished.",
+      description = {
+        "Closes a batch. Its follow-up runs once all members have finished.",
+        "Fails if the batch has timed out, or was cancelled or purged."
+      },
       footer = {"", "Example: vez batch close $batch --tenant acme"})
   static final class Close extends OfBatch {
     @Override
-    protected void run(BrokerSession session) {
-      // Closing succeeds for any name, so a wrong tenant would leave the batch open unnoticed.
-      LookupRequest lookup =
-          LookupRequest.newBuilder()
-              .setQueue(batch.getQueue())
-              .setTenant(tenant)
-              .setName(batch.getName())
-              .build();
-      if (session.callRepeatable(VezServiceGrpc.getLookupMethod(), lookup).getState()
-          == JobState.JOB_STATE_UNKNOWN) {
-        throw new CommandFailure(
-            "no batch %s is waiting; it has already finished, or --tenant is wrong"
-                .formatted(TerminalText.of(batch.getName())));
-      }
+    void change(BrokerSession session) {
       CloseBatchRequest request =
           CloseBatchRequest.newBuilder().setBatch(batch).setTenant(tenant).build();
-      print(
-          session.callRepeatable(VezServiceGrpc.getCloseBatchMethod(), request),
-          "Closed batch " + TerminalText.of(batch.getName()));
+      String key = TerminalText.of(batch.getUniqueKey());
+      try {
+        print(
+            session.callRepeatable(VezServiceGrpc.getCloseBatchMethod(), request),
+            "Closed batch " + key);
+      } catch (CommandFailure failure) {
+        if (failure.getCause() instanceof VezException cause
+            && ErrorReason.BATCH_CLOSED.name().equals(cause.reason())) {
+          throw new CommandFailure(
+              "cannot close batch "
+                  + key
+                  + ": it has timed out, was cancelled or purged, or --tenant is wrong",
+              cause);
+        }
+        throw failure;
+      }
     }
   }
 }

@@ -9,9 +9,11 @@ import dev.vez.protos.vez.v1.CancelAllRequest;
 import dev.vez.protos.vez.v1.CancelAllResponse;
 import dev.vez.protos.vez.v1.CancelRequest;
 import dev.vez.protos.vez.v1.CancelResponse;
+import dev.vez.protos.vez.v1.CancelResult;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cancel",
     description = {
-      "Cancels messages by name, or all messages of a tenant.",
+      "Cancels messages by unique key, or all messages of a tenant.",
       "Cancelled messages are no longer delivered, and running jobs are told to stop."
     },
     footer = {
@@ -38,9 +40,9 @@ public final class CancelCommand extends BrokerCommand {
   @Parameters(
       index = "1..*",
       arity = "0..*",
-      paramLabel = "NAME",
-      description = "Up to 1,000 names, as given to `vez publish --name`.")
-  private List<String> names = new ArrayList<>();
+      paramLabel = "KEY",
+      description = "Up to 1,000 unique keys, or IDs of messages that have their ID as key.")
+  private List<String> keys = new ArrayList<>();
 
   @Option(
       names = "--tenant",
@@ -57,8 +59,8 @@ public final class CancelCommand extends BrokerCommand {
 
   @Override
   protected void check() {
-    if (all != names.isEmpty()) {
-      throw usageError("specify either NAME or --all");
+    if (all != keys.isEmpty()) {
+      throw usageError("specify either KEY or --all");
     }
     if (all && tenant.isEmpty()) {
       throw usageError("--all requires --tenant");
@@ -82,7 +84,7 @@ public final class CancelCommand extends BrokerCommand {
     if (all) {
       cancelAll(session);
     } else {
-      cancelByName(session);
+      cancelByKey(session);
     }
   }
 
@@ -97,26 +99,33 @@ public final class CancelCommand extends BrokerCommand {
         "Cancelled %d %s of %s".formatted(count, count == 1 ? "message" : "messages", whose()));
   }
 
-  private void cancelByName(BrokerSession session) {
+  private void cancelByKey(BrokerSession session) {
     CancelResponse response =
         session.call(
             VezServiceGrpc.getCancelMethod(),
             CancelRequest.newBuilder()
                 .setQueue(queue)
                 .setTenant(tenant)
-                .addAllNames(names)
+                .addAllUniqueKeys(keys)
                 .build());
     List<String> lines = new ArrayList<>();
-    for (int i = 0; i < names.size(); i++) {
-      String name = "\"" + TerminalText.of(names.get(i)) + "\"";
+    for (int i = 0; i < keys.size(); i++) {
+      String key = "\"" + TerminalText.of(keys.get(i)) + "\"";
       lines.add(
           switch (response.getResults(i)) {
-            case CANCEL_RESULT_CANCELLED -> "Cancelled: " + name;
-            case CANCEL_RESULT_RUNNING -> "Running: " + name + " is told to stop";
-            case CANCEL_RESULT_NOT_FOUND -> "Not found: " + name;
-            case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + name;
+            case CANCEL_RESULT_CANCELLED -> "Cancelled: " + key;
+            case CANCEL_RESULT_RUNNING -> "Running: " + key + " is told to stop";
+            case CANCEL_RESULT_NOT_FOUND -> "Not found: " + key;
+            case CANCEL_RESULT_UNSPECIFIED, UNRECOGNIZED -> "Unknown result: " + key;
           });
     }
     print(response, String.join("\n", lines));
+    if (IntStream.range(0, keys.size())
+        .anyMatch(
+            i ->
+                response.getResults(i) == CancelResult.CANCEL_RESULT_NOT_FOUND
+                    && JobTexts.looksLikeId(keys.get(i)))) {
+      note(JobTexts.ID_ADVICE);
+    }
   }
 }

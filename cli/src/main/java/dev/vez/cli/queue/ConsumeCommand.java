@@ -233,7 +233,7 @@ public final class ConsumeCommand extends BrokerCommand {
         skipped++;
         continue;
       }
-      new MessagePrinter(format(), out()).print(delivery.getMessage());
+      new MessagePrinter(format(), out()).print(delivery);
       if (out().checkError()) {
         // The output pipe was closed, as in "vez consume q | head".
         isStopping = true;

@@ -6,10 +6,33 @@ import dev.vez.protos.vez.v1.BatchCounts;
 import dev.vez.protos.vez.v1.Repeat;
 import java.time.Duration;
 
-/** Texts for batches and recurring schedules. */
+/** Texts for unique keys, batches and recurring schedules. */
 final class JobTexts {
 
+  static final String ID_ADVICE =
+      "Note: an ID finds a message only if it is also the message's key, which excludes"
+          + " messages that were published in bulk, or with a unique or idempotency key."
+          + " --tenant must match too.";
+
   private JobTexts() {}
+
+  static boolean looksLikeId(String key) {
+    return key.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  }
+
+  /** Returns a field of a message's first line; empty if the key would only repeat the ID. */
+  static String key(String uniqueKey, String id) {
+    return uniqueKey.isEmpty() || uniqueKey.equals(id) ? "" : "  key=" + TerminalText.of(uniqueKey);
+  }
+
+  static String cancelling(BatchCounts counts) {
+    return "cancelling its batch (%s)".formatted(members(counts));
+  }
+
+  /** Describes the batch of a follow-up that no longer waits. */
+  static String outcome(BatchCounts counts) {
+    return members(counts) + "; all succeeded: " + (counts.getAllSucceeded() ? "yes" : "no");
+  }
 
   static String rule(Repeat rule) {
     return rule.getCron().isEmpty()

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lookup",
     description = {
-      "Shows the state, progress and result of a named message.",
+      "Shows the state, progress and result of a message.",
       "Outcomes are available only for messages published with --keep."
     },
     footer = {
@@ -36,13 +36,23 @@ import picocli.CommandLine.Parameters;
 public final class LookupCommand extends BrokerCommand {
 
   private static final Set<JobState> UNFINISHED =
-      EnumSet.range(JobState.JOB_STATE_SCHEDULED, JobState.JOB_STATE_RECURRING);
+      EnumSet.of(
+          JobState.JOB_STATE_SCHEDULED,
+          JobState.JOB_STATE_WAITING_FOR_BATCH,
+          JobState.JOB_STATE_PENDING,
+          JobState.JOB_STATE_RUNNING,
+          JobState.JOB_STATE_RETRYING,
+          JobState.JOB_STATE_RECURRING,
+          JobState.JOB_STATE_CANCELLING);
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
   private String queue = "";
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "Name of the message.")
-  private String name = "";
+  @Parameters(
+      index = "1",
+      paramLabel = "KEY",
+      description = "Unique key of the message, or its ID if that is its key.")
+  private String key = "";
 
   @Option(
       names = "--tenant",
@@ -65,7 +75,7 @@ public final class LookupCommand extends BrokerCommand {
   @Override
   protected void run(BrokerSession session) {
     LookupRequest.Builder request =
-        LookupRequest.newBuilder().setQueue(queue).setTenant(tenant).setName(name);
+        LookupRequest.newBuilder().setQueue(queue).setTenant(tenant).setUniqueKey(key);
     long leftMillis = wait.toMillis();
     LookupResponse job;
     do {
@@ -77,6 +87,9 @@ public final class LookupCommand extends BrokerCommand {
       leftMillis -= request.getWaitMs();
     } while (leftMillis > 0 && UNFINISHED.contains(job.getState()));
     print(job, this::printForPeople);
+    if (job.getState() == JobState.JOB_STATE_UNKNOWN && JobTexts.looksLikeId(key)) {
+      note(JobTexts.ID_ADVICE);
+    }
   }
 
   private void printForPeople(LookupResponse job) {
@@ -90,6 +103,7 @@ public final class LookupCommand extends BrokerCommand {
           case JOB_STATE_WAITING_FOR_BATCH ->
               "waiting for %s, times out in %s"
                   .formatted(JobTexts.batch(job.getCounts(), job.getClosed()), due);
+          case JOB_STATE_CANCELLING -> JobTexts.cancelling(job.getCounts());
           case JOB_STATE_RECURRING -> state + " " + JobTexts.rule(job.getRepeat());
           default -> state;
         });
@@ -100,8 +114,10 @@ public final class LookupCommand extends BrokerCommand {
       line("Last run", last == 0 ? "none" : Instant.ofEpochMilli(last).toString());
       line("Skipped", Long.toString(job.getSkippedRuns()));
     }
-    if (job.hasCounts() && job.getState() != JobState.JOB_STATE_WAITING_FOR_BATCH) {
-      line("Members", JobTexts.members(job.getCounts()));
+    if (job.hasCounts()
+        && job.getState() != JobState.JOB_STATE_WAITING_FOR_BATCH
+        && job.getState() != JobState.JOB_STATE_CANCELLING) {
+      line("Members", JobTexts.outcome(job.getCounts()));
     }
     line("Attempts", job.getAttempts() == 0 ? "" : job.getAttempts() + " failed");
     line("Error", TerminalText.of(job.getError()));

@@ -5,6 +5,8 @@ import com.google.protobuf.Timestamp;
 import dev.vez.cli.support.Json;
 import dev.vez.cli.support.OutputFormat;
 import dev.vez.cli.support.TerminalText;
+import dev.vez.protos.vez.v1.BatchCounts;
+import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Message;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -24,10 +26,16 @@ final class MessagePrinter {
     this.out = out;
   }
 
-  void print(Message message) {
+  void print(Delivery delivery) {
+    Message message = delivery.getMessage();
+    String details =
+        JobTexts.key(delivery.getUniqueKey(), message.getId())
+            + (delivery.hasCounts()
+                ? "  batch=(" + JobTexts.outcome(delivery.getCounts()) + ")"
+                : "");
     switch (format) {
-      case TABLE -> print(message, /* details= */ "", /* hasPayload= */ true);
-      case JSON -> out.println(Json.of(members(message)));
+      case TABLE -> print(message, details, /* hasPayload= */ true);
+      case JSON -> out.println(Json.of(members(delivery)));
     }
   }
 
@@ -40,6 +48,7 @@ final class MessagePrinter {
     String lane = message.getMetadata().getLane();
     out.println(
         message.getId()
+            + (message.getType().isEmpty() ? "" : "  type=" + TerminalText.of(message.getType()))
             + "  tenant="
             + TerminalText.of(message.getMetadata().getTenant())
             + (lane.isEmpty() ? "" : "  lane=" + TerminalText.of(lane))
@@ -66,13 +75,23 @@ final class MessagePrinter {
     }
   }
 
-  private static Map<String, Object> members(Message message) {
+  private static Map<String, Object> members(Delivery delivery) {
+    Message message = delivery.getMessage();
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("id", message.getId());
     members.put("queue", message.getMetadata().getQueue());
     members.put("tenant", message.getMetadata().getTenant());
     if (!message.getMetadata().getLane().isEmpty()) {
       members.put("lane", message.getMetadata().getLane());
+    }
+    if (!message.getType().isEmpty()) {
+      members.put("type", message.getType());
+    }
+    if (!delivery.getUniqueKey().isEmpty()) {
+      members.put("unique_key", delivery.getUniqueKey());
+    }
+    if (delivery.hasCounts()) {
+      members.put("counts", members(delivery.getCounts()));
     }
     members.put("weight", message.getMetadata().getWeight());
     members.put("shared_limits", message.getMetadata().getSharedLimitsList());
@@ -85,6 +104,16 @@ final class MessagePrinter {
     } else {
       members.put("payload_base64", base64(message.getPayload()));
     }
+    return members;
+  }
+
+  private static Map<String, Object> members(BatchCounts counts) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("unfinished", counts.getUnfinished());
+    members.put("succeeded", counts.getSucceeded());
+    members.put("failed", counts.getFailed());
+    members.put("dropped", counts.getDropped());
+    members.put("all_succeeded", counts.getAllSucceeded());
     return members;
   }
 

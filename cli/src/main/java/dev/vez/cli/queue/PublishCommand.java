@@ -6,11 +6,14 @@ import dev.vez.cli.support.BrokerSession;
 import dev.vez.cli.support.DurationConverter;
 import dev.vez.cli.support.FileReadFailure;
 import dev.vez.cli.support.Route;
+import dev.vez.cli.support.TerminalText;
 import dev.vez.client.Message;
+import dev.vez.client.OnConflict;
 import dev.vez.client.Producer;
 import dev.vez.client.Published;
 import dev.vez.ports.delivery.BrokerHeaders;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,12 +40,18 @@ import picocli.CommandLine.Parameters;
     description = "Publishes a message and prints its ID once the message is durable.",
     footer = {
       "",
+      "The ID is also the message's key for `vez lookup` and `vez cancel`, except with"
+          + " --unique-key, --idempotency-key or --count. Duplicates, skips and replacements are"
+          + " reported on standard error.",
+      "",
       "Examples:",
       "  vez publish orders 'hello' --tenant acme",
+      "  id=$(vez publish mail '{}' --type send-mail --delay 1h); vez cancel mail $id",
       "  vez publish llm 'summarize 42' --tenant acme --limit llm:tokens=950",
-      "  vez publish mail 'invoice 42 is due' --delay 2h --tenant acme --name invoice-42",
+      "  vez publish mail 'invoice 42 is due' --delay 2h --unique-key invoice-42",
+      "  vez publish index 'doc 7' --unique-key doc-7 --on-conflict skip",
       "  vez publish mail 'your code is 1234' --ttl 5m",
-      "  vez publish reports '{}' --name nightly --cron '0 2 * * *' --zone Europe/Berlin",
+      "  vez publish sync '' --unique-key daily --cron '0 2 * * *' --zone Asia/Tokyo",
       "  vez publish reports 'nightly report' --idempotency-key report-2026-12-24"
     })
 public final class PublishCommand extends BrokerCommand {
@@ -68,6 +77,12 @@ public final class PublishCommand extends BrokerCommand {
 
   @Option(names = "--tenant", paramLabel = "TENANT", description = "Tenant the message belongs to.")
   private @Nullable String tenant;
+
+  @Option(
+      names = "--type",
+      paramLabel = "TYPE",
+      description = "Job type, by which a worker chooses its handler.")
+  private @Nullable String type;
 
   @Option(names = "--lane", paramLabel = "LANE", description = "Lane within the tenant.")
   private String lane = "";
@@ -108,30 +123,37 @@ public final class PublishCommand extends BrokerCommand {
   private @Nullable Duration ttl;
 
   @Option(
-      names = "--name",
-      paramLabel = "NAME",
-      description = "Name for `vez cancel`. Replaces any message waiting under this name.")
-  private String name = "";
+      names = "--unique-key",
+      paramLabel = "KEY",
+      description = "Key that only one unfinished message of the queue and tenant can hold.")
+  private @Nullable String uniqueKey;
+
+  @Option(
+      names = "--on-conflict",
+      paramLabel = "ACTION",
+      description = "If the unique key is held: fail (default), skip or replace.")
+  private @Nullable OnConflict onConflict;
 
   @Option(
       names = "--max-delay",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Maximum total delay, however often the message is replaced.")
+      description = "With --on-conflict replace: maximum total delay across all replacements.")
   private Duration maxDelay = Duration.ZERO;
 
   @Option(
       names = "--every",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Create a recurring schedule with this interval, such as 15m. Requires --name.")
+      description =
+          "Create a recurring schedule with this interval, such as 15m. Requires --unique-key.")
   private @Nullable Duration every;
 
   @Option(
       names = "--cron",
       paramLabel = "EXPRESSION",
       description =
-          "Create a recurring schedule from a five-field cron expression. Requires --name.")
+          "Create a recurring schedule from a five-field cron expression. Requires --unique-key.")
   private @Nullable String cron;
 
   @Option(
@@ -144,7 +166,7 @@ public final class PublishCommand extends BrokerCommand {
       names = "--keep",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Keep the outcome and result this long for `vez lookup`. Requires --name.")
+      description = "Keep the outcome and result this long for `vez lookup`.")
   private @Nullable Duration keep;
 
   @Option(
@@ -181,9 +203,7 @@ public final class PublishCommand extends BrokerCommand {
     if (zone != null && cron == null) {
       throw usageError("--zone requires --cron");
     }
-    if (name.isEmpty() && (every != null || cron != null || keep != null)) {
-      throw usageError("--every, --cron and --keep require --name");
-    }
+    checkUniqueKey();
     deliverAt = at == null ? null : time(at);
     try {
       Message _ = message(ByteString.EMPTY);
@@ -192,13 +212,38 @@ public final class PublishCommand extends BrokerCommand {
     }
   }
 
+  private void checkUniqueKey() {
+    if ("".equals(uniqueKey)) {
+      throw usageError("--unique-key must not be empty");
+    }
+    if (uniqueKey == null && (every != null || cron != null || onConflict != null)) {
+      throw usageError("--every, --cron and --on-conflict require --unique-key");
+    }
+    if (uniqueKey == null && keep != null && !idempotencyKey.isEmpty()) {
+      throw usageError("--keep with --idempotency-key requires --unique-key");
+    }
+    if (!maxDelay.isZero() && onConflict != OnConflict.REPLACE) {
+      throw usageError("--max-delay requires --on-conflict replace");
+    }
+  }
+
   private Message message(ByteString payload) {
     Message message =
-        Message.of(payload)
+        Message.of(queue, payload)
             .headers(headers)
             .idempotencyKey(idempotencyKey)
-            .name(name)
             .maxDelay(maxDelay);
+    if (type != null) {
+      message = message.type(type);
+    }
+    if (uniqueKey != null) {
+      message = message.uniqueKey(uniqueKey);
+    } else if (count == 1 && idempotencyKey.isEmpty()) {
+      message = message.handle(true);
+    }
+    if (onConflict != null) {
+      message = message.onConflict(onConflict);
+    }
     if (!lane.isEmpty()) {
       message = message.lane(lane);
     }
@@ -268,7 +313,7 @@ public final class PublishCommand extends BrokerCommand {
         if (underWay.size() == PIPELINE) {
           printNext(session, underWay);
         }
-        underWay.add(producer.send(queue, message));
+        underWay.add(producer.send(message));
       }
       while (!underWay.isEmpty()) {
         printNext(session, underWay);
@@ -279,8 +324,28 @@ public final class PublishCommand extends BrokerCommand {
   private void printNext(BrokerSession session, Queue<CompletionStage<Published>> underWay) {
     Published sent = session.await(underWay.remove());
     print(
-        PublishResult.newBuilder().setMessageId(sent.id()).setDuplicate(sent.isDuplicate()).build(),
-        sent.id() + (sent.isDuplicate() ? "  duplicate: nothing was published" : ""));
+        PublishResult.newBuilder()
+            .setMessageId(sent.id())
+            .setStatus(PublishStatus.valueOf("PUBLISH_STATUS_" + sent.status().name()))
+            .setUniqueKey(sent.uniqueKey())
+            .build(),
+        _ -> printForPeople(sent));
+  }
+
+  /** Standard output contains only the ID, so that a shell script can capture it. */
+  private void printForPeople(Published sent) {
+    out().println(sent.id());
+    String key = "\"" + TerminalText.of(sent.uniqueKey()) + "\"";
+    switch (sent.status()) {
+      case CREATED -> {}
+      case DUPLICATE -> note("Duplicate: nothing was published; the ID is the earlier message's");
+      case SKIPPED -> note("Skipped: the message with this ID already holds the key " + key);
+      case REPLACED -> note("Replaced the message that held the key " + key);
+    }
+    String expected = uniqueKey == null ? sent.id() : uniqueKey;
+    if (count == 1 && !sent.uniqueKey().isEmpty() && !sent.uniqueKey().equals(expected)) {
+      note("The queue's script chose the key " + key + "; use it to look up or cancel the message");
+    }
   }
 
   private ByteString payload() {

@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
     name = "peek",
     description = {
       "Shows messages of a queue without receiving them.",
-      "Prints the ID, state, tenant, attempts, age, size and headers of each message,",
-      "and the worker running it."
+      "Prints the ID, type, state, tenant, attempts, age, size, key and headers of",
+      "each message, and the worker running it."
     },
     footer = {
       "",
@@ -72,8 +72,11 @@ final class QueuePeekCommand extends BrokerCommand {
       description = "Show only messages in this lane of --tenant.")
   private String lane = "";
 
-  @Option(names = "--name", paramLabel = "NAME", description = "Show only messages with this name.")
-  private String name = "";
+  @Option(
+      names = "--unique-key",
+      paramLabel = "KEY",
+      description = "Show only messages with this unique key.")
+  private String uniqueKey = "";
 
   @Option(
       names = "--state",
@@ -109,7 +112,7 @@ final class QueuePeekCommand extends BrokerCommand {
     PeekMessagesRequest.Builder request =
         PeekMessagesRequest.newBuilder()
             .setQueue(queue)
-            .setName(name)
+            .setUniqueKey(uniqueKey)
             .setLane(lane)
             .setPayloads(payload);
     if (state != null) {
@@ -158,7 +161,9 @@ final class QueuePeekCommand extends BrokerCommand {
           case MESSAGE_STATE_SCHEDULED -> "scheduled";
           case MESSAGE_STATE_RETRYING -> "retrying";
           case MESSAGE_STATE_WAITING_FOR_BATCH ->
-              "waiting for " + JobTexts.batch(peeked.getCounts(), peeked.getClosed());
+              peeked.getCancelled()
+                  ? JobTexts.cancelling(peeked.getCounts())
+                  : "waiting for " + JobTexts.batch(peeked.getCounts(), peeked.getClosed());
           case MESSAGE_STATE_RECURRING -> "recurring " + JobTexts.rule(peeked.getRepeat());
           case MESSAGE_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
@@ -176,7 +181,7 @@ final class QueuePeekCommand extends BrokerCommand {
                             MessagePrinter.instant(message.getTimestamps().getPublishedAt()),
                             Instant.now())),
                     peeked.getPayloadBytes())
-            + (peeked.getName().isEmpty() ? "" : "  name=" + TerminalText.of(peeked.getName()))
+            + JobTexts.key(peeked.getUniqueKey(), message.getId())
             + (peeked.hasExpiresInMs()
                 ? "  expires in " + WaitTexts.duration(Duration.ofMillis(peeked.getExpiresInMs()))
                 : "")

@@ -53,6 +53,9 @@ final class ScriptRunCommand extends ScriptSubcommand {
   @Option(names = "--tenant", paramLabel = "NAME", description = "Tenant of the message.")
   private String tenant = "";
 
+  @Option(names = "--type", paramLabel = "TYPE", description = "Job type of the message.")
+  private String type = "";
+
   @Option(
       names = "--lane",
       paramLabel = "NAME",
@@ -120,7 +123,8 @@ final class ScriptRunCommand extends ScriptSubcommand {
           show(
               trial.onEnqueue(
                   source(),
-                  new EnqueueHook.Input(queue, headers, payloadSize, tenant, limits, lane)),
+                  new EnqueueHook.Input(
+                      queue, headers, payloadSize, tenant, limits, lane, type, tenant)),
               ScriptRunCommand::members);
       case ON_FAILURE ->
           show(
@@ -134,7 +138,8 @@ final class ScriptRunCommand extends ScriptSubcommand {
                       error,
                       FailedAttempt.Kind.NACKED,
                       tenant,
-                      limits)),
+                      limits,
+                      type)),
               ScriptRunCommand::members);
       default -> throw usageError("--hook must be on_enqueue or on_failure");
     };

@@ -47,7 +47,7 @@ final class CellCommandsIT {
         .containsSubsequence("Cell a:", "Created", "Cell b:", "Created");
     vez("publish routed of-ann --tenant ann");
     vez("publish routed of-bob --tenant bob");
-    vez("publish routed later --tenant bob --name n --delay 1h");
+    vez("publish routed later --tenant bob --unique-key n --delay 1h");
 
     assertThat(vez("--cell a queue peek routed")).contains("ann").doesNotContain("bob");
     assertThat(vez("queue peek routed --tenant bob")).contains("bob").doesNotContain("Cell");

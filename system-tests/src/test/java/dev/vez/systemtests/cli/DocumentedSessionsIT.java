@@ -159,25 +159,26 @@ final class DocumentedSessionsIT {
 
     void run(String block) {
       if (!block.startsWith("$ ")) {
-        block.lines().forEach(this::output);
+        block.lines().forEach(line -> output(line, /* isShown= */ false));
         return;
       }
       for (String step : PROMPT.split(block.substring(2), -1)) {
         String[] parts = step.split("\n", 2);
         String expected = parts.length == 1 ? "" : parts[1];
         differences
-            .assertThat(normalized(output(parts[0]), ids))
+            .assertThat(normalized(output(parts[0], /* isShown= */ true), ids))
             .as("%s: %s", page, parts[0])
             .isEqualTo(normalized(expected, documentedIds));
       }
     }
 
-    private String output(String line) {
+    /** A command may only print on standard error if the page shows its output. */
+    private String output(String line, boolean isShown) {
       Matcher loop = LOOP.matcher(line);
       if (loop.matches()) {
         StringBuilder all = new StringBuilder();
         for (String i : loop.group(1).split(" ", -1)) {
-          all.append(output(loop.group(2).replace("$i", i)));
+          all.append(output(loop.group(2).replace("$i", i), isShown));
         }
         return all.toString();
       }
@@ -196,9 +197,11 @@ final class DocumentedSessionsIT {
           line.contains("queue purge") ? Stream.of("--yes") : Stream.empty();
       Invocation run =
           vez(Stream.concat(words.stream().skip(1), confirmation).toArray(String[]::new));
-      differences.assertThat(run.err()).as("%s: %s", page, line).isEmpty();
+      if (!isShown) {
+        differences.assertThat(run.err()).as("%s: %s", page, line).isEmpty();
+      }
       differences.assertThat(run.code()).as("%s: %s", page, line).isZero();
-      return run.out();
+      return run.out() + run.err();
     }
 
     /** Numbers the IDs in the order in which they appear, and removes times. */

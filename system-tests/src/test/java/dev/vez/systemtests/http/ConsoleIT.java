@@ -417,7 +417,7 @@ final class ConsoleIT {
       api.call(DECLARE, "{'target': {'queue': 'jobs'}}");
       api.call(
           ApiClient.PUBLISH,
-          "{'queue': 'jobs', 'messages': [{'tenant': 'acme', 'name': 'invoice-7'}]}");
+          "{'queue': 'jobs', 'messages': [{'tenant': 'acme', 'uniqueKey': 'invoice-7'}]}");
       api.nackNext("jobs", "'error': 'timeout', 'stackTrace': 'at send', " + RETRY_LATER);
       browser.open(address(server) + "#/search/invoice-7");
       browser.click("invoice-7");
@@ -474,8 +474,8 @@ final class ConsoleIT {
           ApiClient.PUBLISH,
           """
           {'queue': 'jobs', 'messages': [
-            {'lane': 'import', 'name': 'row-1'}, {'lane': 'import'},
-            {'lane': 'import', 'delayMs': 86400000}, {'lane': 'mail', 'name': 'welcome'}]}
+            {'lane': 'import', 'uniqueKey': 'row-1'}, {'lane': 'import'},
+            {'lane': 'import', 'delayMs': 86400000}, {'lane': 'mail', 'uniqueKey': 'welcome'}]}
           """);
       browser.open(address(server) + "#/queues/jobs/tenants/default");
 
@@ -506,20 +506,21 @@ final class ConsoleIT {
       String publish = "{'queue': 'jobs', 'messages': [%s]}";
       api.call(
           ApiClient.PUBLISH,
-          publish.formatted("{'name': 'daily', 'repeat': {'everyMs': 86400000}}"));
+          publish.formatted("{'uniqueKey': 'daily', 'repeat': {'everyMs': 86400000}}"));
       JsonObject followUp =
           api.call(
                   ApiClient.PUBLISH,
-                  publish.formatted("{'name': 'mail', 'batchTimeoutMs': 86400000}"))
+                  publish.formatted("{'uniqueKey': 'mail', 'batchTimeoutMs': 86400000}"))
               .getAsJsonArray("results")
               .get(0)
               .getAsJsonObject();
       String batch =
-          "'batch': {'queue': 'jobs', 'name': 'mail', 'messageId': %s}"
+          "'batch': {'queue': 'jobs', 'uniqueKey': 'mail', 'messageId': %s}"
               .formatted(followUp.get("messageId"));
       api.call(
           ApiClient.PUBLISH,
-          publish.formatted("{'name': 'row', 'keepMs': 600000, %s}, {%s}".formatted(batch, batch)));
+          publish.formatted(
+              "{'uniqueKey': 'row', 'keepMs': 600000, %s}, {%s}".formatted(batch, batch)));
       String settle = "{'queue': 'jobs', '%s': [{'leaseId': %s, %s}]}";
       JsonElement lease = api.receive("jobs").get("leaseId");
       api.call(
@@ -549,6 +550,34 @@ final class ConsoleIT {
       browser.await("Cancel 1 message.*\\s+1 recurring schedule");
       browser.click("Cancel all");
       browser.await("1 message of default in jobs cancelled");
+    }
+  }
+
+  @Test
+  void shouldShowTypesAndCancelledBatches() throws IOException, InterruptedException {
+    try (VezServer server = start("data", "http.listen_addr=127.0.0.1:0");
+        ApiClient api = new ApiClient(server.httpPort());
+        Browser browser = new Browser(profile)) {
+      api.call(DECLARE, "{'target': {'queue': 'jobs'}}");
+      String publish = "{'queue': 'jobs', 'messages': [%s]}";
+      String followUp = "{'type': 'summary', 'uniqueKey': 'import-7', 'batchTimeoutMs': 86400000}";
+      JsonElement id =
+          api.call(ApiClient.PUBLISH, publish.formatted(followUp))
+              .getAsJsonArray("results")
+              .get(0)
+              .getAsJsonObject()
+              .get("messageId");
+      String member =
+          "{'batch': {'queue': 'jobs', 'uniqueKey': 'import-7', 'messageId': %s}}".formatted(id);
+      api.call(ApiClient.PUBLISH, publish.formatted(member));
+      api.receive("jobs");
+      api.call("vez.v1.VezService/Cancel", "{'queue': 'jobs', 'uniqueKeys': ['import-7']}");
+
+      browser.open(address(server) + "#/queues/jobs/batches");
+      browser.await("import-7\\s+summary\\s+default\\s+cancelled\\s+1\\s");
+      browser.click("import-7");
+      browser.await(
+          "This batch was cancelled[\\s\\S]+holds its key[\\s\\S]+Type\\s+summary\\s+Unique key\\s+import-7");
     }
   }
 

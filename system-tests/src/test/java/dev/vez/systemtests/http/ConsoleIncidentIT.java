@@ -152,7 +152,7 @@ final class ConsoleIncidentIT {
         TestClient client = clientOf(server);
         Browser browser = new Browser(profile)) {
       declare(api, "{'perTenant': {'concurrency': 1}}");
-      publish(api, 1, "{'tenant': 'acme', 'name': 'export-7'}");
+      publish(api, 1, "{'tenant': 'acme', 'uniqueKey': 'export-7'}");
       publish(api, 5, "{'tenant': 'acme'}");
       try (Consumer _ = client.subscribe(QUEUE, ConsumeOptions.DEFAULT, _ -> end.await())) {
         browser.open(address(server));

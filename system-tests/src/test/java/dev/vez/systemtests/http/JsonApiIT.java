@@ -302,6 +302,8 @@ final class JsonApiIT {
           .contains("\"messages.limits: ");
       assertThat(client.post(PUBLISH, "{'messages': [{'tenant': 'a', 'tenant': 'b'}]}").body())
           .contains("duplicate name");
+      assertThat(client.post(PUBLISH, "{'messages': [{'name': 'send-mail'}]}").body())
+          .contains("use type for the kind of job, or uniqueKey");
       assertThat(client.post("vez.v1.VezAdmin/Redrive?dryRun=true", "{}").body())
           .contains("query parameters are not supported");
       String deep = "{'queue': " + "[".repeat(20_000) + "]".repeat(20_000) + "}";

@@ -22,14 +22,15 @@ final class BatchCommandsIT {
       String at = "--addr=" + address(server);
       outputOf(vez(at, "queue", "create", "jobs"));
       String batch =
-          outputOf(vez(at, "batch", "open", "jobs", "all done", "--name=a/b", "--tenant=acme"))
+          outputOf(
+                  vez(at, "batch", "open", "jobs", "all done", "--unique-key=a/b", "--tenant=acme"))
               .strip();
 
       assertThat(outputOf(vez(at, "batch", "add", batch, "jobs", "one", "two", "--tenant=acme")))
           .hasLineCount(2);
       assertThat(errorOf(vez(at, "batch", "add", batch, "jobs", "other tenant")))
-          .contains("the batch is not open");
-      assertThat(vez(at, "batch", "close", "jobs").err()).contains("must be QUEUE/ID/NAME");
+          .contains("the batch is no longer open", "--tenant is wrong");
+      assertThat(vez(at, "batch", "close", "jobs").err()).contains("must be QUEUE/ID/KEY");
       assertThat(errorOf(vez(at, "batch", "close", batch))).contains("--tenant is wrong");
       outputOf(vez(at, "batch", "close", batch, "--tenant=acme"));
 

@@ -167,11 +167,17 @@ public final class ApiHandler extends Handler.Abstract {
       // From the Base64 decoder, whose messages do not say what was expected.
       boolean isBase64 =
           e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
+      // Other job queues use a name for either.
+      boolean isName =
+          String.valueOf(e.getMessage()).endsWith(": name in message vez.v1.NewMessage");
       String field = InvalidField.in(json, message.getDefaultInstanceForType());
       throw invalid(
           (field.isEmpty() ? "" : field + ": ")
               + (isBase64 ? "binary data must be Base64-encoded: " : "")
-              + e.getMessage());
+              + e.getMessage()
+              + (isName
+                  ? "; use type for the kind of job, or uniqueKey to identify a single job"
+                  : ""));
     }
     return message.build();
   }

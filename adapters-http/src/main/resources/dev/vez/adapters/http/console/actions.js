@@ -190,7 +190,7 @@ export function switchPause(target, isPaused) {
 }
 
 /** Rows move while a list is open, so each dialog names its message. */
-const labelOf = ({ name, message }) => name || message.id;
+const labelOf = ({ uniqueKey, message }) => uniqueKey || message.id;
 
 /** Tells a running job to stop. */
 export function stop(queue, peeked) {
@@ -245,6 +245,7 @@ export const redriveMessage = (queue, peeked, source) =>
 const DELETION = {
   MESSAGE_STATE_RECURRING: 'This ends the schedule. A run that was already published continues.',
   MESSAGE_STATE_WAITING_FOR_BATCH: 'The follow-up will never run. The members of its batch continue.',
+  CANCELLING: 'This frees the key of the cancelled batch. Members that have not been dropped yet will run.',
 };
 
 export const deleteMessage = (queue, peeked) =>
@@ -252,7 +253,7 @@ export const deleteMessage = (queue, peeked) =>
     isOwn: true,
     isDestructive: true,
     question: `Delete the message ${labelOf(peeked)}?`,
-    details: DELETION[peeked.state] ?? 'This cannot be undone.',
+    details: DELETION[peeked.cancelled ? 'CANCELLING' : peeked.state] ?? 'This cannot be undone.',
     verb: 'delete',
     method: 'DeleteMessage',
     result: 'Message deleted.',

@@ -1,14 +1,15 @@
-// Displays the schedules, batches, progress and results of named messages.
+// Displays the schedules, batches, progress and results of messages with a unique key.
 import { call, orElse } from './api.js';
 import { h } from './dom.js';
 import { facts, section, title } from './parts.js';
 import { count, decode, exactDuration, number, time } from './text.js';
 
 /**
- * Returns the `LookupResponse` for a name; empty if the API key lacks permission.
+ * Returns the `LookupResponse` for a unique key; empty if the API key lacks permission.
  * @param target the queue, and the tenant with which the message was published
  */
-export const lookup = (target, name) => call('vez.v1.VezService/Lookup', { ...target, name }).catch(orElse({}));
+export const lookup = (target, uniqueKey) =>
+  call('vez.v1.VezService/Lookup', { ...target, uniqueKey }).catch(orElse({}));
 
 const OUTCOMES = {
   JOB_STATE_SUCCEEDED: 'This job has succeeded',
@@ -20,17 +21,20 @@ const OUTCOMES = {
 /** Whether a `LookupResponse` is the kept outcome of a message that has ended. */
 export const hasEnded = status => status.state in OUTCOMES;
 
+/** Identifies a message below the title of its page. Omits a key that only repeats the ID. */
+export const keyAndId = (key, id) => [key && key !== id && [h('strong', {}, key), ' · '], h('code', {}, id)];
+
 /** The page of a message that has ended. */
-export const outcome = (name, status) =>
+export const outcome = (key, status) =>
   hasEnded(status)
     ? [
-        title(OUTCOMES[status.state], [h('strong', {}, name), ' · ', h('code', {}, status.messageId)]),
+        title(OUTCOMES[status.state], keyAndId(key, status.messageId)),
         status.attempts > 0 &&
           facts([count(status.attempts), status.attempts === 1 ? 'failed attempt' : 'failed attempts']),
         status.error && section('Last error', '', h('p', { class: 'error' }, status.error)),
         data('Result', status.result),
       ]
-    : [title('No result', `The broker has no stored result for ${name}.`)];
+    : [title('No result', `The broker has no stored result for ${key}.`)];
 
 /** A section with the progress or result of a job, which is in Base64. */
 export const data = (heading, bytes) => bytes && section(heading, '', h('pre', { tabindex: 0 }, decode(bytes)));
@@ -54,12 +58,18 @@ export function members({ unfinished, succeeded, failed, dropped } = {}) {
   );
 }
 
+function batchStatus({ state, counts, closed }) {
+  if (state === 'JOB_STATE_CANCELLING') return 'the batch holds its key until its last member has ended';
+  if (state === 'JOB_STATE_WAITING_FOR_BATCH')
+    return closed ? 'the batch is closed' : 'the producer has not closed the batch yet';
+  return counts.allSucceeded ? 'all succeeded' : 'not all succeeded';
+}
+
 /** The section about the batch of a follow-up. */
 export const batch = ({ state, counts = {}, closed }) =>
   section(
     'Batch members',
-    state === 'JOB_STATE_WAITING_FOR_BATCH' &&
-      (closed ? 'the batch is closed' : 'the producer has not closed the batch yet'),
+    state && batchStatus({ state, counts, closed }),
     facts(
       ...['unfinished', 'succeeded', 'failed', 'dropped'].map(name => [
         count(counts[name]),

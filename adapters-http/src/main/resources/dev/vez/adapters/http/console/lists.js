@@ -71,7 +71,7 @@ export const LISTS = {
     noun: ['unfinished batch', 'unfinished batches'],
     order: 'Each row is a batch follow-up, with member counts.',
     columns: () => [
-      ['Status', 'reason', each => (each.closed ? 'closed' : 'open')],
+      ['Status', 'reason', each => (each.cancelled ? 'cancelled' : each.closed ? 'closed' : 'open')],
       ['Members', 'share', each => members(each.counts)],
       ...['Unfinished', 'Succeeded', 'Failed', 'Dropped'].map(name => [
         name,
@@ -114,9 +114,11 @@ export async function readPage(target, { state }, pageToken, wanted = ROWS) {
   return page;
 }
 
-/** A link to a peeked message. Its label is the name, if the message has one. */
-const messageLink = (queue, each) =>
-  h('a', { class: !each.name && 'id', href: linkToMessage(queue, each) }, each.name || each.message.id);
+/** A link to a peeked message. Its label is the unique key, if the message has one. */
+function messageLink(queue, each) {
+  const label = each.uniqueKey || each.message.id;
+  return h('a', { class: label === each.message.id && 'id', href: linkToMessage(queue, each) }, label);
+}
 
 function messageTable({ queue, tenant, lane }, { columns }, messages) {
   const linked = (text, href) => (text ? h('a', { href: href(text) }, text) : nothing());
@@ -128,6 +130,7 @@ function messageTable({ queue, tenant, lane }, { columns }, messages) {
     each => each.message.id,
     [
       ['Message', 'message', each => messageLink(queue, each)],
+      ['Type', 'name', each => each.message.type ?? nothing()],
       tenant == null && ['Tenant', 'name', tenantOf],
       !isForDeadLetters(queue) && ['Source', 'name', source],
       !lane && ['Lane', 'name', each => each.message.metadata.lane ?? nothing()],

@@ -3,7 +3,7 @@ import { call, orElse, peek } from './api.js';
 import { deleteMessage, retryNow, stop } from './actions.js';
 import { deadLetterQueueOf } from './counts.js';
 import { h } from './dom.js';
-import { batch, data, hasEnded, lookup, outcome, ruleOf, runTime } from './jobs.js';
+import { batch, data, hasEnded, keyAndId, lookup, outcome, ruleOf, runTime } from './jobs.js';
 import { ownHeaders, redriveIfDead } from './lists.js';
 import { facts, section, table, title } from './parts.js';
 import { age, bytes, count, decode, duration, linkToMessage, sourceOf, time, workerName } from './text.js';
@@ -46,7 +46,7 @@ export async function example(target, pattern) {
   ];
 }
 
-/** The message of this page: { id, queue, place, misses, source, named, payload }. */
+/** The message of this page: { id, queue, place, misses, source, handle, payload }. */
 let followed = {};
 addEventListener('hashchange', () => (followed = {}));
 
@@ -72,6 +72,7 @@ const HEADLINES = {
   SCHEDULED: 'This message is scheduled',
   RETRYING: 'This message is retrying',
   WAITING_FOR_BATCH: 'This follow-up is waiting for its batch',
+  CANCELLING: 'This batch was cancelled',
   RECURRING: 'This is a recurring schedule',
 };
 
@@ -85,10 +86,13 @@ export async function message(target, id, place) {
   if (followed.id !== id) followed = { id, queue: target.queue, place, misses: 0 };
   const mine = followed;
   const found = await follow(target, mine);
-  if (found?.name) mine.named ??= [{ queue: mine.queue, tenant: found.message.tenant }, found.name];
-  const latest = mine.named ? await lookup(...mine.named) : {};
-  const status = latest.messageId === id ? latest : {}; // A newer message may have taken the name.
-  if (!found && hasEnded(status)) return outcome(mine.named[1], status);
+  if (found?.uniqueKey) {
+    const queue = sourceOf(mine.queue, found) ?? mine.queue;
+    mine.handle ??= [{ queue, tenant: found.message.tenant }, found.uniqueKey];
+  }
+  const latest = mine.handle ? await lookup(...mine.handle) : {};
+  const status = latest.messageId === id ? latest : {}; // A newer message may have taken the key.
+  if (!found && hasEnded(status)) return outcome(mine.handle[1], status);
   if (!found)
     return [title('This message is no longer here', [h('code', {}, id), ' has succeeded, or was moved or deleted.'])];
   const { queue } = mine;
@@ -99,8 +103,8 @@ export async function message(target, id, place) {
   mine.source = source ?? mine.source;
   return [
     title(
-      source ? 'This message is a dead letter' : HEADLINES[state],
-      [found.name && [h('strong', {}, found.name), ' · '], h('code', {}, id)],
+      source ? 'This message is a dead letter' : HEADLINES[found.cancelled ? 'CANCELLING' : state],
+      keyAndId(found.uniqueKey, id),
       ['RETRYING', 'SCHEDULED'].includes(state) && retryNow(queue, found),
       source && redriveIfDead(queue, found),
       state === 'RUNNING' ? stop(queue, found) : deleteMessage(queue, found),
@@ -131,6 +135,8 @@ export async function message(target, id, place) {
     pairs(
       'Details',
       [
+        ['Type', found.message.type],
+        ['Unique key', found.uniqueKey],
         ['Rule', status.repeat && ruleOf(status.repeat)],
         ['Next run', runTime(status.nextRunMs)],
         ['Last run', runTime(status.lastRunMs)],

@@ -1,4 +1,4 @@
-// Finds messages by ID or name, tenants by the beginning of their names, and queues by a part of their names.
+// Finds messages by ID or unique key, tenants by the beginning of their names, and queues by a part of their names.
 import { call, peek } from './api.js';
 import { h } from './dom.js';
 import { hasEnded, lookup } from './jobs.js';
@@ -37,7 +37,7 @@ export async function search(text, options) {
         `Searched ${count(searched)} of ${count(total)} queues for tenants and messages, largest first. `,
       ID.test(text) && `Search by ID covers only the first ${count(SEARCHED)} messages of a queue.`,
     ]),
-    results('Messages', 'with this name', messages, [
+    results('Messages', 'with this unique key', messages, [
       ['Message', 'message', each => h('a', { href: each.href }, text)],
       ['Queue', 'name', each => each.queue],
       ['Tenant', 'name', each => each.tenant],
@@ -95,14 +95,14 @@ async function findAll(text, { queue: origin, tenant, skip }) {
   };
 }
 
-/** The queue is gone, or the text is too long for a name. */
+/** The queue is gone, or the text is too long for a key or a tenant. */
 function none(failure) {
   if (['not_found', 'invalid_argument'].includes(failure.code)) return [];
   throw failure;
 }
 
-async function messagesIn(queue, name, tenant) {
-  const { messages } = await peek({ queue, name }, { wanted: RESULTS, pages: 100 });
+async function messagesIn(queue, uniqueKey, tenant) {
+  const { messages } = await peek({ queue, uniqueKey }, { wanted: RESULTS, pages: 100 });
   const found = messages.map(each => ({
     queue,
     tenant: each.message.metadata.tenant,
@@ -112,8 +112,8 @@ async function messagesIn(queue, name, tenant) {
   // The outcome of a message that has ended can only be found with its tenant.
   for (const each of new Set([tenant, undefined])) {
     const target = { queue, tenant: each };
-    const status = await lookup(target, name);
-    if (hasEnded(status)) found.push({ ...target, state: status.state, href: linkTo(target, 'results', name) });
+    const status = await lookup(target, uniqueKey);
+    if (hasEnded(status)) found.push({ ...target, state: status.state, href: linkTo(target, 'results', uniqueKey) });
   }
   return found;
 }

@@ -1,0 +1,134 @@
+package dev.vez.systemtests.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.app.server.TestConfig;
+import dev.vez.app.server.VezServer;
+import dev.vez.cli.Invocation;
+import dev.vez.ports.runtime.Conditions;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Job types, unique keys and handles as a shell script uses them, with a real broker. */
+final class JobCommandsIT {
+  @TempDir private Path folder;
+  private VezServer server;
+
+  @BeforeEach
+  void start() {
+    server = VezServer.start(TestConfig.in(folder));
+    output("queue create jobs");
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void shouldCancelByThePrintedId() {
+    String id = output("publish jobs text --type mail --keep 1m");
+    String other = output("publish jobs text");
+
+    assertThat(output("queue peek jobs")).startsWith(id + "  type=mail").doesNotContain("key=");
+    assertThat(output("cancel jobs " + id + " " + other).lines())
+        .hasSize(2)
+        .allMatch(line -> line.startsWith("Cancelled"));
+    assertThat(output("lookup jobs " + id)).contains("cancelled");
+  }
+
+  @Test
+  void shouldReportConflictsOnStandardError() {
+    String id = output("publish jobs first --unique-key k");
+
+    assertThat(error("publish jobs second --unique-key k")).contains("skip", "replace");
+    assertThat(vez("cancel jobs " + id).err()).contains("only if it is also the message's key");
+    Invocation skipped = vez("publish jobs third --unique-key k --on-conflict skip");
+    assertThat(skipped.out()).isEqualTo(id + "\n");
+    assertThat(skipped.err()).startsWith("Skipped");
+    assertThat(vez("publish jobs fourth --unique-key k --on-conflict replace").err())
+        .startsWith("Replaced");
+    assertThat(output("queue peek jobs --unique-key k")).contains("key=k");
+    assertThat(output("consume jobs --count 1")).contains("key=k", "fourth");
+  }
+
+  @Test
+  void shouldReportTheKeyThatAScriptChose() {
+    output("queue set jobs --on-enqueue on_enqueue=function(msg)return{name=msg.type}end");
+
+    assertThat(vez("publish jobs text --type sync").err()).contains("chose the key \"sync\"");
+  }
+
+  @Test
+  void shouldLeaveTheExistingBatchAloneAfterASkip() {
+    String first = output("batch open jobs done --unique-key k --type summary");
+    assertThat(error("batch open jobs done --unique-key k")).contains("skip");
+
+    String skipped = output("batch open jobs done --unique-key k --on-conflict skip");
+    output("batch add " + skipped + " jobs row");
+    output("batch close " + skipped);
+
+    assertThat(output("lookup jobs k")).contains("an open batch (0 unfinished");
+    output("batch close " + first);
+    assertThat(output("consume jobs --count 1 --output json"))
+        .contains("\"type\":\"summary\",\"unique_key\":\"k\"", "\"all_succeeded\":true");
+  }
+
+  @Test
+  void shouldFailToCloseACancelledBatch() {
+    String batch = output("batch open jobs done --unique-key k");
+    output("batch add " + batch + " jobs row");
+
+    output("cancel jobs k");
+
+    assertThat(output("lookup jobs k")).contains("cancelling its batch (1 unfinished");
+    assertThat(output("queue peek jobs")).contains("cancelling its batch");
+    assertThat(error("batch close " + batch)).contains("was cancelled");
+  }
+
+  @Test
+  void shouldWaitForRoomInTheBacklog() {
+    output("queue create rows --tenant-backlog 1");
+    String add =
+        "batch add " + output("batch open jobs done --tenant acme") + " rows --tenant acme ";
+    output(add + "first");
+    assertThat(error(add + "rejected --wait 0")).contains("backlog");
+
+    StringWriter printed = new StringWriter();
+    CompletableFuture<Integer> exitCode =
+        CompletableFuture.supplyAsync(
+            () -> Invocation.in(environment(), printed, (add + "second").split(" ")).code(),
+            Thread::startVirtualThread);
+    Conditions.await(() -> printed.toString().contains("waiting for workers"));
+
+    assertThat(output("consume rows --count 2 --timeout 1m"))
+        .containsSubsequence("first", "second");
+    assertThat(exitCode.join()).isZero();
+  }
+
+  private String output(String line) {
+    Invocation run = vez(line);
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out().strip();
+  }
+
+  private String error(String line) {
+    Invocation run = vez(line);
+    assertThat(run.code()).as(run.out()).isOne();
+    return run.err();
+  }
+
+  private Invocation vez(String line) {
+    return Invocation.in(environment(), line.split(" "));
+  }
+
+  private Map<String, String> environment() {
+    return Map.of("VEZ_ADDR", "http://127.0.0.1:" + server.port());
+  }
+}
