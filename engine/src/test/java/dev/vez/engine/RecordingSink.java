@@ -2,6 +2,7 @@ package dev.vez.engine;
 
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.message.Bytes;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.delivery.ConsumerIdentity;
 import dev.vez.ports.delivery.Delivery;
@@ -32,6 +33,9 @@ public final class RecordingSink implements DeliverySink {
   private boolean renewing;
   private int sent;
   private int room = Integer.MAX_VALUE;
+
+  /** The jobs that the consumer was told to stop. */
+  public final List<LeasedMessage> stopped = new ArrayList<>();
 
   public RecordingSink() {
     this(delivery -> {});
@@ -68,6 +72,11 @@ public final class RecordingSink implements DeliverySink {
     deliveries.add(delivery);
     onDelivery.accept(delivery);
     handOverWhatCame();
+  }
+
+  @Override
+  public void stop(LeasedMessage job) {
+    stopped.add(job);
   }
 
   @Override

@@ -107,7 +107,8 @@ public final class FakeMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
+  public CompletionStage<Result<Done>> closeBatch(
+      String tenant, BatchKey batch, boolean isCancelled) {
     return CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE));
   }
 }

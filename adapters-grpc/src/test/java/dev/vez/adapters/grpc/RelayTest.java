@@ -125,7 +125,7 @@ class RelayTest {
             .lookup(
                 LookupRequest.newBuilder()
                     .setQueue("orders")
-                    .setName("a")
+                    .setUniqueKey("a")
                     .setWaitMs(20_000)
                     .build());
     CompletableFuture<Void> cancelled =

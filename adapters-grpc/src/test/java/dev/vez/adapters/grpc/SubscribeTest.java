@@ -126,6 +126,20 @@ class SubscribeTest {
   }
 
   @Test
+  void shouldSendAStopNoticeOnlyAfterItsDelivery() throws Exception {
+    Subscriber subscriber = open().read(2);
+    FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);
+    subscriber.headers.get(30, TimeUnit.SECONDS);
+
+    subscription.sink.stop(new LeasedMessage(Deliveries.id(1), Deliveries.lease(1)));
+    subscription.deliver(Deliveries.delivery(1));
+
+    Delivery job = Eventually.next(subscriber.responses).getDeliveries(0);
+    assertThat(Eventually.next(subscriber.responses).getStoppedList())
+        .containsExactly(job.getLeaseId());
+  }
+
+  @Test
   void shouldDeliverTheTimeLimitOfTheQueue() throws Exception {
     Subscriber subscriber = open().read(1);
     FakeSubscription subscription = Eventually.next(server.messaging.subscriptions);

@@ -70,7 +70,8 @@ class FailureVerdictTest {
                     "",
                     kind,
                     "",
-                    Map.of())))
+                    Map.of(),
+                    "")))
         .isEqualTo(new Decided<>(new DeadLetter()));
   }
 
@@ -172,7 +173,8 @@ class FailureVerdictTest {
                     "",
                     FailedAttempt.Kind.NACKED,
                     "acme",
-                    Map.of("tokens", 950))))
+                    Map.of("tokens", 950),
+                    "")))
         .isEqualTo(new Decided<>(new NackVerdict.Retry(954)));
   }
 }

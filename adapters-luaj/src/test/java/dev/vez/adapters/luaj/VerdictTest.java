@@ -393,10 +393,22 @@ class VerdictTest {
         .hasSizeLessThan(128);
   }
 
+  @Test
+  void shouldShowTheTypeAndFallBackToTheInheritedTenant() {
+    HookResult<EnqueueHookOutput> result =
+        compile("function on_enqueue(msg) return { lane = msg.type } end")
+            .run(
+                new EnqueueHook.Input(
+                    "orders", Map.of(), 0, "", Map.of(), "", "send-mail", "acme"));
+
+    assertThat(result)
+        .isEqualTo(new Decided<>(EnqueueHookOutput.withoutScript("acme").withLane("send-mail")));
+  }
+
   private String laneOf(String value) {
     HookResult<EnqueueHookOutput> result =
         compile("function on_enqueue(msg) return " + value + " end")
-            .run(new EnqueueHook.Input("orders", Map.of(), 0, "", Map.of(), "sent"));
+            .run(new EnqueueHook.Input("orders", Map.of(), 0, "", Map.of(), "sent", "", ""));
     return ((Decided<EnqueueHookOutput>) result).verdict().laneOr("sent");
   }
 

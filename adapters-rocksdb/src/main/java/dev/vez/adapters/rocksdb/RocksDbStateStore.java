@@ -251,8 +251,8 @@ final class RocksDbStateStore implements StateStore {
   }
 
   @Override
-  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name) {
-    return read(RecordKey.Type.NAME, () -> rows.name(queue, name));
+  public Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey) {
+    return read(RecordKey.Type.UNIQUE_KEY, () -> rows.uniqueKey(queue, uniqueKey));
   }
 
   @Override

@@ -126,7 +126,7 @@ public final class CommandCodec {
   // Fields of a new message that hold its Publication.
   private static final int DELAY = 6;
   private static final int TTL = 8;
-  private static final int NAME = 10;
+  private static final int UNIQUE_KEY = 10;
   private static final int MAX_DELAY = 12;
   private static final int BATCH = 20;
   private static final int TIMEOUT = 22;
@@ -506,18 +506,20 @@ public final class CommandCodec {
     out.number(3, message.payload().size()).text(4, message.idempotencyKey());
     switch (message.publication()) {
       case Publication.Message p -> {
-        out.number(DELAY, p.delayMillis()).number(TTL, p.ttlMillis()).text(NAME, p.uniqueKey());
+        out.number(DELAY, p.delayMillis())
+            .number(TTL, p.ttlMillis())
+            .text(UNIQUE_KEY, p.uniqueKey());
         MessageCodec.writeBatch(BATCH, p.batch(), out.number(MAX_DELAY, p.maxDelayMillis()));
         out.number(KEEP, p.keepMillis());
       }
       case Publication.FollowUp p -> {
-        MessageCodec.writeBatch(BATCH, p.batch(), out.text(NAME, p.uniqueKey()));
+        MessageCodec.writeBatch(BATCH, p.batch(), out.text(UNIQUE_KEY, p.uniqueKey()));
         out.number(TIMEOUT, p.timeoutMillis()).number(KEEP, p.keepMillis());
       }
       case Publication.Schedule p -> {
         out.number(DELAY, p.firstDelayMillis())
             .number(TTL, p.ttlMillis())
-            .text(NAME, p.uniqueKey());
+            .text(UNIQUE_KEY, p.uniqueKey());
         ScheduleCodec.writeRule(RULE, p.rule(), out);
       }
     }
@@ -544,7 +546,7 @@ public final class CommandCodec {
   private static Publication readPublication(FieldReader in) {
     long delay = in.number(DELAY);
     long ttl = in.number(TTL);
-    String name = in.text(NAME);
+    String uniqueKey = in.text(UNIQUE_KEY);
     long maxDelay = in.number(MAX_DELAY);
     BatchRef batch = MessageCodec.readBatch(BATCH, in);
     long timeout = in.number(TIMEOUT);
@@ -553,16 +555,17 @@ public final class CommandCodec {
     OnConflict onConflict = in.constant(ON_CONFLICT, OnConflict.values(), CommandCodec::numberOf);
     boolean isReplacing = onConflict == OnConflict.REPLACE;
     if (rule == null && timeout == 0) {
-      return new Publication.Message(delay, ttl, name, maxDelay, keep, batch, onConflict);
+      return new Publication.Message(delay, ttl, uniqueKey, maxDelay, keep, batch, onConflict);
     } else if (rule == null && delay == 0 && ttl == 0 && maxDelay == 0 && !isReplacing) {
-      return new Publication.FollowUp(name, timeout, keep, batch, onConflict == OnConflict.SKIP);
+      return new Publication.FollowUp(
+          uniqueKey, timeout, keep, batch, onConflict == OnConflict.SKIP);
     } else if (rule != null
         && batch == null
         && isReplacing
         && maxDelay == 0
         && timeout == 0
         && keep == 0) {
-      return new Publication.Schedule(name, rule, delay, ttl);
+      return new Publication.Schedule(uniqueKey, rule, delay, ttl);
     }
     throw unknown();
   }

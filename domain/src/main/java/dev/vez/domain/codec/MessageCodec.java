@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a message's metadata, for both records and commands. */
 final class MessageCodec {
 
-  private static final int NAME = 14;
+  private static final int UNIQUE_KEY = 14;
   private static final int SINCE = 16;
   private static final int EXPIRES = 18;
   private static final int BATCH = 20;
@@ -43,7 +43,7 @@ final class MessageCodec {
     out.fixed(9, message.payloadHash()).fixed(10, message.failuresHash());
     writeAmounts(12, message.amounts(), out);
     MessageTraits traits = message.traits();
-    out.text(NAME, traits.uniqueKey()).number(SINCE, traits.sinceMicros());
+    out.text(UNIQUE_KEY, traits.uniqueKey()).number(SINCE, traits.sinceMicros());
     out.number(EXPIRES, traits.expiresMicros());
     writeBatch(BATCH, traits.batch(), out);
     writeCounts(COUNTS, traits.counts(), out);
@@ -84,7 +84,7 @@ final class MessageCodec {
 
   private static MessageTraits readTraits(FieldReader in) {
     return new MessageTraits(
-            in.text(NAME),
+            in.text(UNIQUE_KEY),
             in.number(SINCE),
             in.number(EXPIRES),
             readBatch(BATCH, in),

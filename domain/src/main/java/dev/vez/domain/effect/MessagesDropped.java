@@ -15,9 +15,9 @@ public record MessagesDropped(QueueId queue, Reason reason, int messages) implem
   public enum Reason {
     /** Its time to live has ended. */
     EXPIRED,
-    /** A newer message has the same name. */
+    /** A newer message has the same unique key. */
     REPLACED,
-    /** It was cancelled: by name, with all messages of its tenant, or by stopping its job. */
+    /** It was cancelled: by unique key, with all messages of its tenant, or by stopping its job. */
     CANCELLED
   }
 }

@@ -21,7 +21,7 @@ import java.util.List;
  *     without reading it again
  * @param failuresHash 64-bit hash of the failure history, for the same purpose; 0 if there is no
  *     history
- * @param traits its name and when it expires
+ * @param traits its unique key and when it expires
  * @param lane its lane, and its position there
  */
 public record MessageMetadata(

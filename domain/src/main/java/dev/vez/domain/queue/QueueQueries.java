@@ -213,18 +213,18 @@ public final class QueueQueries {
                     : Lanes.describe(flow, onlyLane, now, wallMillis));
   }
 
-  /** Returns the message with a name, or an empty page; empty if the queue does not exist. */
-  public Optional<MessagePage> message(QueueId id, String name) {
-    return queue(id).map(queue -> parts.messageBrowser.named(queue, name));
+  /** Returns the message with a unique key, or an empty page; empty if the queue does not exist. */
+  public Optional<MessagePage> message(QueueId id, String uniqueKey) {
+    return queue(id).map(queue -> parts.messageBrowser.withKey(queue, uniqueKey));
   }
 
   /**
-   * Returns the status of the newest message with a name; empty if the queue does not exist.
+   * Returns the status of the newest message with a unique key; empty if the queue does not exist.
    *
    * @param nowMicros the current log time
    */
-  public Optional<JobStatus> status(QueueId id, String name, long nowMicros) {
-    return queue(id).map(queue -> parts.jobStatuses.read(queue, name, nowMicros));
+  public Optional<JobStatus> status(QueueId id, String uniqueKey, long nowMicros) {
+    return queue(id).map(queue -> parts.jobStatuses.read(queue, uniqueKey, nowMicros));
   }
 
   /**

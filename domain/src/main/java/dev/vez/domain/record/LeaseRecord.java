@@ -50,7 +50,9 @@ public record LeaseRecord(
   public enum Fate {
     /** The message returns to its queue, or becomes a dead letter. */
     KEPT,
-    /** The message is dropped, because a newer one has its name. Its job is not told to stop. */
+    /**
+     * The message is dropped, because a newer one has its unique key. Its job is not told to stop.
+     */
     REPLACED,
     /** The message is dropped, because it was cancelled. */
     CANCELLED

@@ -53,8 +53,8 @@ public interface StateReader {
    */
   List<UnkeyedMessageRecord> readUnkeyed(QueueId queue, MessagePosition from, int limit);
 
-  /** Returns the record of a message's name, if a message has it. */
-  Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String name);
+  /** Returns the record of a unique key, if a message has it. */
+  Optional<UniqueKeyRecord> readUniqueKey(QueueId queue, String uniqueKey);
 
   /**
    * Returns at most {@code limit} flows of a queue, ordered by tenant. If {@code afterTenant} is

@@ -21,6 +21,8 @@ class ErrorPatternTest {
           bounce from ann.lee@example.com|bounce from *
           com.acme.S3Exception: Http2Error 7|com.acme.S3Exception: Http2Error *
           订单123不存在|订单*不存在
+          [sync-v2] order 4711 [a1]|[sync-v2] order * [*]
+          [Errno 111] refused|[Errno *] refused
           the disk is full...|the disk is full...
           """)
   void shouldReplaceOnlyIdsAndNumbers(String error, String pattern) {

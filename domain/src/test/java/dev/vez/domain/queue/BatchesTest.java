@@ -79,7 +79,7 @@ class BatchesTest {
         ack(jobs.get(0)),
         nack(jobs.get(1), new NackVerdict.DeadLetter()),
         nack(jobs.get(2)),
-        new CloseBatch(batch));
+        new CloseBatch(batch, false));
     assertThatQueue(group, QUEUE).hasOnlyFollowUps(1);
 
     group.advance(SECOND);
@@ -91,7 +91,7 @@ class BatchesTest {
     assertThat(followUp.message().publishedAtMillis()).isEqualTo(group.nowMicros / 1_000);
     assertThat(group.waiting(DEAD_LETTERS).getFirst().message().traits())
         .isEqualTo(MessageTraits.NONE);
-    group.apply(ack(followUp), new CloseBatch(batch));
+    group.apply(ack(followUp), new CloseBatch(batch, false));
     assertThat(group.store.all(UniqueKeyRecord.class)).isEmpty();
     assertThat(group.store.all(DelayedMessageRecord.class)).isEmpty();
   }
@@ -103,7 +103,7 @@ class BatchesTest {
     group.apply(ack(take(ROWS, 1).getFirst()));
     assertThat(released()).isEmpty();
 
-    group.apply(new CloseBatch(batch));
+    group.apply(new CloseBatch(batch, false));
 
     assertThat(released()).containsExactly(new BatchCounts(0, 1, 0, 0));
   }
@@ -123,7 +123,7 @@ class BatchesTest {
   @Test
   void shouldRejectProducersAfterTheCloseButAcceptMembersFromAcks() {
     BatchRef batch = open("b");
-    group.apply(to(ROWS, member(batch)), new CloseBatch(batch));
+    group.apply(to(ROWS, member(batch)), new CloseBatch(batch, false));
     assertThat(group.outcome(to(ROWS, member(batch))))
         .isEqualTo(new PublishMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
 
@@ -135,16 +135,18 @@ class BatchesTest {
   }
 
   @Test
-  void shouldNotLetAnOldBatchTouchANewOneWithTheSameName() {
+  void shouldNotLetAnOldBatchTouchANewOneWithTheSameKey() {
     BatchRef old = open("b");
     group.apply(to(ROWS, member(old)));
+    group.apply(purge(QUEUE));
+    group.apply(new Tick());
     BatchRef current = open("b");
 
-    group.apply(ack(take(ROWS, 1).getFirst()), new CloseBatch(old));
+    group.apply(ack(take(ROWS, 1).getFirst()), new CloseBatch(old, false));
     assertThat(released()).isEmpty();
     assertThat(group.outcome(to(ROWS, member(old))))
         .isEqualTo(new PublishMessages.PerMessage(List.of(new MessageOutcome.BatchClosed())));
-    group.apply(new CloseBatch(current));
+    group.apply(new CloseBatch(current, false));
 
     assertThat(released()).containsExactly(BatchCounts.ZERO);
   }
@@ -152,7 +154,7 @@ class BatchesTest {
   @Test
   void shouldCloseABatchThatAnAckOpensAndCountItsFollowUpInTheOuterBatch() {
     BatchRef outer = open("outer");
-    group.apply(to(ROWS, member(outer)), new CloseBatch(outer));
+    group.apply(to(ROWS, member(outer)), new CloseBatch(outer, false));
     NewMessage followUp = followUp("inner", outer);
     BatchRef inner = new BatchRef(ROWS, "inner", followUp.id());
 
@@ -188,14 +190,14 @@ class BatchesTest {
             "the batch has timed out: it was never closed, and 1 of its 2 members are unfinished");
     group.apply(new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0)));
     group.apply(new Tick());
-    assertThat(released()).containsExactly(new BatchCounts(1, 1, 0, 0));
+    assertThat(released()).containsExactly(new BatchCounts(1, 1, 0, 0).asPartial());
   }
 
   @Test
   void shouldKeepAFollowUpWaitingAfterItsTimeoutWithoutADeadLetterQueue() {
     group.applyChange(new CatalogueChange.LinkDeadLetters(QUEUE, QueueId.NONE));
     BatchRef batch = open("b");
-    group.apply(to(ROWS, member(batch)), new CloseBatch(batch));
+    group.apply(to(ROWS, member(batch)), new CloseBatch(batch, false));
     Deliver job = take(ROWS, 1).getFirst();
 
     group.advance(TIMEOUT_MILLIS * 1_000);
@@ -214,7 +216,7 @@ class BatchesTest {
     BatchRef batch = open("b");
     group.apply(
         to(ROWS, member(batch, new Publication.Message(3_600_000, 0, "", 0))),
-        new CloseBatch(batch),
+        new CloseBatch(batch, false),
         purge(ROWS));
 
     group.advance(TIMEOUT_MILLIS * 1_000);
@@ -231,7 +233,7 @@ class BatchesTest {
         to(QUEUE, followUp),
         group.publish("a"),
         purge(QUEUE),
-        new CloseBatch(new BatchRef(QUEUE, "b", followUp.id())));
+        new CloseBatch(new BatchRef(QUEUE, "b", followUp.id()), false));
     IntStream.range(0, 3).forEach(_ -> group.apply(new Tick()));
 
     assertThat(group.store.all(PayloadRecord.class)).isEmpty();
@@ -246,7 +248,7 @@ class BatchesTest {
     cached.apply(
         to(QUEUE, followUp, later),
         new StartSweep(QUEUE, new SweepTask.Purge("other", Long.MAX_VALUE)),
-        new CloseBatch(new BatchRef(QUEUE, "b", followUp.id())));
+        new CloseBatch(new BatchRef(QUEUE, "b", followUp.id()), false));
     cached.attach(2);
 
     assertThat(cached.takeDelivered())
@@ -291,7 +293,8 @@ class BatchesTest {
             group
                 .apply(then(second, group.publish("a")), then(second, group.publish("a")))
                 .outcomes())
-        .containsExactly(new AckAndPublish.Published(), new CommandOutcome.LeaseNotFound());
+        .containsExactly(
+            new AckAndPublish.Published(List.of()), new CommandOutcome.LeaseNotFound());
 
     assertThat(group.store.all(PayloadRecord.class))
         .extracting(PayloadRecord::queue)
@@ -334,7 +337,7 @@ class BatchesTest {
     assertThat(group.outcome(then(first, to(ROWS, named("step")))))
         .isEqualTo(new AckAndPublish.Dropped());
     assertThat(group.outcome(then(second, to(QUEUE, named("step")))))
-        .isEqualTo(new AckAndPublish.Published());
+        .isEqualTo(new AckAndPublish.Published(List.of()));
 
     assertThat(group.waiting(ROWS))
         .extracting(it -> it.message().id())
@@ -348,7 +351,7 @@ class BatchesTest {
     group.apply(to(QUEUE, followUp));
     group.apply(to(QUEUE, earlier));
 
-    group.apply(new CloseBatch(new BatchRef(QUEUE, "b", followUp.id())));
+    group.apply(new CloseBatch(new BatchRef(QUEUE, "b", followUp.id()), false));
 
     assertThat(group.store.all(LaneMessageRecord.class)).hasSize(1);
     assertThat(take(QUEUE, 2))
@@ -363,7 +366,9 @@ class BatchesTest {
   }
 
   private NewMessage followUp(String name, @Nullable BatchRef outer) {
-    return group.message("a", 1).with(new Publication.FollowUp(name, TIMEOUT_MILLIS, 0, outer));
+    return group
+        .message("a", 1)
+        .with(new Publication.FollowUp(name, TIMEOUT_MILLIS, 0, outer, false));
   }
 
   private NewMessage member(BatchRef batch) {

@@ -30,10 +30,10 @@ class ClockOffsetTest {
   void shouldDateAFollowUpByTheWallClock(long offsetMillis) {
     long wallMillis = step(offsetMillis);
     NewMessage followUp =
-        group.message("a", 1).with(new Publication.FollowUp("import", 60_000, 0, null));
+        group.message("a", 1).with(new Publication.FollowUp("import", 60_000, 0, null, false));
     group.apply(new PublishMessages(QUEUE, List.of(followUp)));
 
-    group.apply(new CloseBatch(new BatchRef(QUEUE, "import", followUp.id())));
+    group.apply(new CloseBatch(new BatchRef(QUEUE, "import", followUp.id()), false));
 
     assertThat(group.waiting(QUEUE).getFirst().message().publishedAtMillis()).isEqualTo(wallMillis);
   }

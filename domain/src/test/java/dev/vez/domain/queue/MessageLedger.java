@@ -15,6 +15,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.id.SweepId;
 import dev.vez.domain.message.LaneRef;
 import dev.vez.domain.message.MessageMetadata;
+import dev.vez.domain.message.MessageTraits;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
@@ -182,6 +183,7 @@ final class MessageLedger {
               ? superseded.contains(named.getOrDefault(message, ""))
               : seen.message().traits().hasExpired(logTimeMicros)
                   || superseded.contains(seen.name())
+                  || isRedrivenAndSuperseded(seen)
                   || last.contains(message);
         });
     last.clear();
@@ -190,6 +192,12 @@ final class MessageLedger {
         last.add(lease.message().id());
       }
     }
+  }
+
+  /** A dead letter can regain its key and lose it within one entry. */
+  private boolean isRedrivenAndSuperseded(Seen seen) {
+    MessageTraits.ReleasedKey key = seen.message().traits().released();
+    return key != null && superseded.contains(key.uniqueKey());
   }
 
   private static boolean concerns(Sweep purge, Seen seen) {
@@ -223,7 +231,7 @@ final class MessageLedger {
         case PublishMessages publish
             when outcome instanceof PublishMessages.PerMessage(var judgements) -> {
           for (int each = 0; each < publish.messages().size(); each++) {
-            if (judgements.get(each) instanceof PublishMessages.MessageOutcome.Accepted) {
+            if (PublishMessages.MessageOutcome.isStored(judgements.get(each))) {
               alive.add(publish.messages().get(each).id());
             }
           }

@@ -38,6 +38,7 @@ import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
@@ -68,9 +69,9 @@ class MixedJobsTest {
   private static final List<String> TENANTS = List.of("a", "b");
 
   @Test
-  void shouldNotConfuseARedrivenMessageWithItsKeptOutcome() {
+  void shouldLetARedrivenMessageTakeItsKeyBackFromItsOutcome() {
     GroupFixture group = GroupFixture.withDeadLetters();
-    Publication kept = new Publication.Message(0, 0, "job", 0, 60_000, null);
+    Publication kept = new Publication.Message(0, 0, "job", 0, 60_000, null, OnConflict.REPLACE);
     NewMessage first = group.message("a", 1).with(kept);
     group.apply(new PublishMessages(QUEUE, List.of(first)));
     group.attach(2);
@@ -86,9 +87,9 @@ class MixedJobsTest {
 
     assertThat(group.waiting(QUEUE))
         .extracting(it -> it.message().id())
-        .containsExactlyInAnyOrder(first.id(), second.id());
+        .containsExactly(second.id());
     assertThat(group.store.all(DelayedMessageRecord.class)).isEmpty();
-    assertThat(status.state()).isEqualTo(JobStatus.State.DEAD);
+    assertThat(status.state()).isEqualTo(JobStatus.State.RUNNING);
   }
 
   @Test
@@ -146,7 +147,8 @@ class MixedJobsTest {
       }
       return switch (kind) {
         case 0 -> new CancelMessages(QUEUE, List.of(any(NAMES)));
-        case 1, 2 -> batches.isEmpty() ? new Tick() : new CloseBatch(recentBatch());
+        case 1, 2 ->
+            batches.isEmpty() ? new Tick() : new CloseBatch(recentBatch(), random.nextInt(3) == 0);
         case 3 -> new StartSweep(DEAD_LETTERS, new SweepTask.Redrive(QUEUE, 0, null, null, 0));
         case 4 -> new StartSweep(QUEUE, sweep());
         case 5, 6 -> changeOne();
@@ -193,8 +195,10 @@ class MixedJobsTest {
             case 0 ->
                 new Publication.Schedule(
                     name, Recurrence.every(random.nextInt(1, 3) * 1_000L), 1_000, -1);
-            case 1 -> new Publication.FollowUp(name, 3_000, keep, batch);
-            case 2, 3 -> new Publication.Message(millis(), millis(), name, 0, keep, batch);
+            case 1 -> new Publication.FollowUp(name, 3_000, keep, batch, random.nextBoolean());
+            case 2, 3 ->
+                new Publication.Message(
+                    millis(), millis(), name, 0, keep, batch, any(List.of(OnConflict.values())));
             default -> new Publication.Message(millis(), millis(), "", 0).withBatch(batch);
           };
       if (publication instanceof Publication.FollowUp) {
@@ -275,7 +279,10 @@ class MixedJobsTest {
         JobStatus status = queries().status(QUEUE, name.uniqueKey(), group.nowMicros).orElseThrow();
         if (status.details() instanceof KeyState.Batch batch) {
           BatchRef ref = new BatchRef(QUEUE, name.uniqueKey(), name.message());
-          assertThat(batch.isComplete()).isFalse();
+          if (batch.isComplete()) {
+            assertThat(batch.isCancelled()).isTrue();
+            assertThat(status.dueInMillis()).as("time until the batch is removed").isZero();
+          }
           assertThat(batch.counts().unfinished())
               .isEqualTo(all.stream().filter(it -> ref.equals(it.traits().batch())).count());
         }

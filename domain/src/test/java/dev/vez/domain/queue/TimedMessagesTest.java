@@ -201,7 +201,11 @@ class TimedMessagesTest {
     NewMessage second = group.message("b", 1).with(named("n"));
 
     assertThat(group.outcome(new PublishMessages(QUEUE, List.of(first, second))))
-        .isEqualTo(new PublishMessages.Published());
+        .isEqualTo(
+            new PublishMessages.PerMessage(
+                List.of(
+                    new PublishMessages.MessageOutcome.Accepted(),
+                    new PublishMessages.MessageOutcome.Replaced())));
 
     assertThat(group.takeDelivered())
         .extracting(it -> it.message().id())
@@ -319,7 +323,9 @@ class TimedMessagesTest {
     assertThat(group.outcome(publish("a", Publication.Message.PLAIN)))
         .as("delayed messages count, too")
         .isInstanceOf(PublishMessages.PerMessage.class);
-    assertThat(group.outcome(publish("a", named("n")))).isEqualTo(new PublishMessages.Published());
+    assertThat(group.outcome(publish("a", named("n"))))
+        .isEqualTo(
+            new PublishMessages.PerMessage(List.of(new PublishMessages.MessageOutcome.Replaced())));
     group.apply(group.publish("b", "b"));
     assertThat(group.outcome(publish("b", named("n"))))
         .isInstanceOf(PublishMessages.PerMessage.class);

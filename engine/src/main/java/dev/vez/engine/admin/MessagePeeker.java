@@ -48,7 +48,7 @@ final class MessagePeeker {
   /** Size of a message without its content, tenant and shared limits. */
   private static final int MESSAGE_BYTES = 256;
 
-  /** Maximum number of tenants in which one call looks for a name. */
+  /** Maximum number of tenants in which one call looks for a unique key. */
   private static final int TENANTS_PER_SEARCH = 1_000;
 
   private final CatalogueView catalogue;
@@ -125,7 +125,7 @@ final class MessagePeeker {
    * Messages in the state machine.
    *
    * @param holders the consumers of the leased messages, by message
-   * @param statuses of the named messages, by message
+   * @param statuses of the messages with a unique key, by message
    */
   private record Found(
       MessagePage page, Map<MessageId, Holder> holders, Map<MessageId, JobStatus> statuses) {}
@@ -182,16 +182,16 @@ final class MessagePeeker {
     }
 
     /**
-     * Returns the next message with the name, in any tenant. Messages without a tenant come first.
+     * Returns the next message with the key, in any tenant. Messages without a tenant come first.
      *
      * @param after the last tenant that an earlier page has searched, or null
      */
     private MessagePage search(QueueQueries queries, @Nullable String after) {
       List<String> tenants = queries.tenants(queue, after, TENANTS_PER_SEARCH);
-      List<MessageView> found = after == null ? named(queries, "") : List.of();
+      List<MessageView> found = after == null ? withKey(queries, "") : List.of();
       String searched = Objects.requireNonNullElse(after, "");
       for (String tenant : tenants) {
-        List<MessageView> next = tenant.isEmpty() ? List.of() : named(queries, tenant);
+        List<MessageView> next = tenant.isEmpty() ? List.of() : withKey(queries, tenant);
         if (!next.isEmpty() && !found.isEmpty()) {
           return new MessagePage(found, new MessageCursor(searched, 0, MessagePosition.NONE));
         }
@@ -205,7 +205,7 @@ final class MessagePeeker {
               : new MessageCursor(searched, 0, MessagePosition.NONE));
     }
 
-    private List<MessageView> named(QueueQueries queries, String tenant) {
+    private List<MessageView> withKey(QueueQueries queries, String tenant) {
       return queries
           .message(queue, ScopedKey.of(tenant, peek.uniqueKey()))
           .orElseThrow()
@@ -235,7 +235,7 @@ final class MessagePeeker {
         if (!each.kind().becomesPending() || traits.keepMillis() > 0) {
           JobStatus status =
               queries.status(queue, traits.uniqueKey(), group.logTimeMicros()).orElseThrow();
-          // A newer message may have the name.
+          // A newer message may have the key.
           if (status.message() != null) {
             statuses.put(status.message().id(), status);
           }

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for a named message to finish. A woken waiter just looks up the unique key
- * again, so spurious wakeups are harmless. Thread-safe.
+ * Callers that wait for a message with a unique key to finish. A woken waiter just looks up the
+ * unique key again, so spurious wakeups are harmless. Thread-safe.
  */
 public final class LookupWaiters {
 
@@ -57,9 +57,9 @@ public final class LookupWaiters {
     List<Runnable> woken = new ArrayList<>();
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(UniqueKeyRecord uniqueKey, _)
-            when uniqueKey.state() instanceof KeyState.Outcome ->
-            woken.addAll(of(uniqueKey.queue()).getOrDefault(uniqueKey.uniqueKey(), Set.of()));
+        case Mutation.Put(UniqueKeyRecord record, _)
+            when record.state() instanceof KeyState.Outcome ->
+            woken.addAll(of(record.queue()).getOrDefault(record.uniqueKey(), Set.of()));
         case Mutation.Remove(RecordKey.OfUniqueKey(var queue, var uniqueKey)) ->
             woken.addAll(of(queue).getOrDefault(uniqueKey, Set.of()));
         case Mutation.RemoveQueue(var queue) -> of(queue).values().forEach(woken::addAll);

@@ -270,7 +270,7 @@ public final class QueueGroup {
     return sweeps.add(id);
   }
 
-  /** The callers that wait for the end of a named message. */
+  /** The callers that wait for the end of a message with a unique key. */
   public LookupWaiters lookupWaiters() {
     return lookupWaiters;
   }

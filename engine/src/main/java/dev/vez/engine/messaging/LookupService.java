@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks up the status, progress and result of a named message, and waits for its end.
+ * Looks up the status, progress and result of a message with a unique key, and waits for its end.
  *
  * <p>Lookups are linearizable. After the read, each commits an empty command. That proves that this
  * node was still the leader, and that what it has read is durable.

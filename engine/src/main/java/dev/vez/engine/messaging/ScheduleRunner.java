@@ -259,16 +259,16 @@ final class ScheduleRunner {
 
     private void add(
         ScheduleDue question, @Nullable NewMessage run, long nextMillis, long nowMillis) {
-      String name = question.message().traits().uniqueKey();
+      String uniqueKey = question.message().traits().uniqueKey();
       answers.add(
           new RunSchedules.Answer(
-              name,
+              uniqueKey,
               question.message().id(),
               question.schedule().dueMicros(),
               run,
               nextMillis,
               nextMillis - nowMillis));
-      bytes += 2 * COMMAND_BYTES + name.length();
+      bytes += 2 * COMMAND_BYTES + uniqueKey.length();
     }
 
     private void warn(ScheduleDue question, String reason) {

@@ -6,6 +6,7 @@ import dev.vez.domain.access.Grant;
 import dev.vez.domain.access.Permissions;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
@@ -70,12 +71,14 @@ class CheckedBatchesTest {
 
     assertThat(node.rejected(of("").publish(PublishInput.of("rows", member, 1))).toString())
         .contains("produce:mail");
-    assertThat(node.rejected(of("").closeBatch("", IN_MAIL)).toString()).contains("produce:mail");
+    assertThat(node.rejected(of("").closeBatch("", IN_MAIL, false)).toString())
+        .contains("produce:mail");
   }
 
   @Test
   void shouldLetABoundKeyCloseOnlyTheBatchesOfItsTenant() {
-    PublishOptions options = new PublishOptions(0, 0, "import", 0).withBatch(null, 60_000);
+    PublishOptions options =
+        PublishOptions.NONE.withKey("import", OnConflict.FAIL).withBatch(null, 60_000);
     MessageId id =
         node.accepted(
             node.publish(
@@ -84,11 +87,13 @@ class CheckedBatchesTest {
                 1));
     BatchKey batch = new BatchKey("rows", "import", id.toString());
 
-    assertThat(node.rejected(of("zenith").closeBatch("acme", batch)))
+    assertThat(node.rejected(of("zenith").closeBatch("acme", batch, false)))
         .isEqualTo(Rejection.PermissionDenied.boundTo("zenith"));
-    node.accepted(of("zenith").closeBatch("", batch));
+    assertThat(node.rejected(of("zenith").closeBatch("", batch, false)))
+        .isEqualTo(new Rejection.BatchClosed());
+    node.accepted(of("zenith").closeBatch("", batch, /* isCancelled= */ true));
     assertThat(node.summary("rows").depth()).isZero();
-    node.accepted(of("acme").closeBatch("", batch));
+    node.accepted(of("acme").closeBatch("", batch, false));
     assertThat(node.summary("rows").depth()).isEqualTo(1);
   }
 

@@ -12,6 +12,7 @@ import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.DelayedKind;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageState;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
@@ -87,7 +88,7 @@ class SingleMessageTest {
 
     node.accepted(change(QUEUE, only(QUEUE).place(), Action.DELETE));
     assertThat(node.summary(QUEUE).depth()).isZero();
-    assertThat(node.store().image().all(RecordKey.Type.NAME)).isEmpty();
+    assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEmpty();
   }
 
   @Test
@@ -152,7 +153,7 @@ class SingleMessageTest {
     node.scheduler.advanceMillis(7_200_000);
 
     assertThat(list(QUEUE)).isEmpty();
-    assertThat(node.store().image().all(RecordKey.Type.NAME)).isEmpty();
+    assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEmpty();
   }
 
   @Test
@@ -178,7 +179,7 @@ class SingleMessageTest {
                 .state())
         .isEqualTo(JobStatus.State.CANCELLED);
     node.scheduler.advanceMillis(120_000);
-    assertThat(node.store().image().all(RecordKey.Type.NAME)).isEmpty();
+    assertThat(node.store().image().all(RecordKey.Type.UNIQUE_KEY)).isEmpty();
   }
 
   @Test
@@ -246,10 +247,16 @@ class SingleMessageTest {
 
   /** Returns the member of a closed batch, and its follow-up, whose outcome is kept. */
   private List<PeekedMessage> batchWithOneMember() {
-    MessageId followUp = publish("", named("import").with(60_000, null).withBatch(null, 60_000));
+    MessageId followUp =
+        publish(
+            "",
+            PublishOptions.NONE
+                .withKey("import", OnConflict.FAIL)
+                .with(60_000, null)
+                .withBatch(null, 60_000));
     BatchKey batch = new BatchKey(QUEUE, "import", followUp.toString());
     publish("billing", PublishOptions.NONE.withBatch(batch, 0));
-    node.accepted(node.engine().messaging().closeBatch("acme", batch));
+    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
     return List.of(
         only(QUEUE),
         peek(new Peek(QUEUE, null, "acme", "import", "", 0, false)).messages().getFirst());

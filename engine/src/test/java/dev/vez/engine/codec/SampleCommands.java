@@ -58,6 +58,7 @@ import dev.vez.domain.message.LimitAmount;
 import dev.vez.domain.message.MessageCursor;
 import dev.vez.domain.message.MessageState;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.Recurrence;
@@ -127,8 +128,9 @@ public final class SampleCommands {
             REPORT,
             List.of(
                 new PublishMessages(QUEUE, List.of(large), 74),
-                new PublishMessages(QUEUE, List.of(empty, full)))),
-        new CloseBatch(new BatchRef(QUEUE, "import", MESSAGE)),
+                new PublishMessages(QUEUE, List.of(empty, full))),
+            new AckReturnedMessage(QUEUE, MESSAGE, "a", new MessagePosition(93, 94), Place.of(95))),
+        new CloseBatch(new BatchRef(QUEUE, "import", MESSAGE), true),
         nack(new NackVerdict.Retry(27), FailedAttempt.Kind.EXPIRED, REPORT),
         nack(new NackVerdict.Pause(28, "llm"), FailedAttempt.Kind.DISCONNECTED, WorkReport.NONE),
         nack(new NackVerdict.Snooze(33), FailedAttempt.Kind.NACKED, REPORT),
@@ -152,8 +154,8 @@ public final class SampleCommands {
                         "nightly", new Recurrence(81, "0 2 * * *", "Asia/Tokyo"), 82, -1)),
                 empty.with(
                     new Publication.FollowUp(
-                        "rows", 73, 74, new BatchRef(QUEUE, "import", MESSAGE))),
-                empty.with(new Publication.Message(0, 0, "doc", 0, 83, null)))),
+                        "rows", 73, 74, new BatchRef(QUEUE, "import", MESSAGE), true)),
+                empty.with(new Publication.Message(0, 0, "doc", 0, 83, null, OnConflict.REPLACE)))),
         new RunSchedules(
             QUEUE,
             List.of(

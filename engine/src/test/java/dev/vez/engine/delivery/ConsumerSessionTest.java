@@ -48,7 +48,8 @@ class ConsumerSessionTest {
           proposed::add,
           task -> groupThread.accept(task),
           task -> deliveryThread.execute(task),
-          _ -> {});
+          _ -> {},
+          new ReturnedMessages());
   private final RecordingSink sink = new RecordingSink();
   private CompletableFuture<Result<Subscription>> result = new CompletableFuture<>();
 

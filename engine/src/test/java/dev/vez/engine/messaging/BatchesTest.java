@@ -7,6 +7,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
@@ -39,8 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BatchesTest {
   private static final PublishOptions NONE = PublishOptions.NONE;
   private static final PublishOptions FOLLOW_UP =
-      new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, "import", 0)
-          .withBatch(null, 60_000);
+      NONE.withKey("import", OnConflict.FAIL).withBatch(null, 60_000);
   private static final String OTHER_ID = new MessageId(1, 2).toString();
 
   private final TestNode node = TestNode.withQueue("rows");
@@ -91,11 +91,13 @@ class BatchesTest {
             "publish.batch"),
         Arguments.of(
             next("rows", NONE.withBatch(new BatchKey("rows", "import", ""), 0)), "publish.batch"),
-        Arguments.of(next("rows", NONE.withBatch(null, 1)), "publish.name"),
+        Arguments.of(next("rows", NONE.withBatch(null, 1)), "publish.unique_key"),
         Arguments.of(
             next("rows", FOLLOW_UP.withBatch(null, Long.MAX_VALUE)), "publish.batch_timeout_ms"),
         Arguments.of(
-            next("rows", new PublishOptions(5, 0, "n", 0).withBatch(null, 1)),
+            next(
+                "rows",
+                new PublishOptions(5, 0, "n", 0).withKey("n", OnConflict.FAIL).withBatch(null, 1)),
             "publish.batch_timeout_ms"),
         Arguments.of(next("rows", FOLLOW_UP.with(0, Recurrence.every(1_000))), "publish.repeat"));
   }
@@ -133,7 +135,7 @@ class BatchesTest {
     node.accepted(publish("rows", "acme", NONE.withBatch(batch, 0)));
     assertThat(node.rejected(publish("rows", "zenith", NONE.withBatch(batch, 0))))
         .isEqualTo(new Rejection.BatchClosed());
-    node.accepted(node.engine().messaging().closeBatch("acme", batch));
+    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
     assertThat(node.rejected(publish("rows", "acme", NONE.withBatch(batch, 0))))
         .isEqualTo(new Rejection.BatchClosed());
     assertThat(node.summary("mail").depth()).isZero();
@@ -169,15 +171,15 @@ class BatchesTest {
     BatchKey batch =
         new BatchKey(
             "mail", "import", node.accepted(publish("mail", "acme", FOLLOW_UP)).toString());
-    PublishOptions sameName = new PublishOptions(0, 0, "import", 0).withBatch(batch, 0);
+    PublishOptions sameKey = new PublishOptions(0, 0, "import", 0).withBatch(batch, 0);
 
-    assertThat(node.rejected(publish("mail", "acme", sameName)).toString())
-        .contains("field=name", "same name as its follow-up");
-    node.accepted(publish("rows", "acme", sameName));
-    assertThat(ack(last(), List.of(next("mail", sameName))).toString())
-        .contains("field=publish.name");
+    assertThat(node.rejected(publish("mail", "acme", sameKey)).toString())
+        .contains("field=unique_key", "same key as its follow-up");
+    node.accepted(publish("rows", "acme", sameKey));
+    assertThat(ack(last(), List.of(next("mail", sameKey))).toString())
+        .contains("field=publish.unique_key");
 
-    node.accepted(node.engine().messaging().closeBatch("acme", batch));
+    node.accepted(node.engine().messaging().closeBatch("acme", batch, false));
     node.accepted(node.ack(last()));
     assertThat(take("mail").message().traits().counts()).isEqualTo(new BatchCounts(0, 1, 0, 0));
   }
@@ -208,14 +210,16 @@ class BatchesTest {
         .contains("batch.message_id");
     assertThat(
             node.rejected(
-                    node.engine().messaging().closeBatch("", new BatchKey("rows", "", OTHER_ID)))
+                    node.engine()
+                        .messaging()
+                        .closeBatch("", new BatchKey("rows", "", OTHER_ID), false))
                 .toString())
-        .contains("batch.name");
+        .contains("batch.unique_key");
     assertThat(
             node.rejected(
                 node.engine()
                     .messaging()
-                    .closeBatch("", new BatchKey("missing", "import", OTHER_ID))))
+                    .closeBatch("", new BatchKey("missing", "import", OTHER_ID), false)))
         .isEqualTo(new Rejection.QueueNotFound("missing"));
   }
 

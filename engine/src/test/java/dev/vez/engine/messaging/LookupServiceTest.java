@@ -81,7 +81,7 @@ class LookupServiceTest {
 
     node.scheduler.advanceMillis(KEEP_MILLIS);
     assertThat(status()).isEqualTo(JobStatus.UNKNOWN);
-    assertThat(Stream.of(RecordKey.Type.NAME, RecordKey.Type.PAYLOAD, RecordKey.Type.FLOW))
+    assertThat(Stream.of(RecordKey.Type.UNIQUE_KEY, RecordKey.Type.PAYLOAD, RecordKey.Type.FLOW))
         .allSatisfy(type -> assertThat(node.store().image().all(type)).isEmpty());
   }
 
@@ -276,7 +276,7 @@ class LookupServiceTest {
                 ((Rejection.InvalidArgument)
                         ((Result.Rejected<?>) call.toCompletableFuture().join()).reason())
                     .field())
-        .containsExactly("keep_ms", "keep_ms", "wait_ms", "name", "tenant");
+        .containsExactly("keep_ms", "keep_ms", "wait_ms", "unique_key", "tenant");
   }
 
   private MessageId publish(long delay, long ttl, long keep) {

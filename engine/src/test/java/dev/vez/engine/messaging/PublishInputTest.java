@@ -200,7 +200,10 @@ class PublishInputTest {
     assertThat(
             node.accepted(
                 node.engine().messaging().publish(TestNode.keyed("orders", "a", "a", "b"))))
-        .extracting(each -> ((Result.Accepted<PublishedMessage>) each).value().isDuplicate())
+        .extracting(
+            each ->
+                ((Result.Accepted<PublishedMessage>) each).value().status()
+                    == PublishedMessage.Status.DUPLICATE)
         .containsExactly(false, true, false);
   }
 

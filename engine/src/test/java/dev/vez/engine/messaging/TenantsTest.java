@@ -99,7 +99,8 @@ class TenantsTest {
     node.process().pause("hooks-0");
     node.process().pause("hooks-1");
 
-    assertThat(accepted(of("acme", Map.of("llm:tokens", 5))).isDuplicate()).isFalse();
+    assertThat(accepted(of("acme", Map.of("llm:tokens", 5))).status())
+        .isEqualTo(PublishedMessage.Status.CREATED);
   }
 
   @Test
@@ -370,7 +371,7 @@ class TenantsTest {
                 keyed("", "earlier"),
                 keyed("", "later"),
                 keyed("", "later")))
-        .extracting(each -> value(each).isDuplicate())
+        .extracting(each -> value(each).status() == PublishedMessage.Status.DUPLICATE)
         .containsExactly(false, false, false, true);
     assertThat(duplicates(keyed("zenith", "later"))).containsExactly(false);
     assertThat(cancel(acme, "", "report")).containsExactly(CancelMessages.Result.CANCELLED);
@@ -498,7 +499,9 @@ class TenantsTest {
   }
 
   private List<Boolean> duplicates(PublishInput.Message... messages) {
-    return results(messaging(), messages).stream().map(each -> value(each).isDuplicate()).toList();
+    return results(messaging(), messages).stream()
+        .map(each -> value(each).status() == PublishedMessage.Status.DUPLICATE)
+        .toList();
   }
 
   private PublishedMessage accepted(PublishInput.Message message) {

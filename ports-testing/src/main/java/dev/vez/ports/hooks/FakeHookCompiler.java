@@ -153,7 +153,8 @@ public final class FakeHookCompiler implements HookCompiler {
                 output.weight(),
                 output.sharedLimits().stream().map(FakeHookCompiler::usable).toList(),
                 output.amounts(),
-                output.options()));
+                output.options(),
+                output.lane()));
   }
 
   private static String usable(String key) {

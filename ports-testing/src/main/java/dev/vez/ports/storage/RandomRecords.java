@@ -396,7 +396,9 @@ public final class RandomRecords {
         number(),
         number(),
         random.nextBoolean()
-            ? MessageTraits.NONE
+            ? random.nextBoolean()
+                ? MessageTraits.NONE
+                : new MessageTraits(oneOf(TENANTS), 0, 0).asDeadLetter(oneOf(TENANTS), natural())
             : new MessageTraits(oneOf(TENANTS), natural(), natural())
                 .withBatch(
                     random.nextBoolean() ? null : new BatchRef(queue(), oneOf(TENANTS), id()))
@@ -406,7 +408,7 @@ public final class RandomRecords {
   private BatchCounts counts() {
     return random.nextBoolean()
         ? BatchCounts.ZERO
-        : new BatchCounts(natural(), natural(), natural(), natural());
+        : new BatchCounts(natural(), natural(), natural(), natural(), random.nextBoolean());
   }
 
   private Bytes bytes() {

@@ -3,7 +3,7 @@ package dev.vez.ports.api;
 import java.util.List;
 
 /**
- * Names of messages to cancel.
+ * Unique keys of messages to cancel.
  *
  * @param queue name of the queue
  * @param tenant the tenant with which the messages were published; empty for none

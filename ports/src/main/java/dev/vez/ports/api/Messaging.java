@@ -29,15 +29,15 @@ public interface Messaging {
   CompletionStage<Result<List<Result<PublishedMessage>>>> publish(PublishInput input);
 
   /**
-   * Cancels messages by name.
+   * Cancels messages by unique key.
    *
    * @return one result for each name, in order
    */
   CompletionStage<Result<List<CancelMessages.Result>>> cancel(CancelRequest request);
 
   /**
-   * Returns the status of the newest message with a name, once the message has ended or the wait is
-   * over.
+   * Returns the status of the newest message with a unique key, once the message has ended or the
+   * wait is over.
    */
   CompletionStage<Result<JobStatus>> lookup(Lookup request);
 

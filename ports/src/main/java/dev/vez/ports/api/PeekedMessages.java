@@ -37,7 +37,7 @@ public record PeekedMessages(List<PeekedMessage> messages, String nextPageToken)
    *     the leader
    * @param place addresses the message until its state changes
    * @param failure its last failed attempt, or null. Has a stack trace only if the request has a
-   *     name or a place
+   *     unique key or a place
    * @param details its progress, its batch or its schedule
    */
   public record PeekedMessage(

@@ -50,7 +50,7 @@ public record EnqueueHookOutput(
     this(tenant, weight, sharedLimits, List.of());
   }
 
-  /** A message without a delay, an expiry or a name. */
+  /** A message without a delay, an expiry or a unique key. */
   public EnqueueHookOutput(
       String tenant, int weight, List<String> sharedLimits, List<Integer> amounts) {
     this(tenant, weight, sharedLimits, amounts, PublishOptions.NONE);

@@ -14,8 +14,8 @@ class MessageContentTest {
   private static final String HEADER = "12060a0162120163";
   private static final String PAYLOAD = "1a0164";
   private static final String METADATA = "22021001";
-  private static final String CONTENT_TYPE = "82010474657874";
-  private static final String PRIORITY = "880107";
+  private static final String CONTENT_TYPE = "9a010474657874";
+  private static final String PRIORITY = "a00107";
 
   @Test
   void shouldRemoveTheBrokersHeadersFromRequestsOfBothProtocols() {
@@ -36,6 +36,16 @@ class MessageContentTest {
 
     assertThat(new MessageContent(Bytes.wrap(request)).headers()).containsOnlyKeys("vez-source");
     assertThat(MessageContent.ofRequest(Bytes.wrap(request)).headers()).isEmpty();
+  }
+
+  @Test
+  void shouldAcceptATypeOnlyFromVezAndAnInheritedTenantFromNobody() {
+    Bytes request = new MessageContent(bytes("82010161")).withInheritedTenant("victim").encoded();
+
+    assertThat(new MessageContent(request).fallbackTenant()).isEqualTo("victim");
+    assertThat(MessageContent.ofRequest(request).fallbackTenant()).isEmpty();
+    assertThat(MessageContent.ofRequest(request).type()).isEqualTo("a");
+    assertThat(MessageContent.ofFilaRequest(request).encoded()).isEqualTo(Bytes.EMPTY);
   }
 
   @Test

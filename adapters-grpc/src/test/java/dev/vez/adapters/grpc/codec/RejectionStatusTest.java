@@ -40,7 +40,8 @@ class RejectionStatusTest {
         Arguments.of(
             new TenantBacklogFull(500, 1_000),
             Status.Code.RESOURCE_EXHAUSTED,
-            "this message's tenant already has 500 pending messages"
+            "this message's tenant has reached its backlog limit of 500, which counts pending,"
+                + " scheduled and retrying messages, schedules, and follow-ups of batches"
                 + " (limit: the backlog or per_tenant.backlog setting)",
             "TENANT_BACKLOG_FULL"),
         Arguments.of(

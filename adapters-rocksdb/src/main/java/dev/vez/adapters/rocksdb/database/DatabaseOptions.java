@@ -67,6 +67,9 @@ public final class DatabaseOptions {
   /** Gives a false-positive rate of about 1 %. */
   private static final double BLOOM_BITS_PER_KEY = 10;
 
+  /** Size of a memtable's Bloom filter, as a fraction of the memtable. */
+  private static final double MEMTABLE_BLOOM_RATIO = 0.02;
+
   private final RocksDbOptions options;
   private final SharedMemory memory;
   private final NativeResources resources;
@@ -141,6 +144,10 @@ public final class DatabaseOptions {
             .setTargetFileSizeBase(2 * writeBufferBytes)
             .setMaxBytesForLevelBase(table.baseLevelBuffers() * writeBufferBytes)
             .setLevelCompactionDynamicLevelBytes(true);
+    if (table == ColumnFamily.KEYS) {
+      // Nearly every new key is absent, which this filter shows without a search of the memtable.
+      made.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO).setMemtableWholeKeyFiltering(true);
+    }
     // Payloads are written in key order. RocksDB can move such a file to the next level without
     // rewriting it, but only if all levels use the same compression.
     return table == ColumnFamily.PAYLOADS

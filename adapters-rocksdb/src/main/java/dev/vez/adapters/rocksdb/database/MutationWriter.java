@@ -36,7 +36,7 @@ public final class MutationWriter {
           RecordKey.Type.LANE,
           RecordKey.Type.LANE_MESSAGE,
           RecordKey.Type.LANE_TIMER,
-          RecordKey.Type.NAME,
+          RecordKey.Type.UNIQUE_KEY,
           RecordKey.Type.PAYLOAD,
           RecordKey.Type.FAILURE,
           RecordKey.Type.IDEMPOTENCY_KEY,

@@ -155,13 +155,13 @@ public final class RowReader implements AutoCloseable {
         limit);
   }
 
-  /** The record of a message's name; empty if no message has it. */
-  public Optional<UniqueKeyRecord> name(QueueId queue, String name)
+  /** The record of a unique key; empty if no message has it. */
+  public Optional<UniqueKeyRecord> uniqueKey(QueueId queue, String uniqueKey)
       throws RocksDBException, DamagedRowException {
     return find(
         UniqueKeyRecord.class,
-        RecordKey.Type.NAME,
-        KeyCodec.ofText(RecordKey.Type.NAME, queue, name));
+        RecordKey.Type.UNIQUE_KEY,
+        KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, uniqueKey));
   }
 
   /** The record of a lane; empty if it does not exist. */

@@ -195,7 +195,7 @@ public final class KeyCodec {
       case LANE_TIMER ->
           new OfLaneTimer(
               queueId(source), OrderedText.get(source), source.getLong(), OrderedText.get(source));
-      case NAME -> new OfUniqueKey(queueId(source), OrderedText.get(source));
+      case UNIQUE_KEY -> new OfUniqueKey(queueId(source), OrderedText.get(source));
       case FAILURE -> new OfFailure(queueId(source), place(source));
       case IDEMPOTENCY_KEY -> new OfIdempotencyKey(queueId(source), OrderedText.get(source));
       case KEY_CHECK -> new OfKeyCheck(queueId(source), source.getLong(), OrderedText.get(source));

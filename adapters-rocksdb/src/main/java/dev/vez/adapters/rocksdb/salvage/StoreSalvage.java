@@ -292,25 +292,26 @@ public final class StoreSalvage {
       Place place,
       MessagePosition position,
       MessageMetadata message) {
-    String name = message.traits().uniqueKey();
-    if (!name.isEmpty()) {
+    String uniqueKey = message.traits().uniqueKey();
+    if (!uniqueKey.isEmpty()) {
       KeyState state = stateOf(reader, queue, place, message);
-      write(new UniqueKeyRecord(queue, name, message.id(), tenant, place, position, state));
+      write(new UniqueKeyRecord(queue, uniqueKey, message.id(), tenant, place, position, state));
     }
   }
 
   private KeyState stateOf(
       DamagedReader reader, QueueId queue, Place place, MessageMetadata message) {
     try {
-      byte[] key = KeyCodec.ofText(RecordKey.Type.NAME, queue, message.traits().uniqueKey());
-      if (reader.read(RecordKey.Type.NAME, key).orElse(null) instanceof UniqueKeyRecord name
-          && name.message().equals(message.id())) {
-        return name.state();
+      byte[] key = KeyCodec.ofText(RecordKey.Type.UNIQUE_KEY, queue, message.traits().uniqueKey());
+      if (reader.read(RecordKey.Type.UNIQUE_KEY, key).orElse(null)
+              instanceof UniqueKeyRecord uniqueKey
+          && uniqueKey.message().equals(message.id())) {
+        return uniqueKey.state();
       }
     } catch (DamagedRowException e) {
       // The state is lost.
     } catch (RocksDBException e) {
-      throw Failures.of("A name could not be read", e);
+      throw Failures.of("A unique key could not be read", e);
     }
     if (place.kind() == RowKind.SCHEDULE) {
       losses.accept(

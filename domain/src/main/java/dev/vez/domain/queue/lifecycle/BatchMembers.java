@@ -113,7 +113,7 @@ public final class BatchMembers {
         : null;
   }
 
-  private static boolean isWaiting(UniqueKeyRecord name, BatchRef ref) {
-    return name.message().equals(ref.id()) && name.place().kind() == RowKind.FOLLOW_UP;
+  private static boolean isWaiting(UniqueKeyRecord record, BatchRef ref) {
+    return record.message().equals(ref.id()) && record.place().kind() == RowKind.FOLLOW_UP;
   }
 }

@@ -66,6 +66,12 @@ public final class EndedMessages {
     members.ended(message, Ending.DEAD_LETTERED);
   }
 
+  /** Ends the message of a lease that its worker has acked. */
+  void endAcked(Lease lease, Bytes result) {
+    uniqueKeys.removeIfKnown(lease);
+    end(lease.flow.queue, lease.message, Ending.ACKED, result);
+  }
+
   /** Ends a message that was replaced or cancelled while a consumer had it. */
   void endSuperseded(Lease lease, MessageMetadata message) {
     boolean isReplaced = lease.fate() == LeaseRecord.Fate.REPLACED;

@@ -13,7 +13,7 @@ import dev.vez.domain.record.KeyState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Looks up the status of a named message between two entries. */
+/** Looks up the status of a message with a unique key between two entries. */
 public final class JobStatusReader {
 
   private final GroupState group;

@@ -34,17 +34,17 @@ public final class Results {
 
   /** Returns the last progress of a message; empty for none. */
   public Bytes progressOf(MessageQueue queue, MessageMetadata message) {
-    UniqueKeyRecord uniqueKey = nameOf(queue, message);
-    return uniqueKey != null && uniqueKey.state() instanceof KeyState.Progress(var progress)
+    UniqueKeyRecord record = recordOf(queue, message);
+    return record != null && record.state() instanceof KeyState.Progress(var progress)
         ? progress
         : Bytes.EMPTY;
   }
 
   /** Replaces the progress of a running job. */
   void setProgress(Lease lease, Bytes progress) {
-    UniqueKeyRecord uniqueKey = nameOf(lease.flow.queue, lease.message);
-    if (uniqueKey != null) {
-      uniqueKeys.setState(lease.flow.queue, uniqueKey.uniqueKey(), new KeyState.Progress(progress));
+    UniqueKeyRecord record = recordOf(lease.flow.queue, lease.message);
+    if (record != null) {
+      uniqueKeys.setState(lease.flow.queue, record.uniqueKey(), new KeyState.Progress(progress));
     }
   }
 
@@ -55,12 +55,12 @@ public final class Results {
    * @return whether the message's unique key now belongs to the outcome
    */
   boolean keep(MessageQueue queue, MessageMetadata message, Ending ending, Bytes report) {
-    UniqueKeyRecord uniqueKey = nameOf(queue, message);
-    KeyState.Outcome outcome = uniqueKey == null ? null : outcomeOf(ending);
-    if (uniqueKey == null || outcome == null) {
+    UniqueKeyRecord record = recordOf(queue, message);
+    KeyState.Outcome outcome = record == null ? null : outcomeOf(ending);
+    if (record == null || outcome == null) {
       return false;
     }
-    if (uniqueKey.state() instanceof KeyState.Outcome) {
+    if (record.state() instanceof KeyState.Outcome) {
       return true;
     }
     // A payload at the old position would keep the message's idempotency key valid.
@@ -76,10 +76,9 @@ public final class Results {
                 XxHash64.of(report),
                 /* failuresHash= */ 0)
             .with(
-                new MessageTraits(uniqueKey.uniqueKey(), 0, 0)
-                    .withCounts(message.traits().counts()),
+                new MessageTraits(record.uniqueKey(), 0, 0).withCounts(message.traits().counts()),
                 message.publishedAtMillis());
-    Flow flow = queue.flowFor(uniqueKey.tenant());
+    Flow flow = queue.flowFor(record.tenant());
     Place place =
         new Place.Delayed(
             group.logTimeMicros() + message.traits().keepMillis() * 1_000, RowKind.RESULT);
@@ -87,20 +86,20 @@ public final class Results {
         queue.sum, new PayloadRecord(queue.id, position, report), row.payloadHash());
     WaitingMessages.writeDelayed(group, new WaitingMessage(flow, place, position, row));
     uniqueKeys.put(flow, place, position, row);
-    uniqueKeys.setState(queue, uniqueKey.uniqueKey(), outcome);
+    uniqueKeys.setState(queue, record.uniqueKey(), outcome);
     return true;
   }
 
   /** Returns null if the message keeps nothing, or a newer message has its unique key. */
-  private @Nullable UniqueKeyRecord nameOf(MessageQueue queue, MessageMetadata message) {
+  private @Nullable UniqueKeyRecord recordOf(MessageQueue queue, MessageMetadata message) {
     MessageTraits traits = message.traits();
     UniqueKeys.Holder holder =
         traits.keepMillis() == 0 ? null : uniqueKeys.find(queue, traits.uniqueKey());
     return holder != null && isNewest(holder.record(), message) ? holder.record() : null;
   }
 
-  private static boolean isNewest(UniqueKeyRecord uniqueKey, MessageMetadata message) {
-    return uniqueKey.message().equals(message.id());
+  private static boolean isNewest(UniqueKeyRecord record, MessageMetadata message) {
+    return record.message().equals(message.id());
   }
 
   private static KeyState.@Nullable Outcome outcomeOf(Ending ending) {

@@ -84,7 +84,7 @@ public final class Settlements {
   /** Ends a job as succeeded. */
   public void ack(Lease lease, WorkReport report) {
     leases.end(lease, report);
-    ended.end(lease.flow.queue, lease.message, Ending.ACKED, report.result());
+    ended.endAcked(lease, report.result());
     throttler.correct(lease, report.used());
     group.report(ActivityListener.Event.SUCCEEDED, lease.flow, "");
   }

@@ -1,10 +1,12 @@
 package dev.vez.domain.queue.lifecycle;
 
 import dev.vez.domain.id.MessagePosition;
+import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.message.Place;
 import dev.vez.domain.queue.state.Flow;
 import dev.vez.domain.queue.state.GroupState;
+import dev.vez.domain.queue.state.Lease;
 import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.KeyState;
 import dev.vez.domain.record.RecordKey;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds messages by the unique keys that producers have given them. A unique key belongs to the
- * newest message that was published with it, until this message ends. Names are kept in the store,
+ * newest message that was published with it, until this message ends. Keys are kept in the store,
  * not in memory.
  */
 public final class UniqueKeys {
@@ -85,6 +87,32 @@ public final class UniqueKeys {
     Holder holder = uniqueKey.isEmpty() ? null : find(queue, uniqueKey);
     if (holder != null && holder.record().message().equals(message.id())) {
       uniqueKeys.replace(new RecordKey.OfUniqueKey(queue.id, uniqueKey), holder, null);
+    }
+  }
+
+  /**
+   * Removes the key of a job that ends, if that needs no read. A job that was neither replaced nor
+   * cancelled holds its key, and unless it keeps its outcome, its lease has all fields of the
+   * record.
+   */
+  void removeIfKnown(Lease lease) {
+    MessageMetadata message = lease.message;
+    String uniqueKey = message.traits().uniqueKey();
+    if (!uniqueKey.isEmpty() && !lease.isLast() && message.traits().keepMillis() == 0) {
+      QueueId queue = lease.flow.queue.id;
+      UniqueKeyRecord record =
+          new UniqueKeyRecord(
+              queue,
+              uniqueKey,
+              message.id(),
+              lease.flow.tenant,
+              Place.pendingOf(message),
+              lease.position,
+              KeyState.NONE);
+      uniqueKeys.replace(
+          new RecordKey.OfUniqueKey(queue, uniqueKey),
+          new Holder(record, /* message= */ null),
+          null);
     }
   }
 

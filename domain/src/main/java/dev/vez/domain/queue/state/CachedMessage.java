@@ -83,7 +83,7 @@ public final class CachedMessage {
     return lane.isActive() ? lane.position() : position();
   }
 
-  /** Returns its name and when it expires. */
+  /** Returns its unique key and when it expires. */
   public MessageTraits traits() {
     return traits;
   }

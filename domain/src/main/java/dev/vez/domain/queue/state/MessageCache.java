@@ -35,7 +35,7 @@ public final class MessageCache {
 
   /** Adds a message at the end of its flow. */
   public void append(Flow flow, CachedMessage item) {
-    // To replace or cancel a named message, all cached messages before it are searched.
+    // To replace or cancel a message with a unique key, all cached messages before it are searched.
     int max = item.traits().uniqueKey().isEmpty() ? messagesMax(flow) : limits.messagesMax();
     if (flow.cache.size() == flow.pending() && flow.cache.size() < max) {
       flow.cache.addLast(item);

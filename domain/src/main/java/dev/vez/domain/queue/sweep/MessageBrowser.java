@@ -189,9 +189,9 @@ public final class MessageBrowser {
     return queue.sweeps.lastRekey() == null ? null : unkeyedFrom(MessagePosition.NONE);
   }
 
-  /** Returns the message with a name, or an empty page. */
-  public MessagePage named(MessageQueue queue, String name) {
-    UniqueKeyRecord at = group.reader.readUniqueKey(queue.id, name).orElse(null);
+  /** Returns the message with a unique key, or an empty page. */
+  public MessagePage withKey(MessageQueue queue, String uniqueKey) {
+    UniqueKeyRecord at = group.reader.readUniqueKey(queue.id, uniqueKey).orElse(null);
     if (at == null || at.place().kind().hasEnded()) {
       return NO_MESSAGES;
     }
