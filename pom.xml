@@ -141,6 +141,8 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.0.11</spring-boot-4.version>
     <jackson-2.version>2.21.4</jackson-2.version>
+    <jakarta-validation.version>3.0.2</jakarta-validation.version>
+    <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
     <tomlj.version>2.2.0</tomlj.version>
 
     <!-- Tools -->

@@ -1,6 +1,7 @@
 package example;
 
 import dev.vez.client.Job;
+import dev.vez.client.JobType;
 import dev.vez.client.Message;
 import dev.vez.client.VezClient;
 import dev.vez.spring.VezListener;
@@ -15,6 +16,7 @@ import org.springframework.web.bind.annotation.RestController;
 @SpringBootApplication
 public class Reports {
 
+  @JobType(name = "render-report", queue = "reports")
   public record Report(int number) {}
 
   private final VezClient vez;
@@ -27,10 +29,10 @@ public class Reports {
 
   @PostMapping("/reports/{tenant}/{number}")
   String order(@PathVariable String tenant, @PathVariable int number) {
-    return vez.publish("reports", Message.of(new Report(number)).tenant(tenant)).id();
+    return vez.publish( Message.of(new Report(number)).tenant(tenant)).id();
   }
 
-  @VezListener("reports")
+  @VezListener
   void render(Report report, Job job) {
     renderer.render(job.tenant(), report.number()); // An exception is retried with a backoff.
   }

@@ -57,7 +57,7 @@ class JavaClientIT {
       """
       try (VezClient client = VezClient.of(BrokerAddress.parse("http://localhost:5555"))) {
         client.declareQueue("orders", Settings.of().maxAttempts(3));
-        System.out.println("durable: " + client.publish("orders", Message.of("hello")).id());
+        System.out.println("durable: " + client.publish(Message.of("orders", "hello")).id());
       }
       """;
 
@@ -65,9 +65,9 @@ class JavaClientIT {
   private static final String FORGETFUL =
       """
       VezClient client = VezClient.of(BrokerAddress.parse("http://localhost:5555"));
-      client.send("missing", Message.of(""));
+      client.send(Message.of("missing", ""));
       for (int i = 0; i < 1001; i++) {
-        client.send("orders", Message.of("forgotten"));
+        client.send(Message.of("orders", "forgotten"));
       }
       """;
 

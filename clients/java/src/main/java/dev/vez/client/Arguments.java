@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Validates and converts the client's arguments. Errors name the argument. */
 final class Arguments {
@@ -14,6 +15,10 @@ final class Arguments {
   /** The greatest amount of a shared limit. */
   static final long AMOUNT_MAX = 1_000_000_000;
 
+  /** The broker's limit for tenants, lanes, keys and types. */
+  static final int KEY_BYTES_MAX = 128;
+
+  private static final Pattern TYPE_NAME = Pattern.compile("[^\\p{Z}\\p{Cc}\\[\\]]+");
   private static final int LIMIT_NAME_MAX = 256;
 
   private Arguments() {}
@@ -57,6 +62,32 @@ final class Arguments {
       i += Character.charCount(codePoint);
     }
     return text;
+  }
+
+  /** Returns the name of a job type if it is valid. */
+  static String typeName(String name) {
+    if (!TYPE_NAME.matcher(text("type", name)).matches()
+        || ByteString.copyFromUtf8(name).size() > KEY_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "type must have 1 to 128 bytes, without whitespace, control characters or brackets, but is \""
+              + name
+              + "\"");
+    }
+    return name;
+  }
+
+  /** Returns the job type of a class if it has a valid one. */
+  static JobType jobType(Class<?> payload) {
+    JobType type = payload.getAnnotation(JobType.class);
+    if (type == null) {
+      throw new IllegalArgumentException(
+          payload.getName()
+              + " has no @JobType. Annotate the class, or use Message.of(queue, payload) and an untyped handler");
+    }
+    typeName(type.name());
+    count("maxAttempts", type.maxAttempts());
+    count("timeoutSeconds", type.timeoutSeconds());
+    return type;
   }
 
   /** Returns the headers if all names and values are valid Unicode. */

@@ -10,14 +10,16 @@ public interface Batch {
   Duration TIMEOUT = Duration.ofDays(7);
 
   /**
-   * Adds a member, which gets the batch's tenant. It does not wait for the answer.
+   * Adds a member, which gets the batch's tenant. It only blocks while many members are unanswered.
+   * A member that meets a full backlog waits for up to the client's timeout.
    *
    * @throws VezException if an earlier member was not accepted
-   * @throws IllegalArgumentException if the message is invalid or has another tenant, or if it has
-   *     a name or an idempotency key and no tenant, and its queue belongs to another cell
+   * @throws IllegalArgumentException if the message is invalid or has another tenant or an
+   *     idempotency key, or if it has a unique key and no tenant, and its queue belongs to another
+   *     cell
    * @throws IllegalStateException if the batch is not open any more
    */
-  void publish(String queue, Message member);
+  void publish(Message member);
 
   /**
    * Publishes the members of a batch.

@@ -6,6 +6,6 @@ public enum CancelResult {
   CANCELLED,
   /** A worker has the message. The job gets the stop signal, and is not retried. */
   RUNNING,
-  /** The tenant has no message with this name. */
+  /** The tenant has no message with this unique key. */
   NOT_FOUND
 }

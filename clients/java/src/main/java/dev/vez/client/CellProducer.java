@@ -115,7 +115,8 @@ final class CellProducer {
     VezClient.daemon(this::sendAll, "vez-producer").start();
   }
 
-  CompletionStage<Published> send(String queue, Message message) {
+  CompletionStage<Published> send(Message message) {
+    String queue = message.queue();
     NewMessage encoded = message.encode(codec);
     if (queue.length() > TEXT_MAX
         || encoded.getHeadersCount() > TEXT_MAX
@@ -334,7 +335,11 @@ final class CellProducer {
     List<Outgoing> overdue = unsent.takeOverdue(now);
     if (!overdue.isEmpty()) {
       VezException failure = Failures.tooLate(options.timeout(), lastFailure);
-      overdue.forEach(each -> fail(each, failure));
+      VezException ofMember =
+          lastFailure != null && lastFailure.reason().equals(Failures.BACKLOG_FULL)
+              ? lastFailure
+              : failure;
+      overdue.forEach(each -> fail(each, each.isMember() ? ofMember : failure));
     }
     List<Outgoing> silent = stream == null ? List.of() : stream.takeOverdue(now);
     if (!silent.isEmpty()) {
@@ -390,7 +395,9 @@ final class CellProducer {
                 failure)
             : failure;
     VezException told = named(cause);
-    warnings.publishFailed(message.queue(), told);
+    if (!message.isMember()) { // The batch throws the failure of a member.
+      warnings.publishFailed(message.queue(), told);
+    }
     answer(message, () -> message.answer().completeExceptionally(told));
   }
 
@@ -413,6 +420,10 @@ final class CellProducer {
     lastFailure = failure == null ? lastFailure : failure;
     if (again.size() < batch.messages().size()) {
       progressNanos = System.nanoTime();
+    }
+    if (failure != null && failure.reason().equals(Failures.BACKLOG_FULL)) {
+      unsent.answered(batch, again, unsent.backlogDelay(batch, again, delay));
+      return;
     }
     unsent.answered(batch, again, delay);
     if (failure != null && !failure.reason().isEmpty() && !again.isEmpty()) {

@@ -200,13 +200,14 @@ public final class Cells {
   /**
    * Checks a message without a tenant that stays in the cell of its job or batch.
    *
-   * @throws IllegalArgumentException if calls would look for its name or key in another cell
+   * @throws IllegalArgumentException if calls would look for its unique key in another cell
    */
-  void checkStay(String cell, String queue, Message message) {
-    if (message.hasNameOrKey() && !cellOf(queue, "").equals(cell)) {
+  void checkStay(String cell, Message message) {
+    String queue = message.queue();
+    if (message.hasKey() && !cellOf(queue, "").equals(cell)) {
       throw new IllegalArgumentException(
           ("queue %s belongs to cell %s, but this message stays in cell %s with its job or batch,"
-                  + " where its name or key would not be found. Pin both queues to one cell, or use"
+                  + " where its unique key would not be found. Pin both queues to one cell, or use"
                   + " a tenant")
               .formatted(queue, cellOf(queue, ""), cell));
     }

@@ -93,7 +93,6 @@ final class Delivery {
 
   private final Job job;
   private final boolean isTimed;
-  private final long timeoutNanos;
 
   private ByteString lease;
   private long visibilityMillis;
@@ -140,7 +139,6 @@ final class Delivery {
     this.progress = delivery.getProgress();
     this.progressNanos = now;
     this.isTimed = delivery.getTimed();
-    this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(delivery.getTimeoutMs());
     this.startedNanos = now;
     lease(delivery, now);
   }
@@ -151,6 +149,16 @@ final class Delivery {
 
   String id() {
     return job.id();
+  }
+
+  /** Returns the ID and the job type, for logs. */
+  String label() {
+    return job.type().isEmpty() ? id() : id() + " [" + job.type() + "]";
+  }
+
+  /** The prefix separates job types in the broker's error groups. */
+  private String withType(String error) {
+    return job.type().isEmpty() ? error : "[" + job.type() + "] " + error;
   }
 
   // The lease
@@ -298,6 +306,7 @@ final class Delivery {
 
   /** Returns the reason to stop that time alone gives; null if there is none. */
   @Nullable StopReason overdue(long now) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(job.timeoutMillis());
     if (isStarted && timeoutNanos > 0 && now - startedNanos >= timeoutNanos) {
       return StopReason.TIMEOUT;
     }
@@ -356,7 +365,9 @@ final class Delivery {
           reason == null || failure.cause() instanceof JobStoppedException
               ? failure.text()
               : JobStoppedException.textOf(reason) + " (" + failure.text() + ")";
-      settling = new Settling(this, Settling.Kind.NACK, worked, error, failure.verdict(), used);
+      settling =
+          new Settling(
+              this, Settling.Kind.NACK, worked, withType(error), job.verdictFor(failure), used);
     }
     settled = settling.kind();
     return settling;
@@ -374,7 +385,7 @@ final class Delivery {
     return settle(null);
   }
 
-  /** Replaces an ack that cannot be applied. */
+  /** Replaces an ack that cannot be applied. A retry would only repeat the work. */
   Settling reject(Settling ack, String error) {
     done = Done.getDefaultInstance();
     settled = Settling.Kind.NACK;
@@ -382,8 +393,8 @@ final class Delivery {
         this,
         settled,
         ack.millis(),
-        Arguments.sanitized(error, ERROR_CODE_POINTS_MAX),
-        null,
+        withType(Arguments.sanitized(error, ERROR_CODE_POINTS_MAX)),
+        new Permanent(error),
         ack.used());
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Effects {
 
   /** A message for the ack, as the program has passed it and as it is sent. */
-  record Added(String queue, Message message, NewMessage encoded) {}
+  record Added(Message message, NewMessage encoded) {}
 
   static final int PROGRESS_BYTES_MAX = 1_024;
 
@@ -98,8 +98,8 @@ final class Effects {
     }
     String queue = null;
     for (Added each : messages) {
-      if (!each.queue().equals(queue)) {
-        queue = each.queue();
+      if (!each.message().queue().equals(queue)) {
+        queue = each.message().queue();
         done.addPublishBuilder().setQueue(queue);
       }
       done.getPublishBuilder(done.getPublishCount() - 1).addMessages(each.encoded());

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
 
   static final String NOT_LEADER = "NOT_LEADER";
+  static final String BACKLOG_FULL = "TENANT_BACKLOG_FULL";
   static final String OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN";
 
   private static final Metadata.Key<com.google.rpc.Status> DETAILS =
@@ -48,7 +49,7 @@ final class Failures {
 
   /** Converts the failure of one message or request of a stream. */
   static VezException of(Failure failure) {
-    return new VezException(
+    return create(
         Status.fromCodeValue(failure.getCode()).getCode(),
         failure.getMessage(),
         failure.getReason(),
@@ -90,7 +91,7 @@ final class Failures {
         && cause.getMessage() != null) {
       description += ": " + cause.getMessage(); // Otherwise, it says only "io exception".
     }
-    return new VezException(
+    return create(
         code,
         description == null ? status.getCode().name() : description,
         reason,
@@ -152,7 +153,7 @@ final class Failures {
 
   /** Returns the same failure with a prefix in its message. */
   static VezException prefixed(String text, VezException failure) {
-    return new VezException(
+    return create(
         Status.Code.valueOf(failure.code().name()),
         text + failure.getMessage(),
         failure.reason(),
@@ -176,6 +177,17 @@ final class Failures {
 
   private static VezException of(
       Status.Code code, String text, String reason, @Nullable Throwable cause) {
-    return new VezException(code, text, reason, Optional.empty(), cause);
+    return create(code, text, reason, Optional.empty(), cause);
+  }
+
+  private static VezException create(
+      Status.Code code,
+      String text,
+      String reason,
+      Optional<Duration> retryAfter,
+      @Nullable Throwable cause) {
+    return reason.equals(UniqueKeyConflictException.REASON)
+        ? new UniqueKeyConflictException(text, cause)
+        : new VezException(code, text, reason, retryAfter, cause);
   }
 }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * HandlerTester tester = new HandlerTester();
- * JobHandler handler = job -> tester.publish("mails", Message.of(job.text()));
- * assert tester.run(handler, Message.of("hello").tenant("acme")).isSuccess();
- * assert tester.published("mails").equals(List.of(Message.of("hello")));
+ * JobHandler handler = job -> tester.publish(Message.of("mails", job.text()));
+ * assert tester.run(handler, Message.of("orders", "hello").tenant("acme")).isSuccess();
+ * assert tester.published("mails").equals(List.of(Message.of("mails", "hello")));
  * }</pre>
  */
 public final class HandlerTester implements Publisher {
@@ -76,13 +76,12 @@ public final class HandlerTester implements Publisher {
   }
 
   /**
-   * Runs a handler on this thread, with a job of the queue {@code test}. The payload is encoded and
-   * decoded as with a broker.
+   * Runs a handler on this thread. The payload is encoded and decoded as with a broker.
    *
    * @throws Error if the handler throws one, such as a failed assertion
    */
   public Outcome run(JobHandler handler, Message message) {
-    Job job = job(message.encode(codec));
+    Job job = job(message.queue(), message.checked(codec).build());
     boolean isStopped = job.stopReason().isPresent();
     try {
       if (isStopped) {
@@ -100,15 +99,16 @@ public final class HandlerTester implements Publisher {
     }
   }
 
-  private synchronized Job job(NewMessage sent) {
+  private synchronized Job job(String queue, NewMessage sent) {
     var message =
         dev.vez.protos.vez.v1.Message.newBuilder()
             .setId(UUID.randomUUID().toString())
+            .setType(sent.getType())
             .putAllHeaders(sent.getHeadersMap())
             .setPayload(sent.getPayload());
     message
         .getMetadataBuilder()
-        .setQueue("test")
+        .setQueue(queue)
         .setTenant(sent.getTenant().isEmpty() ? "default" : sent.getTenant())
         .setLane(sent.getLane())
         .setAttempts(attempts);
@@ -119,7 +119,7 @@ public final class HandlerTester implements Publisher {
     var delivery =
         dev.vez.protos.vez.v1.Delivery.newBuilder()
             .setMessage(message)
-            .setName(sent.getName())
+            .setUniqueKey(sent.getIdAsKey() ? message.getId() : sent.getUniqueKey())
             .setKeepsResult(sent.getKeepMs() > 0)
             .setLastAttempt(isLastAttempt);
     if (counts != null) {
@@ -128,7 +128,8 @@ public final class HandlerTester implements Publisher {
           .setUnfinished(counts.unfinished())
           .setSucceeded(counts.succeeded())
           .setFailed(counts.failed())
-          .setDropped(counts.dropped());
+          .setDropped(counts.dropped())
+          .setAllSucceeded(counts.allSucceeded());
     }
     Job job = new Job(delivery.build(), codec);
     if (progress != null) {
@@ -140,21 +141,24 @@ public final class HandlerTester implements Publisher {
     return job;
   }
 
-  /** Records a message, after checking that it can be encoded. */
+  /**
+   * Records a message, after validating it. Conflicts and duplicates require a {@link
+   * TemporaryBroker}.
+   */
   @Override
-  public synchronized CompletionStage<Published> send(String queue, Message message) {
-    String name = message.encode(codec).getName();
-    published
-        .computeIfAbsent(Arguments.text("queue", queue), any -> new ArrayList<>())
-        .add(message);
+  public synchronized CompletionStage<Published> send(Message message) {
+    NewMessage.Builder sent = message.checked(codec);
+    String id = UUID.randomUUID().toString();
+    String key = sent.getIdAsKey() ? id : sent.getUniqueKey();
+    published.computeIfAbsent(message.queue(), any -> new ArrayList<>()).add(message);
     return CompletableFuture.completedStage(
-        new Published(UUID.randomUUID().toString(), false, name));
+        new Published(id, Published.Status.CREATED, message.queue(), sent.getTenant(), key));
   }
 
   @Override
-  public List<Published> publishAll(String queue, List<Message> messages) {
+  public List<Published> publishAll(List<Message> messages) {
     List<Message> unused = Message.checked(messages, codec);
-    return Publisher.super.publishAll(queue, messages);
+    return Publisher.super.publishAll(messages);
   }
 
   /** Returns the messages that were published to a queue, in order. */

@@ -2,6 +2,8 @@ package dev.vez.client;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The default codec. Uses reflection, because Jackson 2 and 3 have different packages. */
@@ -64,7 +66,14 @@ final class Jackson implements JsonCodec {
 
   private static Object newMapper() throws ReflectiveOperationException {
     try {
-      return Class.forName("tools.jackson.databind.json.JsonMapper").getConstructor().newInstance();
+      Object builder =
+          Class.forName("tools.jackson.databind.json.JsonMapper").getMethod("builder").invoke(null);
+      Consumer<Object> override = Jackson::writeAsString;
+      builder
+          .getClass()
+          .getMethod("withConfigOverride", Class.class, Consumer.class)
+          .invoke(builder, BigDecimal.class, override);
+      return builder.getClass().getMethod("build").invoke(builder);
     } catch (ClassNotFoundException noJackson3) {
       Class<?> type = Class.forName("com.fasterxml.jackson.databind.ObjectMapper");
       Class<?> feature = Class.forName("com.fasterxml.jackson.databind.DeserializationFeature");
@@ -73,7 +82,25 @@ final class Jackson implements JsonCodec {
       // As in Jackson 3. Otherwise, a producer that adds a field would cause dead letters.
       type.getMethod("disable", feature)
           .invoke(instance, feature.getField("FAIL_ON_UNKNOWN_PROPERTIES").get(null));
+      Class<?> writing = Class.forName("com.fasterxml.jackson.databind.SerializationFeature");
+      type.getMethod("disable", writing)
+          .invoke(instance, writing.getField("WRITE_DATES_AS_TIMESTAMPS").get(null));
+      writeAsString(
+          type.getMethod("configOverride", Class.class).invoke(instance, BigDecimal.class));
       return instance;
+    }
+  }
+
+  /** Other languages would round a decimal that is written as a JSON number. */
+  private static void writeAsString(Object override) {
+    try {
+      Class<?> format = Class.forName("com.fasterxml.jackson.annotation.JsonFormat$Value");
+      Class<?> shape = Class.forName("com.fasterxml.jackson.annotation.JsonFormat$Shape");
+      Object string =
+          format.getMethod("forShape", shape).invoke(null, shape.getField("STRING").get(null));
+      override.getClass().getMethod("setFormat", format).invoke(override, string);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Unsupported version of Jackson", e);
     }
   }
 }

@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +40,11 @@ public final class Job {
 
   private volatile @Nullable StopReason stopReason;
 
-  /** Checks the messages that the ack publishes, with their queues. */
-  private volatile BiConsumer<String, Message> placement = (queue, next) -> {};
+  /** Checks the messages that the ack publishes. */
+  private volatile Consumer<Message> placement = next -> {};
+
+  private volatile long timeoutMillis;
+  private volatile boolean isLastOfType;
 
   Job(dev.vez.protos.vez.v1.Delivery delivery, JsonCodec codec) {
     this.message = delivery.getMessage();
@@ -50,6 +52,7 @@ public final class Job {
     this.delivery = delivery;
     this.effects = new Effects(delivery.getKeepsResult(), delivery.getProgress(), codec);
     this.codec = codec;
+    this.timeoutMillis = delivery.getTimeoutMs();
   }
 
   /** Returns the ID of the message, a UUID. Retries and redrives do not change it. */
@@ -70,9 +73,14 @@ public final class Job {
     return message.getTenant().isEmpty() ? metadata.getTenant() : message.getTenant();
   }
 
-  /** Returns the name of the message; empty for none. */
-  public String name() {
-    return delivery.getName();
+  /** Returns the name of the job type; empty for none. */
+  public String type() {
+    return message.getType();
+  }
+
+  /** Returns the unique key of the message; empty for none. */
+  public String uniqueKey() {
+    return delivery.getUniqueKey();
   }
 
   /** Returns the lane of the message; empty for none. */
@@ -104,17 +112,11 @@ public final class Job {
    * Decodes the payload with the client's {@link JsonCodec}.
    *
    * @throws Permanent if the payload is not JSON of this type, or is {@code null}
-   * @throws UnsupportedOperationException if the program has neither Jackson nor a codec
+   * @throws UnsupportedOperationException if the program has neither Jackson nor a codec, or if
+   *     Jackson does not support the class
    */
   public <T> T json(Class<T> type) {
-    String name = type.getName();
-    try {
-      return Objects.requireNonNull(codec.decode(payload(), type), "it is null");
-    } catch (UnsupportedOperationException noCodec) {
-      throw noCodec;
-    } catch (Exception e) {
-      throw new Permanent("cannot decode the payload as " + name + ": " + e.getMessage(), e);
-    }
+    return Payloads.decode(payload(), type, codec);
   }
 
   /** Returns the number of failed attempts; 0 on the first delivery. */
@@ -124,7 +126,7 @@ public final class Job {
 
   /** Returns whether the message becomes a dead letter if this attempt fails. */
   public boolean isLastAttempt() {
-    return delivery.getLastAttempt();
+    return delivery.getLastAttempt() || isLastOfType;
   }
 
   /** Returns when the broker accepted the message, by the broker's clock. */
@@ -168,47 +170,50 @@ public final class Job {
 
   /**
    * Publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all.
-   * Returns at once. The message gets the job's tenant. If the job is a member of a batch, the
-   * message joins that batch, unless it is a schedule. If the broker rejects it, the attempt fails.
+   * Returns at once. The message gets the job's tenant and, unless it sets one, its lane. If the
+   * job is a member of a batch, the message joins that batch, unless it is a schedule. If the
+   * broker rejects it, for example because its unique key is held, the job becomes a dead letter.
    *
    * @throws IllegalArgumentException if the message has another tenant or an idempotency key, or if
-   *     it has a name and no tenant, and its queue belongs to another cell
+   *     it has a unique key and no tenant, and its queue belongs to another cell
    * @throws IllegalStateException if the job already has 1,024 messages, or its handler has ended
    */
-  public void then(String queue, Message next) {
-    effects.add(List.of(placed(queue, next, ownBatch())));
+  public void then(Message next) {
+    effects.add(List.of(placed(next, ownBatch())));
   }
 
   /** Like {@link #then}, but the job's batch does not wait for the message. */
-  public void thenOutsideBatch(String queue, Message next) {
-    effects.add(List.of(placed(queue, next, null)));
+  public void thenOutsideBatch(Message next) {
+    effects.add(List.of(placed(next, null)));
   }
 
-  /** Like {@link #batch(String, Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
-  public <E extends Exception> void batch(String queue, Message followUp, Batch.Members<E> members)
-      throws E {
-    batch(queue, followUp, Batch.TIMEOUT, members);
+  /** Like {@link #batch(Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
+  public <E extends Exception> void batch(Message followUp, Batch.Members<E> members) throws E {
+    batch(followUp, Batch.TIMEOUT, members);
   }
 
   /**
-   * Like {@link VezClient#batch(String, Message, Duration, Batch.Members)}, but the ack publishes
-   * the follow-up and its members, as it does for {@link #then}. If {@code members} throws an
+   * Like {@link VezClient#batch(Message, Duration, Batch.Members)}, but the ack publishes the
+   * follow-up and its members, as it does for {@link #then}. If {@code members} throws an
    * exception, the job publishes none of them.
    */
   public <E extends Exception> void batch(
-      String queue, Message followUp, Duration timeout, Batch.Members<E> members) throws E {
-    Effects.Added first = added(queue, followUp.followUp(timeout), ownBatch());
-    placement.accept(queue, followUp);
+      Message followUp, Duration timeout, Batch.Members<E> members) throws E {
+    Effects.Added first = added(followUp.followUp(timeout), ownBatch());
+    placement.accept(followUp);
     BatchRef opened =
-        BatchRef.newBuilder().setQueue(queue).setName(first.encoded().getName()).build();
+        BatchRef.newBuilder()
+            .setQueue(followUp.queue())
+            .setUniqueKey(first.encoded().getUniqueKey())
+            .build();
     Effects collected = new Effects(false, delivery.getProgress(), codec);
     try {
-      members.publishTo((to, member) -> collected.add(List.of(placed(to, member, opened))));
+      members.publishTo(member -> collected.add(List.of(placed(member, opened))));
     } finally {
       collected.end();
     }
     List<Effects.Added> all = new ArrayList<>(collected.messages());
-    all.add(0, new Effects.Added(queue, followUp, first.encoded()));
+    all.add(0, new Effects.Added(followUp, first.encoded()));
     effects.add(all);
   }
 
@@ -219,29 +224,25 @@ public final class Job {
   /** Notes the cell that has delivered the job, in which its ack publishes. */
   void placeIn(Cells cells, String cell) {
     if (message.getTenant().isEmpty()) {
-      placement = (queue, next) -> cells.checkStay(cell, queue, next);
+      placement = next -> cells.checkStay(cell, next);
     }
   }
 
-  private Effects.Added placed(String queue, Message next, @Nullable BatchRef batch) {
-    Effects.Added added = added(queue, next, batch);
-    placement.accept(queue, next);
+  private Effects.Added placed(Message next, @Nullable BatchRef batch) {
+    Effects.Added added = added(next, batch);
+    placement.accept(next);
     return added;
   }
 
-  private Effects.Added added(String queue, Message next, @Nullable BatchRef batch) {
+  private Effects.Added added(Message next, @Nullable BatchRef batch) {
     // The broker copies the tenant from the job.
     NewMessage.Builder encoded =
         next.within(tenant(), codec).clearTenant().putAllHeaders(Tracing.headers());
-    if (!encoded.getIdempotencyKey().isEmpty()) {
-      throw new IllegalArgumentException(
-          "idempotencyKey is not allowed because the ack publishes the message exactly once");
-    }
     // A schedule never ends, so the job's batch cannot wait for it.
     if (batch != null && !(encoded.hasRepeat() && batch.equals(delivery.getBatch()))) {
       encoded.setBatch(batch);
     }
-    return new Effects.Added(Arguments.text("queue", queue), next, encoded.build());
+    return new Effects.Added(next, encoded.build());
   }
 
   /**
@@ -288,11 +289,52 @@ public final class Job {
   /** Describes the job without its payload and headers, which may be confidential. */
   @Override
   public String toString() {
-    return "Job[id=%s, queue=%s, tenant=%s, attempts=%s]"
-        .formatted(id(), queue(), tenant(), attempts());
+    return "Job[id=%s, queue=%s, type=%s, tenant=%s, attempts=%s]"
+        .formatted(id(), queue(), type(), tenant(), attempts());
   }
 
   void stop(StopReason reason) {
     stopReason = reason;
+  }
+
+  /**
+   * Applies the attempts and the timeout of the job's type. Returns false if one exceeds the
+   * queue's.
+   *
+   * @throws Permanent if crashes or expired leases have used up the attempts
+   */
+  boolean limitTo(JobType type) {
+    long millis = type.timeoutSeconds() * 1_000L;
+    boolean timeoutFits = delivery.getTimeoutMs() == 0 || millis <= delivery.getTimeoutMs();
+    if (millis > 0 && timeoutFits) {
+      timeoutMillis = millis;
+    }
+    if (headers().containsKey("vez-attempts")) {
+      return true; // A dead letter keeps its attempts.
+    }
+    int max = type.maxAttempts();
+    boolean attemptsFit = delivery.getMaxAttempts() == 0 || max <= delivery.getMaxAttempts();
+    if (max > 0 && attemptsFit) {
+      if (attempts() >= max) {
+        throw new Permanent("the job has used all " + max + " attempts of its type");
+      }
+      isLastOfType = attempts() == max - 1;
+    }
+    return timeoutFits && attemptsFit;
+  }
+
+  /** Returns how long the handler may run; 0 for no limit. */
+  long timeoutMillis() {
+    return timeoutMillis;
+  }
+
+  /** Returns the verdict for the broker, which does not know the attempts of the job's type. */
+  @Nullable Verdict verdictFor(Delivery.Failure failure) {
+    Verdict verdict = failure.verdict();
+    boolean stays =
+        verdict instanceof Permanent
+            || verdict instanceof Snooze
+            || (verdict instanceof Pause pause && !pause.limit().isEmpty());
+    return isLastOfType && !stays ? new Permanent(failure.text(), failure.cause()) : verdict;
   }
 }

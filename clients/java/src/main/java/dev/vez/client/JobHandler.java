@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -39,6 +40,61 @@ public interface JobHandler {
       }
       job.effects().result(result);
     };
+  }
+
+  /** Like {@link #of}, with a result as for {@link #returning(WithResult)}. */
+  static <T> JobHandler returning(Class<T> type, TypedWithResult<T> handler) {
+    Objects.requireNonNull(handler, "handler");
+    return new Route(
+        Arguments.jobType(type), returning(job -> handler.handle(job, job.json(type))));
+  }
+
+  /**
+   * Returns the handler of a job type. An invalid payload is a {@link Permanent} failure. On its
+   * own, the handler treats other types as a {@link #route} does.
+   *
+   * @throws IllegalArgumentException if the class has no valid {@link JobType}
+   */
+  static <T> JobHandler of(Class<T> type, Typed<T> handler) {
+    Objects.requireNonNull(handler, "handler");
+    return new Route(Arguments.jobType(type), job -> handler.handle(job, job.json(type)));
+  }
+
+  /**
+   * Combines the handlers of a queue's job types. One handler may be untyped, and gets all other
+   * jobs. Without this fallback, a message without a type fails, and a job of an unknown type is
+   * snoozed for 10 seconds, so that a rolling deployment costs no attempts. Such jobs fail once the
+   * route has seen their type for 15 minutes.
+   *
+   * @throws IllegalArgumentException if there is no handler, or two for one type, or two untyped
+   *     ones
+   */
+  static JobHandler route(JobHandler... handlers) {
+    return new Route(List.of(handlers));
+  }
+
+  /**
+   * The handler of a job type; see {@link #of}.
+   *
+   * @param <T> the payload
+   */
+  @FunctionalInterface
+  interface Typed<T> {
+
+    /** Like {@link JobHandler#handle}. */
+    void handle(Job job, T payload) throws Exception;
+  }
+
+  /**
+   * The handler of a job type with a result.
+   *
+   * @param <T> the payload
+   */
+  @FunctionalInterface
+  interface TypedWithResult<T> {
+
+    /** Like {@link WithResult#handle}. */
+    @Nullable Object handle(Job job, T payload) throws Exception;
   }
 
   /** A handler with a result; see {@link #returning}. */

@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What the broker knows about a named message; see {@link VezClient#lookup}. Immutable. */
+/**
+ * What the broker knows about a message with a unique key; see {@link VezClient#lookup}. Immutable.
+ */
 public final class JobStatus {
 
   /** The state of a message. Only one with {@link Message#keep} has an outcome. */
@@ -23,6 +25,8 @@ public final class JobStatus {
     RETRYING,
     /** It is the follow-up of a batch that is open or has unfinished members. */
     WAITING_FOR_BATCH,
+    /** Its batch was cancelled, and holds its key until the last member has ended. */
+    CANCELLING,
     /** It is a schedule. */
     RECURRING,
     /** It was acked. */
@@ -58,7 +62,7 @@ public final class JobStatus {
   /** Whether waiting can change the state. */
   boolean isUnfinished() {
     return switch (state()) {
-      case SCHEDULED, PENDING, RUNNING, RETRYING, WAITING_FOR_BATCH -> true;
+      case SCHEDULED, PENDING, RUNNING, RETRYING, WAITING_FOR_BATCH, CANCELLING -> true;
       case UNKNOWN, RECURRING, SUCCEEDED, DEAD, CANCELLED, EXPIRED -> false;
     };
   }

@@ -7,8 +7,9 @@ package dev.vez.client;
 public interface JsonCodec {
 
   /**
-   * Uses Jackson 3 or 2, whichever the program has, and ignores unknown properties. Without
-   * Jackson, its methods throw an {@link UnsupportedOperationException}.
+   * Uses Jackson 3 or 2, whichever the program has, and ignores unknown properties. Times and
+   * decimals are written as strings; Jackson 2 needs {@code jackson-datatype-jsr310} for times.
+   * Without Jackson, its methods throw an {@link UnsupportedOperationException}.
    */
   JsonCodec DEFAULT = Jackson.codec();
 

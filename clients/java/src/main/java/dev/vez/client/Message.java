@@ -1,5 +1,9 @@
 package dev.vez.client;
 
+import static dev.vez.client.Arguments.KEY_BYTES_MAX;
+import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_FAIL;
+import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_REPLACE;
+
 import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.Repeat;
@@ -17,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A message to publish. Immutable: each method that sets a field returns a copy.
  *
  * <pre>{@code
- * Message reminder =
- *     Message.of("your trial ends today").tenant("acme").delay(Duration.ofDays(14)).name("trial");
+ * Message reminder = Message.of("mails", "your trial ends").tenant("acme").uniqueKey("trial");
  * }</pre>
  *
  * <p>An argument that is null, out of range or not valid Unicode causes a {@link
@@ -29,10 +32,10 @@ public final class Message {
   private static final Duration TEN_YEARS = Duration.ofDays(3_650);
 
   // Limits of the broker.
-  private static final int NAME_BYTES_MAX = 128;
   private static final int HEADERS_MAX = 128;
   private static final int LIMITS_MAX = 16;
 
+  private final String queue;
   private final NewMessage fields;
 
   /** The payload if it is to be sent as JSON. */
@@ -40,19 +43,41 @@ public final class Message {
 
   private final @Nullable Instant deliverAt;
 
-  private Message(NewMessage.Builder fields, @Nullable Object json, @Nullable Instant deliverAt) {
-    this.fields = fields.build();
+  /** Null if the method that publishes the message decides. */
+  private final @Nullable Boolean handle;
+
+  private Message(
+      String queue,
+      NewMessage fields,
+      @Nullable Object json,
+      @Nullable Instant deliverAt,
+      @Nullable Boolean handle) {
+    this.queue = queue;
+    this.fields = fields;
     this.json = json;
     this.deliverAt = deliverAt;
+    this.handle = handle;
   }
 
   /**
-   * Creates a message. A {@code byte[]} or {@link ByteBuffer} is copied and sent unchanged, and a
-   * string is sent as UTF-8. Any other object is encoded by the client's {@link JsonCodec} when the
-   * message is published, and the header {@code content-type} is {@code application/json} unless
-   * you set it.
+   * Creates a message of a job type, with the type's queue and default options. The payload is
+   * encoded and validated when the message is published.
+   *
+   * @throws IllegalArgumentException if the payload's class has no valid {@link JobType}
    */
   public static Message of(Object payload) {
+    return of(
+        Arguments.jobType(Objects.requireNonNull(payload, "payload").getClass()).queue(), payload);
+  }
+
+  /**
+   * Creates a message for a queue. It is untyped, unless the payload has a {@link JobType}. A
+   * {@code byte[]} or {@link ByteBuffer} is copied and sent unchanged, and a string is sent as
+   * UTF-8. Any other object is encoded by the client's {@link JsonCodec} when the message is
+   * published, and the header {@code content-type} is {@code application/json} unless you set it.
+   */
+  public static Message of(String queue, Object payload) {
+    Arguments.text("queue", queue);
     Objects.requireNonNull(payload, "payload");
     NewMessage.Builder fields = NewMessage.newBuilder();
     if (payload instanceof byte[] bytes) {
@@ -69,9 +94,37 @@ public final class Message {
       throw new IllegalArgumentException(
           "payload must be data, not a lambda. Put the code in the worker's handler");
     } else {
-      return new Message(fields, payload, null);
+      Message message = new Message(queue, fields.build(), payload, null, null);
+      return message.jobType() == null
+          ? message
+          : message.typed(Arguments.jobType(payload.getClass()));
     }
-    return new Message(fields, null, null);
+    return encoded(queue, fields.build());
+  }
+
+  private @Nullable JobType jobType() {
+    return json == null ? null : json.getClass().getAnnotation(JobType.class);
+  }
+
+  private Message typed(JobType type) {
+    Message typed = type(type.name()).keep(Duration.ofSeconds(type.keepSeconds()));
+    typed = type.ttlSeconds() == 0 ? typed : typed.ttl(Duration.ofSeconds(type.ttlSeconds()));
+    return type.lane().isEmpty() ? typed : typed.lane(type.lane());
+  }
+
+  /** Returns the name of the queue. */
+  public String queue() {
+    return queue;
+  }
+
+  /** Chooses another queue. */
+  public Message queue(String name) {
+    return new Message(Arguments.text("queue", name), fields, json, deliverAt, handle);
+  }
+
+  /** Sets the {@linkplain JobType#name job type}, for a payload without an annotated class. */
+  public Message type(String type) {
+    return with(fields.toBuilder().setType(Arguments.typeName(type)));
   }
 
   /** Says whose message it is, in up to 128 bytes. Tenants take turns. By default, it has none. */
@@ -104,7 +157,7 @@ public final class Message {
   /**
    * Sets an idempotency key of up to 128 bytes. If the tenant has published a message with this key
    * to the queue within the broker's idempotency window, the new message is a {@linkplain
-   * Published#isDuplicate duplicate}.
+   * Published.Status#DUPLICATE duplicate}.
    */
   public Message idempotencyKey(String key) {
     return with(fields.toBuilder().setIdempotencyKey(Arguments.text("idempotencyKey", key)));
@@ -116,8 +169,8 @@ public final class Message {
    */
   public Message delay(Duration delay) {
     boolean isOverdue = Objects.requireNonNull(delay, "delay").isNegative();
-    return new Message(
-        fields.toBuilder().setDelayMs(isOverdue ? 0 : millis("delay", delay)), json, null);
+    long delayMs = isOverdue ? 0 : millis("delay", delay);
+    return new Message(queue, fields.toBuilder().setDelayMs(delayMs).build(), json, null, handle);
   }
 
   /**
@@ -128,7 +181,7 @@ public final class Message {
     if (Objects.requireNonNull(time, "at").isAfter(Instant.now().plus(TEN_YEARS))) {
       throw new IllegalArgumentException("at must be within ten years, but is " + time);
     }
-    return new Message(fields.toBuilder().clearDelayMs(), json, time);
+    return new Message(queue, fields.toBuilder().clearDelayMs().build(), json, time, handle);
   }
 
   /**
@@ -140,16 +193,33 @@ public final class Message {
   }
 
   /**
-   * Sets a name of up to 128 bytes, for {@link VezClient#cancel}. It is unique within the tenant:
-   * the message replaces an earlier one with this name that no worker has received.
+   * Sets a key of up to 128 bytes that identifies unfinished work, also for {@link
+   * VezClient#lookup} and {@link VezClient#cancel}. Only one unfinished message of a queue and
+   * tenant can hold it.
    */
-  public Message name(String name) {
-    return with(fields.toBuilder().setName(Arguments.text("name", name)));
+  public Message uniqueKey(String key) {
+    return with(fields.toBuilder().setUniqueKey(Arguments.text("uniqueKey", key)));
+  }
+
+  /** Says what happens if the {@link #uniqueKey} is held. By default, the publish fails. */
+  public Message onConflict(OnConflict action) {
+    String name = "ON_CONFLICT_" + Objects.requireNonNull(action, "onConflict").name();
+    return with(fields.toBuilder().setOnConflict(dev.vez.protos.vez.v1.OnConflict.valueOf(name)));
   }
 
   /**
-   * For a message with a name: however often messages replace each other, the delay ends at the
-   * latest this long after the first of them was accepted. Up to ten years; by default no limit.
+   * Says whether a message without a unique key gets its ID as the key, so that it can be looked up
+   * and cancelled. Keys cost throughput, so the default is true only in {@link Publisher#publish}.
+   * A message with an idempotency key needs a {@link #uniqueKey} instead.
+   */
+  public Message handle(boolean isWanted) {
+    return new Message(queue, fields, json, deliverAt, isWanted);
+  }
+
+  /**
+   * With {@link OnConflict#REPLACE}: however often messages replace each other, the delay ends at
+   * the latest this long after the first of them was accepted. Up to ten years; by default no
+   * limit.
    */
   public Message maxDelay(Duration maxDelay) {
     return with(fields.toBuilder().setMaxDelayMs(millis("maxDelay", maxDelay)));
@@ -157,7 +227,8 @@ public final class Message {
 
   /**
    * Puts the message into a lane of its tenant, in up to 128 bytes. Lanes take turns, and have the
-   * queue's {@link Settings#perLane} limits.
+   * queue's {@link Settings#perLane} limits. A message that a job publishes inherits the job's
+   * lane, unless it sets one; empty for none.
    */
   public Message lane(String lane) {
     return with(fields.toBuilder().setLane(Arguments.text("lane", lane)));
@@ -165,8 +236,7 @@ public final class Message {
 
   /**
    * Sets for how long {@link VezClient#lookup} returns the outcome and the result after the job has
-   * ended, up to 7 days. Progress also requires it. Without a name and an idempotency key, the
-   * message gets a random {@linkplain Published#name name}.
+   * ended, up to 7 days. Progress also requires it. Implies {@link #handle}.
    */
   public Message keep(Duration keep) {
     Arguments.upTo("keep", keep, Duration.ofDays(7), "7 days");
@@ -174,23 +244,26 @@ public final class Message {
   }
 
   /**
-   * Makes the message a schedule with an interval of at least a second. A schedule needs a name.
-   * Replaces {@link #cron}.
+   * Makes the message a schedule with an interval of at least a second. A schedule needs a unique
+   * key. Replaces {@link #cron}.
    */
   public Message every(Duration interval) {
-    return with(
-        fields.toBuilder()
-            .setRepeat(Repeat.newBuilder().setEveryMs(secondOrMore("every", interval))));
+    return schedule(Repeat.newBuilder().setEveryMs(secondOrMore("every", interval)));
   }
 
   /**
-   * Makes the message a schedule with a cron expression of five fields. A schedule needs a name.
-   * Replaces {@link #every}.
+   * Makes the message a schedule with a cron expression of five fields. A schedule needs a unique
+   * key. Replaces {@link #every}.
    */
   public Message cron(String expression, ZoneId zone) {
     Repeat.Builder repeat = Repeat.newBuilder().setCron(Arguments.text("cron", expression));
-    return with(
-        fields.toBuilder().setRepeat(repeat.setZone(Objects.requireNonNull(zone, "zone").getId())));
+    return schedule(repeat.setZone(Objects.requireNonNull(zone, "zone").getId()));
+  }
+
+  private Message schedule(Repeat.Builder repeat) {
+    JobType type = jobType();
+    boolean isDefault = type != null && fields.getKeepMs() == type.keepSeconds() * 1_000L;
+    return with(fields.toBuilder().setRepeat(repeat).setKeepMs(isDefault ? 0 : fields.getKeepMs()));
   }
 
   private static long secondOrMore(String name, Duration duration) {
@@ -201,7 +274,7 @@ public final class Message {
   }
 
   private Message with(NewMessage.Builder changed) {
-    return new Message(changed, json, deliverAt);
+    return new Message(queue, changed.build(), json, deliverAt, handle);
   }
 
   private static long millis(String name, Duration duration) {
@@ -211,30 +284,50 @@ public final class Message {
 
   /** Returns the message as it is sent, except for the delay until {@link #deliveryTime}. */
   NewMessage encode(JsonCodec codec) {
-    boolean needsName =
-        fields.getName().isEmpty() && (fields.getKeepMs() > 0 || fields.hasRepeat());
-    if (json == null && !needsName) {
+    boolean needsKey =
+        fields.getUniqueKey().isEmpty()
+            && (fields.getKeepMs() > 0 || fields.hasRepeat() || (handle != null && handle));
+    if (json == null && !needsKey) {
       return fields;
     }
     NewMessage.Builder encoded = fields.toBuilder();
-    if (needsName) {
+    if (needsKey) {
       if (fields.hasRepeat() || !fields.getIdempotencyKey().isEmpty()) {
         throw new IllegalArgumentException(
-            "name is required for a schedule, and for a message with both keep and idempotencyKey");
+            "uniqueKey is required for a schedule, and for idempotencyKey with keep or handle");
       }
-      encoded.setName(UUID.randomUUID().toString());
+      encoded.setIdAsKey(true);
     }
     if (json != null) {
       if (fields.getHeadersMap().keySet().stream().noneMatch("content-type"::equalsIgnoreCase)) {
         encoded.putHeaders("content-type", "application/json");
       }
       encoded.setPayload(Arguments.json("payload", json, codec));
+      if (jobType() != null) {
+        try {
+          var unused = Payloads.decode(encoded.getPayload().toByteArray(), json.getClass(), codec);
+        } catch (Permanent | UnsupportedOperationException e) {
+          throw new IllegalArgumentException("Invalid payload: " + e.getMessage(), e);
+        }
+      }
     }
     return encoded.build();
   }
 
-  static Message encoded(NewMessage fields) {
-    return new Message(fields.toBuilder(), null, null);
+  static Message encoded(String queue, NewMessage fields) {
+    return new Message(queue, fields, null, null, null);
+  }
+
+  /** Asks for a handle, unless the program has decided, or has set a key. */
+  Message withDefaultHandle() {
+    return handle == null && !hasKey() ? handle(true) : this;
+  }
+
+  /**
+   * Returns the message with the lane that the broker gives it if a job of this lane publishes it.
+   */
+  Message inheriting(String lane) {
+    return fields.hasLane() || lane.isEmpty() ? this : lane(lane);
   }
 
   /** Encodes and checks all messages, so that none is sent if one of them is invalid. */
@@ -243,19 +336,44 @@ public final class Message {
       return messages; // The broker checks it.
     }
     return List.copyOf(messages).stream()
-        .map(each -> new Message(each.checked(codec), null, each.deliverAt))
+        .map(
+            each ->
+                new Message(each.queue, each.checked(codec).build(), null, each.deliverAt, null))
         .toList();
   }
 
-  private NewMessage.Builder checked(JsonCodec codec) {
+  NewMessage.Builder checked(JsonCodec codec) {
+    checkOnConflict();
     NewMessage encoded = encode(codec);
-    checkSize("tenant", "bytes", encoded.getTenantBytes().size(), NAME_BYTES_MAX);
-    checkSize("name", "bytes", encoded.getNameBytes().size(), NAME_BYTES_MAX);
-    checkSize("lane", "bytes", encoded.getLaneBytes().size(), NAME_BYTES_MAX);
-    checkSize("idempotencyKey", "bytes", encoded.getIdempotencyKeyBytes().size(), NAME_BYTES_MAX);
+    checkSize("tenant", "bytes", encoded.getTenantBytes().size(), KEY_BYTES_MAX);
+    checkSize("uniqueKey", "bytes", encoded.getUniqueKeyBytes().size(), KEY_BYTES_MAX);
+    checkSize("lane", "bytes", encoded.getLaneBytes().size(), KEY_BYTES_MAX);
+    checkSize("idempotencyKey", "bytes", encoded.getIdempotencyKeyBytes().size(), KEY_BYTES_MAX);
     checkSize("headers", "entries", encoded.getHeadersCount(), HEADERS_MAX);
     checkSize("limits", "entries", encoded.getLimitsCount(), LIMITS_MAX);
     return encoded.toBuilder();
+  }
+
+  private void checkOnConflict() {
+    boolean hasKey = !fields.getUniqueKey().isEmpty();
+    String problem =
+        switch (fields.getOnConflict()) {
+          case ON_CONFLICT_SKIP ->
+              fields.hasRepeat() ? "a schedule cannot use OnConflict.SKIP" : null;
+          case ON_CONFLICT_REPLACE ->
+              fields.getBatchTimeoutMs() > 0 ? "a batch cannot use OnConflict.REPLACE" : null;
+          case ON_CONFLICT_FAIL, UNRECOGNIZED -> null;
+        };
+    if (!hasKey && fields.getOnConflict() != ON_CONFLICT_FAIL) {
+      problem = "onConflict requires a uniqueKey";
+    } else if (hasKey
+        && fields.getMaxDelayMs() > 0
+        && fields.getOnConflict() != ON_CONFLICT_REPLACE) {
+      problem = "maxDelay requires OnConflict.REPLACE";
+    }
+    if (problem != null) {
+      throw Failures.invalid(problem);
+    }
   }
 
   private static void checkSize(String name, String unit, int size, int max) {
@@ -272,6 +390,10 @@ public final class Message {
           "tenant must be \"%s\", the tenant of the job or batch, but is \"%s\""
               .formatted(tenant, fields.getTenant()));
     }
+    if (!fields.getIdempotencyKey().isEmpty()) {
+      throw new IllegalArgumentException(
+          "idempotencyKey is not allowed because a job or batch publishes each message exactly once. To skip unfinished work, use uniqueKey and onConflict");
+    }
     Message now = deliverAt == null ? this : delay(Duration.between(Instant.now(), deliverAt));
     return now.checked(codec).setTenant(tenant);
   }
@@ -280,16 +402,17 @@ public final class Message {
   Message followUp(Duration timeout) {
     if (!fields.getIdempotencyKey().isEmpty() || deliverAt != null) {
       throw new IllegalArgumentException(
-          "followUp cannot set idempotencyKey or at. Use name, so that a new batch replaces the"
-              + " old one");
+          "followUp cannot set idempotencyKey or at. Use uniqueKey to prevent overlapping batches");
     }
-    String name = fields.getName().isEmpty() ? UUID.randomUUID().toString() : fields.getName();
+    checkOnConflict(); // A random key would hide that the key is missing.
+    String key =
+        fields.getUniqueKey().isEmpty() ? UUID.randomUUID().toString() : fields.getUniqueKey();
     return with(
-        fields.toBuilder().setName(name).setBatchTimeoutMs(secondOrMore("timeout", timeout)));
+        fields.toBuilder().setUniqueKey(key).setBatchTimeoutMs(secondOrMore("timeout", timeout)));
   }
 
-  boolean hasNameOrKey() {
-    return !fields.getName().isEmpty() || !fields.getIdempotencyKey().isEmpty();
+  boolean hasKey() {
+    return !fields.getUniqueKey().isEmpty() || !fields.getIdempotencyKey().isEmpty();
   }
 
   String tenantName() {
@@ -300,10 +423,14 @@ public final class Message {
     return deliverAt;
   }
 
-  /** Messages are equal if all their fields are. Payloads that are objects use their equals. */
+  /**
+   * Messages are equal if all their fields except {@link #handle} are. Payloads that are objects
+   * use their equals.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Message that
+        && queue.equals(that.queue)
         && fields.equals(that.fields)
         && Objects.equals(json, that.json)
         && Objects.equals(deliverAt, that.deliverAt);
@@ -311,14 +438,15 @@ public final class Message {
 
   @Override
   public int hashCode() {
-    return Objects.hash(fields, json, deliverAt);
+    return Objects.hash(queue, fields, json, deliverAt);
   }
 
   /** Describes all fields, including the payload. */
   @Override
   public String toString() {
-    return "Message[%s%s%s]"
+    return "Message[%s: %s%s%s]"
         .formatted(
+            queue,
             json == null ? "" : json + " ",
             deliverAt == null ? "" : "at " + deliverAt + " ",
             fields.toString().strip().replaceAll("\\s*\n\\s*", " "));

@@ -4,116 +4,115 @@ import dev.vez.protos.vez.v1.BatchRef;
 import dev.vez.protos.vez.v1.CloseBatchRequest;
 import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
-import io.grpc.Status;
 import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** A batch that a producer has opened. */
 final class OpenBatch implements Batch {
 
-  /** A member with the program's idempotency key; empty if an earlier member has the same. */
-  private record Member(CompletableFuture<Published> answer, String newKey) {}
+  // Members that wait for a full backlog must leave room in the producer for other messages.
+  private static final int UNANSWERED_MAX = 1_024;
+  private static final int UNANSWERED_BYTES_MAX = 2 << 20;
+
+  private record Member(CompletableFuture<Published> answer, int bytes) {}
 
   private final VezClient client;
   private final Cell cell;
   private final JsonCodec codec;
   private final String tenant;
   private final BatchRef reference;
+  private final boolean isSkipped;
 
   // Guarded by this object.
   private final ArrayDeque<Member> unanswered = new ArrayDeque<>();
-  private final Set<List<String>> keys = new HashSet<>();
+  private long unansweredBytes;
   private @Nullable RuntimeException failure;
-  private boolean isFinished;
 
-  private OpenBatch(VezClient client, JsonCodec codec, String tenant, BatchRef reference) {
+  private volatile boolean isFinished;
+
+  private OpenBatch(VezClient client, JsonCodec codec, Published followUp) {
     this.client = client;
-    this.cell = client.cellOf(reference.getQueue(), tenant);
+    this.cell = client.cellOf(followUp.queue(), followUp.tenant());
     this.codec = codec;
-    this.tenant = tenant;
-    this.reference = reference;
+    this.tenant = followUp.tenant();
+    this.reference =
+        BatchRef.newBuilder()
+            .setQueue(followUp.queue())
+            .setUniqueKey(followUp.uniqueKey())
+            .setMessageId(followUp.id())
+            .build();
+    this.isSkipped = followUp.status() == Published.Status.SKIPPED;
   }
 
   /** Opens a batch, lets the program publish its members, and closes or cancels it. */
   static <E extends Exception> Published run(
-      VezClient client, JsonCodec codec, String queue, NewMessage followUp, Members<E> members)
-      throws E {
-    Published published =
-        client.publish(
-            queue, Message.encoded(followUp).idempotencyKey(UUID.randomUUID().toString()));
-    BatchRef reference =
-        BatchRef.newBuilder()
-            .setQueue(queue)
-            .setName(published.name())
-            .setMessageId(published.id())
-            .build();
-    OpenBatch batch = new OpenBatch(client, codec, followUp.getTenant(), reference);
+      VezClient client, JsonCodec codec, Message followUp, Members<E> members) throws E {
+    Published opened = client.publish(followUp.idempotencyKey(UUID.randomUUID().toString()));
+    if (opened.status() == Published.Status.DUPLICATE) { // Only a retry can have the same key.
+      opened =
+          new Published(
+              opened.id(),
+              Published.Status.CREATED,
+              opened.queue(),
+              opened.tenant(),
+              opened.uniqueKey());
+    }
+    OpenBatch batch = new OpenBatch(client, codec, opened);
     try {
       members.publishTo(batch);
       batch.finish();
-      batch.throwFailure();
     } catch (Throwable failure) {
       batch.cancel();
       throw failure;
     }
-    CloseBatchRequest close =
-        CloseBatchRequest.newBuilder().setBatch(reference).setTenant(batch.tenant).build();
-    var unused = batch.cell.calls().repeatable(VezServiceGrpc.getCloseBatchMethod(), close);
-    return published;
+    batch.close(false);
+    return opened;
   }
 
   @Override
-  public synchronized void publish(String queue, Message member) {
+  public synchronized void publish(Message member) {
     if (isFinished) {
       throw new IllegalStateException(
           "The batch is not open. Its function must wait for all threads that publish members");
     }
-    while (!unanswered.isEmpty() && unanswered.element().answer().isDone()) {
-      awaitFirst();
-    }
-    throwFailure();
+    awaitMembers(UNANSWERED_MAX - 1);
     NewMessage encoded = member.within(tenant, codec).setBatch(reference).build();
-    Arguments.text("queue", queue);
     if (tenant.isEmpty()) {
-      client.cells().checkStay(cell.name(), queue, member);
+      client.cells().checkStay(cell.name(), member);
     }
-    var answer =
-        client
-            .builtIn()
-            .part(cell.name())
-            .send(queue, Message.encoded(encoded))
-            .toCompletableFuture();
-    String key = encoded.getIdempotencyKey();
-    unanswered.add(new Member(answer, keys.add(List.of(queue, key)) ? key : ""));
+    if (!isSkipped) {
+      var answer =
+          client.builtIn().part(cell.name()).send(Message.encoded(member.queue(), encoded));
+      unanswered.add(new Member(answer.toCompletableFuture(), encoded.getSerializedSize()));
+      unansweredBytes += encoded.getSerializedSize();
+    }
   }
 
-  private synchronized void awaitFirst() {
-    Member oldest = unanswered.remove();
-    RuntimeException found = null;
-    try {
-      if (oldest.answer().join().isDuplicate() && !oldest.newKey().isEmpty()) {
-        String text =
-            ("the member with the idempotency key \"%s\" was published before this batch, so the"
-                    + " follow-up would not wait for it. Use keys that are unique to the batch")
-                .formatted(oldest.newKey());
-        found = new VezException(Status.Code.ALREADY_EXISTS, text, "", Optional.empty(), null);
+  /** Waits until at most this many members are unanswered. Throws the first failure of a member. */
+  private synchronized void awaitMembers(int leftMax) {
+    while (failure == null
+        && !unanswered.isEmpty()
+        && (unanswered.size() > leftMax
+            || unansweredBytes > UNANSWERED_BYTES_MAX
+            || unanswered.element().answer().isDone())) {
+      Member oldest = unanswered.remove();
+      unansweredBytes -= oldest.bytes();
+      try {
+        var unused = oldest.answer().get();
+      } catch (ExecutionException | CancellationException e) {
+        failure =
+            e.getCause() instanceof RuntimeException cause
+                ? cause
+                : new CancellationException(e.getMessage());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        failure = new CancellationException("Interrupted while waiting for the members of a batch");
       }
-    } catch (CompletionException e) {
-      found = e.getCause() instanceof RuntimeException cause ? cause : e;
-    } catch (RuntimeException interrupted) {
-      found = interrupted;
     }
-    failure = failure == null ? found : failure;
-  }
-
-  private synchronized void throwFailure() {
     if (failure != null) {
       throw failure;
     }
@@ -121,24 +120,27 @@ final class OpenBatch implements Batch {
 
   private synchronized void finish() {
     isFinished = true;
-    while (!unanswered.isEmpty()) {
-      awaitFirst();
+    awaitMembers(0);
+  }
+
+  private void close(boolean cancels) {
+    if (!isSkipped) {
+      var close =
+          CloseBatchRequest.newBuilder().setBatch(reference).setTenant(tenant).setCancel(cancels);
+      var unused = cell.calls().repeatable(VezServiceGrpc.getCloseBatchMethod(), close.build());
     }
   }
 
-  /** Cancels the follow-up, unless a newer batch has taken its name. */
+  /** Does not wait for unanswered members, because the broker drops or rejects them. */
   private void cancel() {
-    finish();
-    String queue = reference.getQueue();
+    isFinished = true;
     boolean isInterrupted = Thread.interrupted(); // The flag would make the calls fail.
     try {
-      if (client.lookup(queue, tenant, reference.getName()).id().equals(reference.getMessageId())) {
-        var unused = client.cancel(queue, tenant, reference.getName());
-      }
+      close(true);
     } catch (VezException e) {
       Warnings.log(
           "Queue %s: cannot cancel batch %s, so it will time out: %s"
-              .formatted(queue, reference.getName(), e.getMessage()));
+              .formatted(reference.getQueue(), reference.getUniqueKey(), e.getMessage()));
     } finally {
       if (isInterrupted) {
         Thread.currentThread().interrupt();

@@ -22,18 +22,21 @@ public record Outcome(Job job, @Nullable Throwable failure) {
   }
 
   /**
-   * Returns the messages of {@link Job#then} and {@link Job#batch} for a queue; none after a
-   * failure.
+   * Returns the messages of {@link Job#then} and {@link Job#batch} for a queue, with the lane that
+   * they inherit; none after a failure.
    */
   public List<Message> published(String queue) {
     return job.effects().messages().stream()
-        .filter(each -> isSuccess() && each.queue().equals(queue))
-        .map(Effects.Added::message)
+        .filter(each -> isSuccess() && each.message().queue().equals(queue))
+        .map(each -> each.message().inheriting(job.lane()))
         .toList();
   }
 
-  /** Returns the handler's verdict; null if it has returned, or has failed without one. */
+  /**
+   * Returns the handler's verdict; null if it has returned, or has failed without one. A failure of
+   * the last attempt that a {@link JobType} allows is {@link Permanent}.
+   */
   public @Nullable Verdict verdict() {
-    return failure == null ? null : Delivery.Failure.of(failure).verdict();
+    return failure == null ? null : job.verdictFor(Delivery.Failure.of(failure));
   }
 }

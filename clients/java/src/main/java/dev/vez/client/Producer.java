@@ -67,10 +67,9 @@ public final class Producer implements Publisher, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Published> send(String queue, Message message) {
-    Arguments.text("queue", queue);
+  public CompletionStage<Published> send(Message message) {
     String tenant = Objects.requireNonNull(message, "message").tenantName();
-    return part(cells.cellOf(queue, tenant)).send(queue, message);
+    return part(cells.cellOf(message.queue(), tenant)).send(message);
   }
 
   CellProducer part(String cell) {
@@ -78,8 +77,8 @@ public final class Producer implements Publisher, AutoCloseable {
   }
 
   @Override
-  public List<Published> publishAll(String queue, List<Message> messages) {
-    return Publisher.super.publishAll(queue, Message.checked(messages, codec));
+  public List<Published> publishAll(List<Message> messages) {
+    return Publisher.super.publishAll(Message.checked(messages, codec));
   }
 
   /**

@@ -168,10 +168,25 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
             .allMatch(each -> each.hasFailure() || !each.getMessageId().isEmpty());
   }
 
+  private static Published.Status status(PublishResult result) {
+    return switch (result.getStatus()) {
+      case PUBLISH_STATUS_CREATED -> Published.Status.CREATED;
+      case PUBLISH_STATUS_DUPLICATE -> Published.Status.DUPLICATE;
+      case PUBLISH_STATUS_SKIPPED -> Published.Status.SKIPPED;
+      case PUBLISH_STATUS_REPLACED -> Published.Status.REPLACED;
+      case PUBLISH_STATUS_UNSPECIFIED, UNRECOGNIZED ->
+          throw Failures.invalidResponse("unknown result");
+    };
+  }
+
   private void read(PublishResponse response) {
     if (!isComplete(response)) {
       throw Failures.invalidResponse("wrong number of results");
     }
+    // An unknown status must end the stream before any message is answered.
+    response.getResultsList().stream()
+        .filter(each -> !each.hasFailure())
+        .forEach(PublishStream::status);
     Request batch = awaiting.remove();
     hasAnswered = true;
     List<Outgoing> again = new ArrayList<>();
@@ -187,21 +202,23 @@ final class PublishStream extends ClientCall.Listener<PublishResponse> {
               ? PublishResult.newBuilder().setFailure(response.getFailure()).build()
               : response.getResults(i);
       if (!result.hasFailure()) {
-        // Without a retry key, the broker reports a batch member that was sent again as a
-        // duplicate.
-        boolean isOwn =
-            message.isUnknown() && message.first() == null && message.message().hasBatch();
         producer.succeed(
             message,
             new Published(
                 result.getMessageId(),
-                result.getDuplicate() && !isOwn,
-                message.message().getName()));
+                status(result),
+                message.queue(),
+                message.message().getTenant(),
+                result.getUniqueKey()));
         continue;
       }
       VezException failure = Failures.of(result.getFailure());
       boolean isUnknown = failure.reason().equals(Failures.OUTCOME_UNKNOWN);
-      if (isUnknown ? message.isRepeatable() : Failures.isRetryable(failure.reason())) {
+      boolean waits = message.isMember() && failure.reason().equals(Failures.BACKLOG_FULL);
+      if (waits || (isUnknown ? message.isRepeatable() : Failures.isRetryable(failure.reason()))) {
+        if (waits) { // The broker would have recognised an earlier attempt.
+          message = message.renewed(message.deadlineNanos(), message.first());
+        }
         again.add(isUnknown ? message.unknown() : message);
         Duration wanted = failure.retryAfter().orElse(RETRY_DELAY);
         delay = wanted.compareTo(delay) > 0 ? wanted : delay;

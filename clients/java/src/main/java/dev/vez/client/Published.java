@@ -1,11 +1,36 @@
 package dev.vez.client;
 
 /**
- * The result of publishing a message.
+ * The result of publishing a message, and its handle for {@link VezClient#lookup(Published)} and
+ * {@link VezClient#cancel(Published)}. For another process, store its queue, tenant and unique key.
  *
  * @param id the ID of the message, a UUID
- * @param isDuplicate whether the broker had already accepted a message with the same idempotency
- *     key. Then {@code id} is the ID of the earlier message, and the new one was not stored
- * @param name the name of the message, for {@link VezClient#lookup}; empty for none
+ * @param status what the publish did
+ * @param queue the queue of the message
+ * @param tenant the tenant with which the message was published; empty for none
+ * @param uniqueKey empty if the message has none; see {@link Message#handle}
  */
-public record Published(String id, boolean isDuplicate, String name) {}
+public record Published(String id, Status status, String queue, String tenant, String uniqueKey) {
+
+  /** What a publish did. */
+  public enum Status {
+    /** The message was stored. */
+    CREATED,
+    /** Nothing was stored. The ID is that of an earlier message with the same idempotency key. */
+    DUPLICATE,
+    /** Nothing was stored. The ID is that of the message that holds the unique key. */
+    SKIPPED,
+    /** The message has replaced the one that held the unique key. */
+    REPLACED
+  }
+
+  String requiredKey() {
+    if (uniqueKey.isEmpty()) {
+      throw new IllegalArgumentException(
+          "Cannot look up or cancel message "
+              + id
+              + " because it has no unique key. Publish it with uniqueKey or, if it has no idempotency key, with handle(true)");
+    }
+    return uniqueKey;
+  }
+}

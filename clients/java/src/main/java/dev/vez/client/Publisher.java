@@ -1,6 +1,7 @@
 package dev.vez.client;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
@@ -20,16 +21,19 @@ public interface Publisher {
    * @return completes once the message is durable, or fails with a {@link VezException}. It
    *     completes on a network thread, so continuations must neither block nor publish
    */
-  CompletionStage<Published> send(String queue, Message message);
+  CompletionStage<Published> send(Message message);
 
   /**
-   * Publishes a message, and waits until it is durable.
+   * Publishes a message, and waits until it is durable. The result is its {@linkplain
+   * Message#handle handle}.
    *
+   * @throws UniqueKeyConflictException if an unfinished message holds its unique key
    * @throws VezException if the message was not accepted, or its outcome is unknown (reason {@code
    *     OUTCOME_UNKNOWN})
    */
-  default Published publish(String queue, Message message) {
-    return publishAll(queue, List.of(message)).get(0);
+  default Published publish(Message message) {
+    return publishAll(List.of(Objects.requireNonNull(message, "message").withDefaultHandle()))
+        .get(0);
   }
 
   /**
@@ -39,9 +43,9 @@ public interface Publisher {
    * @throws VezException of the first message that was not accepted. Others may have been accepted;
    *     use {@link #send} to learn the outcome of each
    */
-  default List<Published> publishAll(String queue, List<Message> messages) {
+  default List<Published> publishAll(List<Message> messages) {
     List<CompletionStage<Published>> answers =
-        List.copyOf(messages).stream().map(each -> send(queue, each)).toList();
+        List.copyOf(messages).stream().map(each -> send(each)).toList();
     try {
       return answers.stream().map(each -> each.toCompletableFuture().join()).toList();
     } catch (CompletionException e) {

@@ -4,7 +4,7 @@ package dev.vez.client;
 public enum StopReason {
   /** The job was cancelled, or stopped with {@link VezClient#stopJob}. */
   CANCELLED,
-  /** The job has run for longer than the queue's {@link Settings#timeout}. */
+  /** The job has run for longer than the timeout of its queue or its {@link JobType}. */
   TIMEOUT,
   /** The lease has ended, so another worker may have the job. */
   LEASE_LOST,

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One gRPC call of a {@link Subscriber}. Guarded by its lock. */
@@ -187,6 +188,9 @@ final class SubscribeStream extends ClientCall.Listener<SubscribeResponse> {
     long now = System.nanoTime();
     credit -= response.getDeliveriesCount();
     response.getDeliveriesList().forEach(delivery -> subscriber.receive(delivery, now));
+    if (response.getStoppedCount() > 0) {
+      subscriber.stopped(Set.copyOf(response.getStoppedList()));
+    }
     for (SettleResponse settled : response.getSettledList()) {
       Sent sent = unanswered.remove();
       subscriber.answered(now - sent.atNanos());

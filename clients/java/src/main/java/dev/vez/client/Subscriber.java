@@ -1,5 +1,6 @@
 package dev.vez.client;
 
+import com.google.protobuf.ByteString;
 import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.SubscribeOpen;
 import dev.vez.protos.vez.v1.WorkerInfo;
@@ -412,11 +413,14 @@ final class Subscriber implements Consumer {
     boolean unused = Thread.interrupted(); // The flag would make the next job fail.
     idle.signalAll();
     if (!delivery.isSettled()) {
-      if (failure == null && delivery.stopReason() != null) {
+      // If a cancelled job has messages, the broker's answer decides what is logged.
+      boolean isLoggedLater =
+          delivery.stopReason() == StopReason.CANCELLED && delivery.done().getPublishCount() > 0;
+      if (failure == null && delivery.stopReason() != null && !isLoggedLater) {
         warn(
             ("the handler of message %s returned after the stop signal (%s), so the job counts"
                     + " as done. To abort a job, throw an exception")
-                .formatted(delivery.id(), delivery.stopReason()));
+                .formatted(delivery.label(), delivery.stopReason()));
       }
       if (failure != null && delivery.hasNewProgress()) {
         extend(delivery, now); // The next attempt needs the last progress, so it goes first.
@@ -460,7 +464,7 @@ final class Subscriber implements Consumer {
     if (!closing && delivery.stopReason() != StopReason.CANCELLED) {
       warn(
           "skipped message %s because its lease could not be confirmed before the job started"
-              .formatted(delivery.id()));
+              .formatted(delivery.label()));
     }
     if (!delivery.isSettled()) {
       settle(delivery.skip());
@@ -517,7 +521,7 @@ final class Subscriber implements Consumer {
     try {
       Warnings.log(
           "Queue %s: the handler failed for message %s: %s"
-              .formatted(queue, delivery.id(), failure.text()),
+              .formatted(queue, delivery.label(), failure.text()),
           verdict instanceof RetryAfter || cause.toString().length() > LOGGED_CHARS_MAX
               ? null
               : cause);
@@ -569,7 +573,7 @@ final class Subscriber implements Consumer {
     warn(
         ("the handler of message %s ignores the stop signal (%s) and may overlap with the next"
                 + " delivery. Handle interrupts, or call job.checkStop()")
-            .formatted(delivery.id(), delivery.stopReason()));
+            .formatted(delivery.label(), delivery.stopReason()));
   }
 
   // Settling
@@ -604,7 +608,7 @@ final class Subscriber implements Consumer {
   /** Fails a job whose ack cannot be applied. */
   private void reject(Settling ack, @Nullable String why) {
     String error = "cannot publish the job's messages or store its result: " + why;
-    warn("message " + ack.delivery().id() + " failed: " + error);
+    warn("message " + ack.delivery().label() + " failed: " + error);
     acked.remove(ack.delivery());
     settle(ack.delivery().reject(ack, error));
   }
@@ -808,8 +812,29 @@ final class Subscriber implements Consumer {
     }
   }
 
-  /** Notes that the lease was extended, but the job should stop. */
+  /** Stops the jobs with these leases, and releases those that have not started. */
+  void stopped(Set<ByteString> leases) {
+    for (Delivery each : handling.keySet()) {
+      if (leases.contains(each.lease())) {
+        stop(each, StopReason.CANCELLED);
+      }
+    }
+    for (Delivery each : List.copyOf(waiting.values())) {
+      if (leases.contains(each.lease())) {
+        waiting.remove(each.id());
+        settle(each.skip());
+      }
+    }
+  }
+
+  /** Notes that an extension or an ack was applied, but the job was cancelled. */
   void cancelled(Settling settling, long sentMillis) {
+    if (settling.isAck()) {
+      warn(
+          "job "
+              + settling.delivery().label()
+              + " was cancelled, so its messages were not published");
+    }
     settled(settling, sentMillis);
     stop(settling.delivery(), StopReason.CANCELLED);
   }
@@ -848,7 +873,7 @@ final class Subscriber implements Consumer {
     }
     warn(
         "lost the lease of message "
-            + delivery.id()
+            + delivery.label()
             + ", so the job may run twice. If this worker was paused or cut off from the broker,"
             + " raise the queue's visibility timeout");
   }
@@ -859,21 +884,26 @@ final class Subscriber implements Consumer {
    */
   void failed(Settling settling, VezException failure) {
     Delivery delivery = settling.delivery();
-    if (Failures.isRetryable(failure.reason())
+    boolean hasEffects = settling.isAck() && delivery.hasEffects();
+    boolean isTransient =
+        failure.code() == VezException.Code.UNAVAILABLE
+            || failure.code() == VezException.Code.RESOURCE_EXHAUSTED;
+    if ((hasEffects && isTransient)
+        || Failures.isRetryable(failure.reason())
         || failure.reason().equals(Failures.OUTCOME_UNKNOWN)) {
       noteRepetition(settling);
       retries.add(settling);
-    } else if (settling.isAck() && delivery.hasEffects()) {
+    } else if (hasEffects) {
       reject(settling, failure.getMessage());
     } else if (settling.verdict() != null && failure.code() == VezException.Code.INVALID_ARGUMENT) {
       warn(
           "the verdict for message %s is invalid, so this is an ordinary failure: %s"
-              .formatted(delivery.id(), failure.getMessage()));
+              .formatted(delivery.label(), failure.getMessage()));
       settle(settling.withoutVerdict());
     } else if (settling.kind() != Settling.Kind.EXTEND) {
       warn(
           "cannot settle message %s, so it may run again: %s"
-              .formatted(delivery.id(), failure.getMessage()));
+              .formatted(delivery.label(), failure.getMessage()));
       untrack(delivery);
     }
   }

@@ -137,7 +137,8 @@ public final class TemporaryBroker implements AutoCloseable {
       if (failure != null && failure.cause() instanceof Error error) {
         throw error;
       }
-      if (!answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_SETTLED)) {
+      if (!answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_SETTLED)
+          && !answer.getResultsList().contains(SettleStatus.SETTLE_STATUS_CANCELLED)) {
         throw new IllegalStateException("Cannot settle message " + delivery.id() + ": " + answer);
       }
       outcomes.add(new Outcome(delivery.job(), failure == null ? null : failure.cause()));

@@ -5,6 +5,7 @@ import dev.vez.protos.vez.v1.RetryKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that a producer must send, for the first time or again. Queues take turns. Guarded
- * by the producer's lock.
+ * The messages that a producer must send, for the first time or again. Queues take turns. The
+ * members of each batch of jobs wait separately, so that a full backlog delays no other messages.
+ * They have one request in flight, which keeps their order. Guarded by the producer's lock.
  */
 final class UnsentMessages {
 
@@ -30,6 +32,8 @@ final class UnsentMessages {
 
   /** Maximum number of unanswered batches of all queues. */
   private static final int BATCHES_IN_FLIGHT_MAX = 256;
+
+  private static final Duration BACKLOG_DELAY_MIN = Duration.ofMillis(50);
 
   /** The broker remembers a retry key for at most this time. */
   private static final Duration RETRY_WINDOW_MAX = Duration.ofHours(1);
@@ -88,6 +92,16 @@ final class UnsentMessages {
           number, queue, message, deliverAt, deadlineNanos, answer, true, first, position);
     }
 
+    boolean isMember() {
+      return message.hasBatch();
+    }
+
+    /** Returns a copy of a message that was certainly not accepted. */
+    Outgoing renewed(long deadline, @Nullable FirstAttempt attempt) {
+      return new Outgoing(
+          number, queue, message, deliverAt, deadline, answer, false, attempt, position);
+    }
+
     Outgoing sentIn(FirstAttempt attempt, int index) {
       return new Outgoing(
           number, queue, message, deliverAt, deadlineNanos, answer, isUnknown, attempt, index);
@@ -99,9 +113,18 @@ final class UnsentMessages {
    */
   record Request(String queue, List<Outgoing> messages, long sentNanos, @Nullable RetryKey retry) {}
 
+  /** A queue, and for members the ID of their follow-up. */
+  private record Destination(String queue, String followUp) {
+    static Destination of(Request request) {
+      return new Destination(
+          request.queue(), request.messages().get(0).message().getBatch().getMessageId());
+    }
+  }
+
   private static final class OfQueue {
     final PriorityQueue<Outgoing> messages =
         new PriorityQueue<>(Comparator.comparingLong(Outgoing::number));
+    Duration backlogDelay = BACKLOG_DELAY_MIN;
     int batchesInFlight;
 
     /** Nothing is sent before this time, because the broker has rejected messages. */
@@ -118,17 +141,19 @@ final class UnsentMessages {
 
   private final int batchesMax;
   private final boolean usesRetryKeys;
+  private final long timeoutNanos;
   private final long retryWindowMillis;
   private final LongSupplier wallMillis;
 
   /** Queues with unsent or unanswered messages. The one whose turn is next comes first. */
-  private final Map<String, OfQueue> queues = new LinkedHashMap<>();
+  private final Map<Destination, OfQueue> queues = new LinkedHashMap<>();
 
   private long lastNumber;
   private int batchesInFlight;
 
   UnsentMessages(ProducerOptions options, LongSupplier wallMillis) {
     this.batchesMax = options.batchesInFlight();
+    this.timeoutNanos = Arguments.nanos(options.timeout());
     this.usesRetryKeys = options.isIdempotent();
     this.retryWindowMillis =
         options.timeout().compareTo(RETRY_WINDOW_MAX) < 0
@@ -142,7 +167,8 @@ final class UnsentMessages {
       String queue, NewMessage message, @Nullable Instant deliverAt, long deadlineNanos) {
     CompletableFuture<Published> answer = new CompletableFuture<>();
     queues
-        .computeIfAbsent(queue, name -> new OfQueue())
+        .computeIfAbsent(
+            new Destination(queue, message.getBatch().getMessageId()), name -> new OfQueue())
         .messages
         .add(
             new Outgoing(
@@ -168,16 +194,16 @@ final class UnsentMessages {
     if (batchesInFlight >= BATCHES_IN_FLIGHT_MAX) {
       return null;
     }
-    for (Map.Entry<String, OfQueue> each : queues.entrySet()) {
-      String name = each.getKey();
+    for (Map.Entry<Destination, OfQueue> each : queues.entrySet()) {
+      Destination to = each.getKey();
       OfQueue queue = each.getValue();
-      if (queue.maySend(now, batchesMax)) {
+      if (queue.maySend(now, to.followUp().isEmpty() ? batchesMax : 1)) {
         queue.batchesInFlight++;
         batchesInFlight++;
-        queues.remove(name);
-        queues.put(name, queue); // Other queues are next.
+        queues.remove(to);
+        queues.put(to, queue); // Other queues are next.
         List<Outgoing> taken = take(queue.messages, Math.min(BATCH_BYTES, bytesMax));
-        return new Request(name, taken, now, usesRetryKeys ? identify(taken) : null);
+        return new Request(to.queue(), taken, now, usesRetryKeys ? identify(taken) : null);
       }
     }
     return null;
@@ -240,14 +266,41 @@ final class UnsentMessages {
    */
   void answered(Request batch, List<Outgoing> again, Duration delay) {
     batchesInFlight--;
-    OfQueue queue = Objects.requireNonNull(queues.get(batch.queue()));
+    OfQueue queue = Objects.requireNonNull(queues.get(Destination.of(batch)));
     queue.batchesInFlight--;
     queue.messages.addAll(again);
+    if (batch.messages().get(0).isMember() && again.size() < batch.messages().size()) {
+      restartTimeouts(queue.messages);
+    }
     long until = System.nanoTime() + delay.toNanos();
     queue.heldUntilNanos = until - queue.heldUntilNanos > 0 ? until : queue.heldUntilNanos;
     if (queue.isUnused()) {
-      queues.remove(batch.queue());
+      queues.remove(Destination.of(batch));
     }
+  }
+
+  /** The time that a member waits for earlier members does not count towards its timeout. */
+  private void restartTimeouts(PriorityQueue<Outgoing> members) {
+    long deadline = System.nanoTime() + timeoutNanos;
+    // A member may wait for longer than the broker remembers its retry key, and then needs a new
+    // one.
+    long neededUntil = wallMillis.getAsLong() + retryWindowMillis / 2;
+    List<Outgoing> before = List.copyOf(members);
+    members.clear();
+    for (Outgoing each : before) {
+      FirstAttempt first = each.first();
+      boolean keepsKey = first != null && first.endMillis() > neededUntil;
+      members.add(each.isUnknown() ? each : each.renewed(deadline, keepsKey ? first : null));
+    }
+  }
+
+  /** Returns the delay for members that met a full backlog. It doubles while none is accepted. */
+  Duration backlogDelay(Request batch, List<Outgoing> again, Duration advice) {
+    OfQueue queue = Objects.requireNonNull(queues.get(Destination.of(batch)));
+    Duration delay =
+        again.size() < batch.messages().size() ? BACKLOG_DELAY_MIN : queue.backlogDelay;
+    queue.backlogDelay = Collections.min(List.of(delay.multipliedBy(2), advice));
+    return delay;
   }
 
   /** Removes and returns all messages. */

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (VezClient vez = VezClient.fromEnvironment()) {
  *   vez.declareQueue("reports", Settings.of().perTenant(Limits.of().concurrency(3)));
- *   vez.publish("reports", Message.of("2026-12").tenant("acme"));
+ *   vez.publish(Message.of("reports", "2026-12").tenant("acme"));
  *   vez.consume("reports", 10, job -> System.out.println(job.tenant() + " " + job.text()));
  *   vez.run();
  * }
@@ -484,8 +484,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   // Publishing
 
   @Override
-  public CompletionStage<Published> send(String queue, Message message) {
-    return builtIn().send(queue, message);
+  public CompletionStage<Published> send(Message message) {
+    return builtIn().send(message);
   }
 
   Producer builtIn() {
@@ -495,8 +495,8 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   @Override
-  public List<Published> publishAll(String queue, List<Message> messages) {
-    return Publisher.super.publishAll(queue, Message.checked(messages, options.json()));
+  public List<Published> publishAll(List<Message> messages) {
+    return Publisher.super.publishAll(Message.checked(messages, options.json()));
   }
 
   private Producer startBuiltIn() {
@@ -534,47 +534,63 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   // Batches and results
 
-  /** Like {@link #batch(String, Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
-  public <E extends Exception> Published batch(
-      String queue, Message followUp, Batch.Members<E> members) throws E {
-    return batch(queue, followUp, Batch.TIMEOUT, members);
+  /** Like {@link #batch(Message, Duration, Batch.Members)} with {@link Batch#TIMEOUT}. */
+  public <E extends Exception> Published batch(Message followUp, Batch.Members<E> members)
+      throws E {
+    return batch(followUp, Batch.TIMEOUT, members);
   }
 
   /**
    * Runs a batch of jobs, whose members start at once. When all members are durable, it closes the
-   * batch and returns its follow-up, which by default has a random name. The follow-up is delivered
-   * when all members have ended, and has their {@link Job#counts}.
+   * batch and returns the handle of its follow-up, which by default has a random unique key. The
+   * follow-up is delivered when all members have ended, and has their {@link Job#counts}.
    *
-   * <p>If {@code members} throws an exception, or a member is not accepted, the follow-up is
-   * cancelled, and the exception is thrown. The members that were accepted still run.
+   * <p>If {@code members} throws an exception, or a member is not accepted, the batch is cancelled,
+   * and the exception is thrown. Members that have not started are dropped. If the follow-up is
+   * {@linkplain OnConflict#SKIP skipped}, {@code members} runs, but nothing is sent.
    *
    * @param timeout after which the follow-up of an unfinished batch becomes a dead letter; a second
    *     to ten years
+   * @throws VezException with the reason {@code BATCH_CLOSED} if the batch has timed out, or was
+   *     cancelled or purged, before it was closed
    */
   public <E extends Exception> Published batch(
-      String queue, Message followUp, Duration timeout, Batch.Members<E> members) throws E {
+      Message followUp, Duration timeout, Batch.Members<E> members) throws E {
     Objects.requireNonNull(members, "members");
-    return OpenBatch.run(
-        this, options.json(), queue, followUp.followUp(timeout).encode(options.json()), members);
+    return OpenBatch.run(this, options.json(), followUp.followUp(timeout), members);
+  }
+
+  /** Like {@link #lookup(Published, Duration)}, without waiting. */
+  public JobStatus lookup(Published handle) {
+    return lookup(handle, Duration.ZERO);
+  }
+
+  /**
+   * Calls {@link #lookup(String, String, String, Duration)} for a handle.
+   *
+   * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
+   */
+  public JobStatus lookup(Published handle, Duration wait) {
+    return lookup(handle.queue(), handle.tenant(), handle.requiredKey(), wait);
   }
 
   /** Like {@link #lookup(String, String, String, Duration)}, without waiting. */
-  public JobStatus lookup(String queue, String tenant, String name) {
-    return lookup(queue, tenant, name, Duration.ZERO);
+  public JobStatus lookup(String queue, String tenant, String uniqueKey) {
+    return lookup(queue, tenant, uniqueKey, Duration.ZERO);
   }
 
   /**
    * Returns the state of the newest message that was published with this tenant (empty for none)
-   * and name. Waits up to {@code wait} for the job to end, and then returns its state, whatever it
-   * is. The outcome of a job is only known if its message has {@link Message#keep}.
+   * and unique key. Waits up to {@code wait} for the job to end, and then returns its state,
+   * whatever it is. The outcome of a job is only known if its message has {@link Message#keep}.
    */
-  public JobStatus lookup(String queue, String tenant, String name, Duration wait) {
+  public JobStatus lookup(String queue, String tenant, String uniqueKey, Duration wait) {
     Arguments.upTo("wait", wait, Duration.ofDays(3_650), "ten years");
     LookupRequest.Builder request =
         LookupRequest.newBuilder()
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
-            .setName(Arguments.text("name", name));
+            .setUniqueKey(Arguments.text("uniqueKey", uniqueKey));
     Calls calls = cellOf(queue, tenant).calls();
     long left = wait.toNanos();
     long deadline = System.nanoTime() + left;
@@ -596,22 +612,32 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   // Cancelling
 
+  /**
+   * Calls {@link #cancel(String, String, String)} for a handle.
+   *
+   * @throws IllegalArgumentException if the message has no unique key; see {@link Message#handle}
+   */
+  public CancelResult cancel(Published handle) {
+    return cancel(handle.queue(), handle.tenant(), handle.requiredKey());
+  }
+
   /** Like {@link #cancel(String, String, String)}, for a message without a tenant. */
-  public CancelResult cancel(String queue, String name) {
-    return cancel(queue, "", name);
+  public CancelResult cancel(String queue, String uniqueKey) {
+    return cancel(queue, "", uniqueKey);
   }
 
   /**
-   * Cancels the message that was published with this tenant and {@linkplain Message#name name}. It
-   * is never delivered again. Requires permission to produce. If an answer is lost, the client
-   * repeats the call, so {@code NOT_FOUND} does not prove that the job has run.
+   * Cancels the message that was published with this tenant and {@linkplain Message#uniqueKey
+   * unique key}. It is never delivered again. Cancelling a waiting follow-up cancels its batch.
+   * Requires permission to produce. If an answer is lost, the client repeats the call, so {@code
+   * NOT_FOUND} does not prove that the job has run.
    */
-  public CancelResult cancel(String queue, String tenant, String name) {
+  public CancelResult cancel(String queue, String tenant, String uniqueKey) {
     CancelRequest request =
         CancelRequest.newBuilder()
             .setQueue(Arguments.text("queue", queue))
             .setTenant(Arguments.text("tenant", tenant))
-            .addNames(Arguments.text("name", name))
+            .addUniqueKeys(Arguments.text("uniqueKey", uniqueKey))
             .build();
     Calls calls = cellOf(queue, tenant).calls();
     var results = calls.repeatable(VezServiceGrpc.getCancelMethod(), request).getResultsList();
@@ -651,7 +677,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   }
 
   /**
-   * Gives a running job the stop signal, within 5 seconds. Requires admin permission for the queue.
+   * Gives a running job the stop signal. Requires admin permission for the queue.
    *
    * @param drop whether the message is then dropped. Otherwise, the stop is a failed attempt
    * @throws VezException with the reason {@code LEASE_NOT_FOUND} if the job is not running
@@ -702,6 +728,9 @@ public final class VezClient implements Publisher, AutoCloseable {
     Objects.requireNonNull(handler, "handler");
     checkOpen();
     List<ConsumeOptions> shares = DividedConsumer.divide(consumeOptions, cells.consumed().size());
+    if (handler instanceof Route route) {
+      route.warnOfOtherQueues(queue);
+    }
     hasConsumed = true;
     List<Subscriber> parts = new ArrayList<>();
     for (String cell : cells.consumed()) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A call that failed, or whose outcome is unknown. */
-public final class VezException extends RuntimeException {
+public sealed class VezException extends RuntimeException permits UniqueKeyConflictException {
 
   /** The kind of a failure. These are the status codes of gRPC. */
   public enum Code {

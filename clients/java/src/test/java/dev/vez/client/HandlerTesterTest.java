@@ -39,63 +39,100 @@ final class HandlerTesterTest {
         JobHandler.returning(
             job -> {
               job.setProgress(job.progress(Integer.class).orElseThrow() + 1);
-              job.then("mails", Message.of("receipt"));
-              job.batch("mails", Message.of("done"), batch -> batch.publish("rows", Message.of(1)));
+              job.then(Message.of("mails", "receipt"));
+              job.batch(Message.of("mails", "done"), batch -> batch.publish(Message.of("rows", 1)));
               return CompletableFuture.completedFuture((int) job.counts().orElseThrow().failed());
             });
 
     Outcome outcome =
         tester
             .progress(2)
-            .counts(new Counts(0, 1, 7, 0))
-            .run(handler, Message.of("x").keep(Duration.ofHours(1)));
+            .counts(new Counts(0, 1, 7, 0, false))
+            .run(handler, Message.of("q", "x").keep(Duration.ofHours(1)));
 
     assertThat(outcome.result()).isEqualTo(7);
     assertThat(outcome.job().progress(Integer.class)).contains(3);
     assertThat(outcome.published("mails"))
-        .containsExactly(Message.of("receipt"), Message.of("done"));
-    assertThat(outcome.published("rows")).containsExactly(Message.of(1));
-    assertThatThrownBy(() -> outcome.job().then("mails", Message.of("late")))
+        .containsExactly(Message.of("mails", "receipt"), Message.of("mails", "done"));
+    assertThat(outcome.published("rows")).containsExactly(Message.of("rows", 1));
+    assertThatThrownBy(() -> outcome.job().then(Message.of("mails", "late")))
         .hasMessageContaining("handler has ended");
+  }
+
+  @Test
+  void shouldShowTheInheritedLane() {
+    Message next = Message.of("q", "x");
+
+    Outcome outcome =
+        tester.run(
+            job -> List.of(next, next.lane(""), next.lane("own")).forEach(job::then),
+            next.lane("import"));
+
+    assertThat(outcome.published("q"))
+        .containsExactly(next.lane("import"), next.lane(""), next.lane("own"));
+  }
+
+  @Test
+  void shouldGiveAHandleToSingleMessagesAndToThoseThatAsk() {
+    Message plain = Message.of("q", "x");
+
+    assertThat(tester.publish(plain)).matches(each -> each.uniqueKey().equals(each.id()));
+    assertThat(tester.publish(plain.handle(false)).uniqueKey()).isEmpty();
+    assertThat(
+            tester.publishAll(List.of(plain, plain.handle(true), plain.keep(Duration.ofHours(1)))))
+        .map(each -> each.uniqueKey().equals(each.id()))
+        .containsExactly(false, true, true);
+    assertThatThrownBy(tester.publish(plain.idempotencyKey("k"))::requiredKey)
+        .hasMessageContaining("has no unique key");
+    assertThatThrownBy(() -> tester.publish(plain.idempotencyKey("k").handle(true)))
+        .hasMessageContaining("uniqueKey is required");
   }
 
   @Test
   void shouldWaitForAReturnedStage() {
     JobHandler handler = JobHandler.returning(job -> CompletableFuture.completedStage(7));
 
-    assertThat(tester.run(handler, Message.of("x")).result()).isEqualTo(7);
+    assertThat(tester.run(handler, Message.of("q", "x")).result()).isEqualTo(7);
   }
 
   @Test
   void shouldNotAckAJobWhoseHandlerReturnsAVerdict() {
     JobHandler handler = JobHandler.returning(job -> new Permanent("invalid address"));
 
-    assertThat(tester.run(handler, Message.of("x")).verdict()).isInstanceOf(Permanent.class);
+    assertThat(tester.run(handler, Message.of("q", "x")).verdict()).isInstanceOf(Permanent.class);
   }
 
   @Test
   void shouldCheckAResultOnlyIfItIsKept() {
     JobHandler handler = JobHandler.returning(job -> "not a number");
 
-    assertThat(tester.run(handler, Message.of("x")).isSuccess()).isTrue();
-    assertThat(tester.run(handler, Message.of("x").keep(Duration.ofHours(1))).verdict())
+    assertThat(tester.run(handler, Message.of("q", "x")).isSuccess()).isTrue();
+    assertThat(tester.run(handler, Message.of("q", "x").keep(Duration.ofHours(1))).verdict())
         .isInstanceOf(Permanent.class)
         .hasMessageContaining("cannot encode a java.lang.String");
   }
 
   @Test
   void shouldFailAJobWhoseMessagesAreInvalid() {
-    Message next = Message.of("x");
+    Message next = Message.of("q", "x");
     Map<String, JobHandler> mistakes =
         Map.of(
-            "tenant must be", job -> job.then("q", next.tenant("other")),
-            "idempotencyKey is not allowed", job -> job.then("q", next.idempotencyKey("k")),
-            "name is required", job -> job.then("q", next.every(Duration.ofHours(1))),
+            "tenant must be",
+            job -> job.then(next.tenant("other")),
+            "idempotencyKey is not allowed",
+            job -> job.then(next.idempotencyKey("k")),
+            "uniqueKey is required",
+            job -> job.then(next.every(Duration.ofHours(1))),
             "every must be at least 1 second",
-                job -> job.then("q", next.every(Duration.ofMillis(60))),
+            job -> job.then(next.every(Duration.ofMillis(60))),
+            "onConflict requires a uniqueKey",
+            job -> job.batch(next.onConflict(OnConflict.SKIP), _ -> {}),
+            "a batch cannot",
+            job -> job.batch(next.uniqueKey("k").onConflict(OnConflict.REPLACE), _ -> {}),
+            "maxDelay requires",
+            job -> job.then(next.uniqueKey("k").maxDelay(Duration.ofHours(1))),
             "at most 1024 messages",
-                job ->
-                    Stream.generate(() -> next).limit(1_025).forEach(each -> job.then("q", each)));
+            job -> Stream.generate(() -> next).limit(1_025).forEach(each -> job.then(each)));
 
     mistakes.forEach(
         (text, handler) -> {
@@ -109,16 +146,16 @@ final class HandlerTesterTest {
   void shouldNotPublishABatchWhoseFunctionHasFailed() {
     Batch.Members<IllegalStateException> failing =
         batch -> {
-          batch.publish("q", Message.of("member"));
+          batch.publish(Message.of("q", "member"));
           throw new IllegalStateException("incomplete");
         };
 
     Outcome outcome =
         tester.run(
             job ->
-                assertThatThrownBy(() -> job.batch("q", Message.of("done"), failing))
+                assertThatThrownBy(() -> job.batch(Message.of("q", "done"), failing))
                     .hasMessage("incomplete"),
-            Message.of("x"));
+            Message.of("q", "x"));
 
     assertThat(outcome.isSuccess()).isTrue();
     assertThat(outcome.published("q")).isEmpty();
@@ -134,9 +171,9 @@ final class HandlerTesterTest {
                 job -> {
                   job.used("tokens", 5);
                   tester.publish(
-                      "next", Message.of(job.json(Integer.class) + 1).tenant(job.tenant()));
+                      Message.of("next", job.json(Integer.class) + 1).tenant(job.tenant()));
                 },
-                Message.of(41).tenant("acme"));
+                Message.of("q", 41).tenant("acme"));
 
     assertThat(outcome.isSuccess()).isTrue();
     assertThat(outcome.job().headers()).containsEntry("content-type", "application/json");
@@ -144,27 +181,27 @@ final class HandlerTesterTest {
     assertThat(outcome.job().isLastAttempt()).isTrue();
     assertThat(outcome.job().used()).isEqualTo(Map.of("tokens", 5L));
     assertThat(tester.published("next"))
-        .containsExactly(Message.of(42).tenant("acme"))
-        .doesNotContain(Message.of(42), Message.of(41).tenant("acme"));
+        .containsExactly(Message.of("next", 42).tenant("acme"))
+        .doesNotContain(Message.of("next", 42), Message.of("next", 41).tenant("acme"));
   }
 
   @Test
   void shouldRejectALambdaAsPayload() {
     Runnable code = () -> {};
 
-    assertThatThrownBy(() -> Message.of(code)).hasMessageContaining("not a lambda");
+    assertThatThrownBy(() -> Message.of("q", code)).hasMessageContaining("not a lambda");
   }
 
   @Test
   void shouldDescribeAJobWithoutItsPayload() {
-    Job job = tester.run(_ -> {}, Message.of("secret").tenant("acme")).job();
+    Job job = tester.run(_ -> {}, Message.of("q", "secret").tenant("acme")).job();
 
     assertThat(job.toString()).contains(job.id(), "tenant=acme").doesNotContain("secret");
   }
 
   @Test
   void shouldReportTheUsageOfAsManyLimitsAsTheBrokerAccepts() {
-    Job job = tester.run(_ -> {}, Message.of("a")).job();
+    Job job = tester.run(_ -> {}, Message.of("q", "a")).job();
 
     for (int i = 0; i <= 100; i++) {
       job.used("limit-" + i, 1);
@@ -190,7 +227,8 @@ final class HandlerTesterTest {
   void shouldSendBytesAndStringsUnchanged() {
     byte[] bytes = {'h', 'i'};
     List<Message> messages =
-        List.of(Message.of(bytes), Message.of(ByteBuffer.wrap(bytes)), Message.of("hi"));
+        List.of(
+            Message.of("q", bytes), Message.of("q", ByteBuffer.wrap(bytes)), Message.of("q", "hi"));
     bytes[0] = 0;
 
     assertThat(messages)
@@ -200,8 +238,8 @@ final class HandlerTesterTest {
 
   @Test
   void shouldSendADelayOrTimeToLiveOnlyIfItIsSet() {
-    NewMessage plain = Message.of("").encode(NUMBERS);
-    NewMessage zero = Message.of("").delay(Duration.ZERO).ttl(Duration.ZERO).encode(NUMBERS);
+    NewMessage plain = Message.of("q", "").encode(NUMBERS);
+    NewMessage zero = Message.of("q", "").delay(Duration.ZERO).ttl(Duration.ZERO).encode(NUMBERS);
 
     assertThat(plain.hasDelayMs() || plain.hasTtlMs()).isFalse();
     assertThat(zero.hasDelayMs() && zero.hasTtlMs()).isTrue();
@@ -209,7 +247,7 @@ final class HandlerTesterTest {
 
   @Test
   void shouldFailPermanentlyIfThePayloadCannotBeDecoded() {
-    Outcome outcome = tester.run(job -> job.json(Integer.class), Message.of("{"));
+    Outcome outcome = tester.run(job -> job.json(Integer.class), Message.of("q", "{"));
 
     assertThat(outcome.verdict()).isInstanceOf(Permanent.class).hasMessageContaining("Integer");
   }
@@ -219,18 +257,18 @@ final class HandlerTesterTest {
   void shouldAskForAJsonLibraryWithoutAVerdict() {
     HandlerTester plain = new HandlerTester();
 
-    Outcome outcome = plain.run(job -> job.json(Integer.class), Message.of("1"));
+    Outcome outcome = plain.run(job -> job.json(Integer.class), Message.of("q", "1"));
 
     assertThat(outcome.verdict()).isNull();
     assertThat(outcome.failure()).hasMessageContaining("jackson-databind");
-    assertThatThrownBy(() -> plain.publish("q", Message.of(1)))
+    assertThatThrownBy(() -> plain.publish(Message.of("q", 1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("jackson-databind");
   }
 
   @Test
   void shouldNotAddASecondContentType() {
-    Message message = Message.of(1).header("Content-Type", "application/ld+json");
+    Message message = Message.of("q", 1).header("Content-Type", "application/ld+json");
 
     assertThat(tester.run(_ -> {}, message).job().headers()).containsOnlyKeys("Content-Type");
   }
@@ -239,9 +277,9 @@ final class HandlerTesterTest {
   void shouldGiveTheStopSignal() {
     tester.stopped(StopReason.TIMEOUT);
 
-    assertThat(tester.run(_ -> new CountDownLatch(1).await(), Message.of("")).failure())
+    assertThat(tester.run(_ -> new CountDownLatch(1).await(), Message.of("q", "")).failure())
         .isInstanceOf(InterruptedException.class);
-    assertThat(tester.run(Job::checkStop, Message.of("")).failure())
+    assertThat(tester.run(Job::checkStop, Message.of("q", "")).failure())
         .isInstanceOf(JobStoppedException.class);
     assertThat(Thread.interrupted()).isFalse();
   }

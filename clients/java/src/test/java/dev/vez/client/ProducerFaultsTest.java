@@ -26,7 +26,7 @@ final class ProducerFaultsTest {
 
   private static final String HALF_AN_EMOJI = "Ann " + (char) 0xD83D;
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
-  private static final Message NOW = Message.of("");
+  private static final Message NOW = Message.of("q", "");
 
   private final LoggedWarnings warnings = new LoggedWarnings();
   private final StreamingBroker broker = new StreamingBroker();
@@ -42,21 +42,21 @@ final class ProducerFaultsTest {
   @Test
   @SuppressWarnings("NullAway") // Callers without a null checker pass null.
   void shouldNameTheArgumentThatItRejects() {
-    rejects("queue", () -> client.send(HALF_AN_EMOJI, NOW));
-    rejects("message", () -> client.send("q", null));
+    rejects("queue", () -> Message.of(HALF_AN_EMOJI, ""));
+    rejects("message", () -> client.send(null));
     rejects("headers", () -> NOW.header(HALF_AN_EMOJI, "v"));
     rejects("headers[a]", () -> NOW.header("a", HALF_AN_EMOJI));
     rejects("headers[a]", () -> NOW.headers(Collections.singletonMap("a", null)));
-    rejects("payload", () -> Message.of(null));
-    rejects("payload", () -> Message.of(HALF_AN_EMOJI));
-    rejects("payload", () -> Message.of(NOW));
+    rejects("payload", () -> Message.of("q", null));
+    rejects("payload", () -> Message.of("q", HALF_AN_EMOJI));
+    rejects("payload", () -> Message.of("q", NOW));
     rejects("tenant", () -> NOW.tenant(HALF_AN_EMOJI));
     rejects("amount", () -> NOW.limit("tokens", 0));
     rejects("amount", () -> NOW.limit("tokens", 1L << 32));
-    rejects("name", () -> client.cancel("q", HALF_AN_EMOJI));
+    rejects("uniqueKey", () -> client.cancel("q", HALF_AN_EMOJI));
     rejects("handler", () -> client.consume("q", 1, null));
     rejects("concurrency", () -> client.consume("q", 0, _ -> {}));
-    rejects("name", () -> NOW.name(HALF_AN_EMOJI));
+    rejects("uniqueKey", () -> NOW.uniqueKey(HALF_AN_EMOJI));
     rejects("idempotencyKey", () -> NOW.idempotencyKey(HALF_AN_EMOJI));
     rejects("delay", () -> NOW.delay(FOREVER));
     rejects("ttl", () -> NOW.ttl(Duration.ofNanos(-1)));
@@ -117,7 +117,7 @@ final class ProducerFaultsTest {
     client.close();
 
     assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
-    assertThatThrownBy(() -> client.send("q", NOW)).hasMessage("The client is closed");
+    assertThatThrownBy(() -> client.send(NOW)).hasMessage("The client is closed");
   }
 
   @Test
@@ -153,6 +153,6 @@ final class ProducerFaultsTest {
   }
 
   private static CompletableFuture<Published> send(Producer producer, Message message) {
-    return producer.send("q", message).toCompletableFuture();
+    return producer.send(message).toCompletableFuture();
   }
 }

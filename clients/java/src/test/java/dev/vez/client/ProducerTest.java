@@ -9,6 +9,7 @@ import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.RetryKey;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -174,7 +175,7 @@ final class ProducerTest {
                         .setRetryAfterMs(1))
                 : StreamingBroker.accepted(request);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
-      assertThat(producer.publish("q", Message.of("m")).id()).isEqualTo("id-of-m");
+      assertThat(producer.publish(Message.of("q", "m")).id()).isEqualTo("id-of-m");
     }
     assertThat(asked).hasValue(4);
   }
@@ -194,7 +195,7 @@ final class ProducerTest {
                         .setRetryAfterMs(asked.get() == 1 ? 1_000 : 1))
                 : StreamingBroker.accepted(request);
     try (LoggedWarnings warnings = new LoggedWarnings()) {
-      assertThat(client.publish("stalled", Message.of("m")).id()).isEqualTo("id-of-m");
+      assertThat(client.publish(Message.of("stalled", "m")).id()).isEqualTo("id-of-m");
 
       assertThat(warnings.containing("Queue stalled: publishing is stalled"))
           .singleElement()
@@ -209,7 +210,10 @@ final class ProducerTest {
         request ->
             PublishResponse.newBuilder()
                 .setSequence(request.getSequence())
-                .addResults(PublishResult.newBuilder().setMessageId("first"))
+                .addResults(
+                    PublishResult.newBuilder()
+                        .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                        .setMessageId("first"))
                 .addResults(
                     PublishResult.newBuilder()
                         .setFailure(
@@ -217,7 +221,10 @@ final class ProducerTest {
                                 .setCode(Status.Code.INVALID_ARGUMENT.value())
                                 .setReason("INVALID_ARGUMENT")
                                 .setMessage("headers: too many")))
-                .addResults(PublishResult.newBuilder().setMessageId("third"))
+                .addResults(
+                    PublishResult.newBuilder()
+                        .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                        .setMessageId("third"))
                 .build();
     broker.opening = new CountDownLatch(1);
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
@@ -264,7 +271,10 @@ final class ProducerTest {
                 accepted.computeIfAbsent(
                     retry.getKey() + (retry.getPositionsCount() == 0 ? i : retry.getPositions(i)),
                     _ -> accepted.size() + "-" + message.getPayload().toStringUtf8());
-            response.addResults(PublishResult.newBuilder().setMessageId(id));
+            response.addResults(
+                PublishResult.newBuilder()
+                    .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                    .setMessageId(id));
           }
           // Leaves the first batch unanswered.
           return batches.incrementAndGet() == 1 ? null : response.build();
@@ -300,7 +310,7 @@ final class ProducerTest {
     try (Producer producer = client.producer(ProducerOptions.DEFAULT.withIdempotency(false))) {
       CompletionStage<String> keyed =
           producer
-              .send("q", Message.of("keyed").idempotencyKey("order-17"))
+              .send(Message.of("q", "keyed").idempotencyKey("order-17"))
               .thenApply(Published::id);
       CompletionStage<String> plain = send(producer, "q", "plain");
       CompletableFuture<Void> flushed = CompletableFuture.runAsync(producer::flush);
@@ -557,7 +567,7 @@ final class ProducerTest {
         };
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       producer
-          .send("q", Message.of("").at(Instant.now().plusSeconds(3_600)))
+          .send(Message.of("q", "").at(Instant.now().plusSeconds(3_600)))
           .toCompletableFuture()
           .join();
     }
@@ -582,7 +592,7 @@ final class ProducerTest {
   }
 
   private static CompletionStage<String> send(Producer producer, String queue, String body) {
-    return producer.send(queue, Message.of(body).tenant("acme")).thenApply(Published::id);
+    return producer.send(Message.of(queue, body).tenant("acme")).thenApply(Published::id);
   }
 
   private static String join(CompletionStage<String> answer) {

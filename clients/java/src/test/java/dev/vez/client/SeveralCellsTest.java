@@ -50,8 +50,10 @@ final class SeveralCellsTest {
   void shouldPublishByTenantOrQueueAndKeepTheOrderOfResults() {
     List<Published> results =
         client.publishAll(
-            "of-b",
-            List.of(Message.of("1").tenant("bob"), Message.of("2").tenant("ann"), Message.of("3")));
+            List.of(
+                Message.of("of-b", "1").tenant("bob"),
+                Message.of("of-b", "2").tenant("ann"),
+                Message.of("of-b", "3")));
 
     assertThat(results).map(Published::id).containsExactly("id-of-1", "id-of-2", "id-of-3");
     assertThat(payloads(a)).containsExactly("2");
@@ -64,12 +66,12 @@ final class SeveralCellsTest {
     ProducerOptions options =
         ProducerOptions.DEFAULT.withUnanswered(1).withTimeout(Duration.ofHours(1));
     try (Producer producer = client.producer(options)) {
-      CompletionStage<Published> waiting = producer.send("q", Message.of("1").tenant("bob"));
+      CompletionStage<Published> waiting = producer.send(Message.of("q", "1").tenant("bob"));
 
-      assertThatThrownBy(() -> producer.publish("q", Message.of("2").tenant("bob")))
+      assertThatThrownBy(() -> producer.publish(Message.of("q", "2").tenant("bob")))
           .hasMessageStartingWith("Cell b: ")
           .hasMessageContaining("its buffer is full");
-      assertThat(producer.publish("q", Message.of("3").tenant("ann")).id()).isEqualTo("id-of-3");
+      assertThat(producer.publish(Message.of("q", "3").tenant("ann")).id()).isEqualTo("id-of-3");
 
       assertThat(waiting.toCompletableFuture()).isNotDone();
       until(() -> !b.batches.isEmpty());
@@ -81,7 +83,7 @@ final class SeveralCellsTest {
   void shouldNameTheCellInErrors() {
     b.onBatch = _ -> null;
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
-      CompletionStage<Published> sent = producer.send("q", Message.of("1").tenant("bob"));
+      CompletionStage<Published> sent = producer.send(Message.of("q", "1").tenant("bob"));
       until(() -> !b.batches.isEmpty());
       b.endPublishing(Status.PERMISSION_DENIED.withDescription("revoked").asRuntimeException());
 
@@ -119,7 +121,7 @@ final class SeveralCellsTest {
   @Test
   void shouldConsumeFromTheChosenCellAndPublishToAll() {
     try (VezClient worker = client(CELLS + ";consume:b")) {
-      var _ = worker.consume("q", 1, _ -> worker.publish("q", Message.of("next").tenant("ann")));
+      var _ = worker.consume("q", 1, _ -> worker.publish(Message.of("q", "next").tenant("ann")));
       b.deliver("job");
 
       until(() -> payloads(a).contains("next"));
@@ -159,18 +161,18 @@ final class SeveralCellsTest {
   }
 
   @Test
-  void shouldRejectANameThatAJobWouldPublishInTheWrongCell() {
+  void shouldRejectAKeyThatAJobWouldPublishInTheWrongCell() {
     CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     var _ =
         client.consume(
             "of-a",
             2,
             job -> {
-              job.then("of-a", Message.of("here").name("n"));
-              job.then("of-b", Message.of("unnamed"));
-              job.batch("of-b", Message.of("unnamed"), _ -> {});
+              job.then(Message.of("of-a", "here").uniqueKey("n"));
+              job.then(Message.of("of-b", "plain"));
+              job.batch(Message.of("of-b", "plain"), _ -> {});
               try {
-                job.then("of-b", Message.of("named").name("n"));
+                job.then(Message.of("of-b", "keyed").uniqueKey("n"));
               } catch (IllegalArgumentException e) {
                 thrown.complete(e);
               }
@@ -187,15 +189,15 @@ final class SeveralCellsTest {
         .isThrownBy(
             () ->
                 client.batch(
-                    "of-a",
-                    Message.of("follow-up"),
+                    Message.of("of-a", "follow-up"),
                     batch -> {
-                      batch.publish("of-b", Message.of("unnamed"));
-                      batch.publish("of-b", Message.of("keyed").idempotencyKey("k"));
+                      batch.publish(Message.of("of-b", "plain"));
+                      batch.publish(Message.of("of-b", "keyed").uniqueKey("k"));
                     }))
         .withMessageContaining("stays in cell a");
 
-    assertThat(payloads(a)).containsExactly("follow-up", "unnamed");
+    client.flush();
+    assertThat(payloads(a)).containsExactly("follow-up", "plain");
     assertThat(payloads(b)).isEmpty();
   }
 

@@ -103,7 +103,7 @@ final class SeveralNodesTest {
       for (int i = 0; i < 3; i++) {
         try (VezClient client = client(addresses);
             Producer producer = client.producer(ProducerOptions.DEFAULT)) {
-          producer.publish("q", Message.of(""));
+          producer.publish(Message.of("q", ""));
         }
         int opened = healthy.opened.size();
         try (VezClient client = client(addresses);

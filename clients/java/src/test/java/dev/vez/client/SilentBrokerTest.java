@@ -45,7 +45,7 @@ class SilentBrokerTest {
     try (LoggedWarnings warnings = new LoggedWarnings();
         VezClient client = VezClient.of(BrokerAddress.parse(address), options)) {
       assertThatCode(() -> client.declareQueue("orders")).hasMessageContaining(address);
-      assertThatCode(() -> client.publish("orders", Message.of(""))).hasMessageContaining(address);
+      assertThatCode(() -> client.publish(Message.of("orders", ""))).hasMessageContaining(address);
 
       assertThat(warnings.containing("No broker is available"))
           .hasSize(2)

@@ -39,6 +39,36 @@ final class StopSignalTest {
   }
 
   @Test
+  void shouldStopARunningJobAndReleaseAPrefetchedOneOnNotice() {
+    broker.deliver("running", "prefetched");
+    start(HASTY.withPrefetch(2), this::sleep);
+
+    broker.stop("unknown", "running", "prefetched");
+
+    until(() -> broker.nacks().size() == 1 && broker.released().contains("prefetched"));
+    assertThat(started.getFirst().stopReason()).contains(StopReason.CANCELLED);
+    assertThat(started).map(Job::text).doesNotContain("prefetched");
+  }
+
+  @Test
+  void shouldOnlyLogThatACancelledJobHasPublishedNothing() {
+    start(
+        job -> {
+          job.then(Message.of("q", "next"));
+          mayEnd.join();
+        });
+    Job job = started.getFirst();
+    broker.status = SettleStatus.SETTLE_STATUS_CANCELLED;
+    broker.stop(job.text());
+    until(() -> job.stopReason().isPresent());
+
+    mayEnd.complete(null);
+
+    until(() -> !warnings.containing("not published").isEmpty());
+    assertThat(warnings.containing(job.id())).singleElement().asString().contains("was cancelled");
+  }
+
+  @Test
   void shouldNackAJobThatIsCancelled() {
     broker.leaseMillis = 1_000;
     start(this::sleep);

@@ -3,6 +3,8 @@ package dev.vez.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
+import dev.vez.protos.vez.v1.CloseBatchRequest;
+import dev.vez.protos.vez.v1.CloseBatchResponse;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.Failure;
@@ -11,6 +13,7 @@ import dev.vez.protos.vez.v1.Nack;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleResponse;
 import dev.vez.protos.vez.v1.SettleStatus;
@@ -39,6 +42,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,6 +59,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
   /** All received batches that did not break their stream, in order. */
   final BlockingQueue<PublishRequest> batches = new LinkedBlockingQueue<>();
 
+  final List<CloseBatchRequest> closed = new CopyOnWriteArrayList<>();
   final AtomicInteger publishStreams = new AtomicInteger();
 
   /** Returns the answer to a batch; null to leave it unanswered. */
@@ -175,6 +180,7 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
             message ->
                 response.addResults(
                     PublishResult.newBuilder()
+                        .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
                         .setMessageId("id-of-" + message.getPayload().toStringUtf8())));
     return response.build();
   }
@@ -231,11 +237,35 @@ final class StreamingBroker extends VezServiceGrpc.VezServiceImplBase implements
     };
   }
 
+  @Override
+  public void closeBatch(CloseBatchRequest request, StreamObserver<CloseBatchResponse> response) {
+    closed.add(request);
+    response.onNext(CloseBatchResponse.getDefaultInstance());
+    response.onCompleted();
+  }
+
   // Subscribe
 
   /** Delivers messages as far as the client has granted credit. */
   void deliver(String... bodies) {
     deliver(false, bodies);
+  }
+
+  /** Delivers a message with further fields. */
+  synchronized void deliverWith(String body, java.util.function.Consumer<Delivery.Builder> fields) {
+    Delivery.Builder delivery = delivery(body);
+    fields.accept(delivery);
+    deliveries.add(delivery.build());
+    send();
+  }
+
+  /** Notifies the subscriber that these jobs should stop. */
+  synchronized void stop(String... bodies) {
+    SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+    for (String body : bodies) {
+      response.addStopped(delivery(body).getLeaseId());
+    }
+    Objects.requireNonNull(subscriber).onNext(response.build());
   }
 
   /** Delivers messages of a queue that is fair by worker time. */

@@ -76,8 +76,8 @@ final class UnacceptableMessageTest {
             - 40_000;
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       String largest = "x".repeat(LIMIT - around);
-      assertThat(join(producer.send("q", Message.of(largest)))).isEqualTo("id-of-" + largest);
-      assertThat(failureOf(producer.send("q", Message.of(largest + "x"))))
+      assertThat(join(producer.send(Message.of("q", largest)))).isEqualTo("id-of-" + largest);
+      assertThat(failureOf(producer.send(Message.of("q", largest + "x"))))
           .hasMessageContaining("at most 50000 bytes")
           .hasMessageContaining("but is 50001");
     }
@@ -88,7 +88,7 @@ final class UnacceptableMessageTest {
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       List<CompletionStage<Published>> answers =
           IntStream.range(0, 100)
-              .mapToObj(i -> producer.send("q", Message.of(i + "x".repeat(9_000))))
+              .mapToObj(i -> producer.send(Message.of("q", i + "x".repeat(9_000))))
               .toList();
       producer.flush();
       answers.forEach(UnacceptableMessageTest::join);
@@ -107,7 +107,7 @@ final class UnacceptableMessageTest {
           return seen.size() <= 2;
         };
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
-      assertThat(join(producer.send("q", Message.of("m")))).isEqualTo("id-of-m");
+      assertThat(join(producer.send(Message.of("q", "m")))).isEqualTo("id-of-m");
     }
   }
 
@@ -119,8 +119,8 @@ final class UnacceptableMessageTest {
       for (int i = 0; i < 200; i++) {
         answers.add(
             i == 100
-                ? producer.send("q", Message.of(body).headers(headers))
-                : producer.send("q", Message.of("m" + i)));
+                ? producer.send(Message.of("q", body).headers(headers))
+                : producer.send(Message.of("q", "m" + i)));
       }
       broker.opening.countDown();
 

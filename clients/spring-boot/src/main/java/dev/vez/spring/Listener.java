@@ -1,11 +1,8 @@
 package dev.vez.spring;
 
-import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.ReceiverContext;
+import dev.vez.client.JobType;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -13,9 +10,7 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -27,24 +22,27 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
 /** A method annotated with {@link VezListener}, and the bean on which it is called. */
-record Listener(String queue, ConsumeOptions options, Object bean, Method method) {
+record Listener(String queue, Object bean, Method method, @Nullable PayloadValidator validator) {
 
   /**
    * Returns the listeners of all beans.
    *
-   * @throws IllegalStateException if one is invalid, or if two have the same queue
+   * @throws IllegalStateException if one is invalid
    */
-  static List<Listener> findAll(ConfigurableListableBeanFactory beans, ConsumeOptions defaults) {
-    Map<String, Listener> byQueue = new HashMap<>();
+  static List<Listener> findAll(ConfigurableListableBeanFactory beans) {
+    List<Listener> all = new ArrayList<>();
     for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
       Class<?> type =
           ScopedProxyUtils.isScopedTarget(name)
@@ -60,12 +58,7 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
               (method, annotation) -> {
                 try {
                   check(method);
-                  Listener listener = of(beans, name, method, annotation, defaults);
-                  Listener other = byQueue.put(listener.queue, listener);
-                  require(
-                      other == null,
-                      "the queue already has a listener; one listener must handle all of its"
-                          + " messages");
+                  all.add(of(beans, name, method, annotation));
                 } catch (IllegalArgumentException | IllegalStateException e) {
                   throw new IllegalStateException(
                       "Invalid @VezListener %s: %s"
@@ -73,23 +66,46 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
                 }
               });
     }
-    return new ArrayList<>(byQueue.values());
+    return all;
   }
 
   private static Listener of(
-      ConfigurableListableBeanFactory beans,
-      String name,
-      Method method,
-      VezListener annotation,
-      ConsumeOptions defaults) {
-    String queue = resolve(beans, annotation.value());
-    String concurrency = resolve(beans, annotation.concurrency());
-    require(concurrency.matches("\\d{1,9}"), "concurrency must be a number, but is " + concurrency);
+      ConfigurableListableBeanFactory beans, String name, Method method, VezListener annotation) {
+    JobType type = payloadClass(method).getAnnotation(JobType.class);
+    require(
+        type != null || !annotation.value().isEmpty(),
+        "name its queue, or give it a payload whose class has @JobType");
+    String queue =
+        type != null && annotation.value().isEmpty()
+            ? type.queue()
+            : resolve(beans, annotation.value());
     Object bean = beans.getBean(name);
     Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
-    return new Listener(
-        queue, defaults.withConcurrency(Integer.parseInt(concurrency)), bean, invocable);
+    return new Listener(queue, bean, invocable, validator(beans, method));
+  }
+
+  private static Class<?> payloadClass(Method method) {
+    return Arrays.stream(method.getParameterTypes())
+        .filter(type -> type != Job.class)
+        .findAny()
+        .orElse(Job.class);
+  }
+
+  private static @Nullable PayloadValidator validator(
+      ConfigurableListableBeanFactory beans, Method method) {
+    for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
+      for (Annotation annotation : parameter.getParameterAnnotations()) {
+        Object[] groups = ValidationAnnotationUtils.determineValidationHints(annotation);
+        if (groups != null) {
+          require(
+              ClassUtils.isPresent("jakarta.validation.Validator", beans.getBeanClassLoader()),
+              PayloadValidator.MISSING);
+          return new PayloadValidator(beans, groups);
+        }
+      }
+    }
+    return null;
   }
 
   private static String resolve(ConfigurableListableBeanFactory beans, String text) {
@@ -146,27 +162,27 @@ record Listener(String queue, ConsumeOptions options, Object bean, Method method
     }
   }
 
-  /** Returns the handler, which records each attempt as the observation {@code vez.job}. */
-  JobHandler handler(ObservationRegistry observations) {
-    JobHandler handler = JobHandler.returning(this::call);
-    return job ->
-        Observation.createNotStarted("vez.job", () -> contextOf(job), observations)
-            .contextualName("process " + queue)
-            .lowCardinalityKeyValue("queue", queue)
-            .highCardinalityKeyValue("tenant", job.tenant())
-            .highCardinalityKeyValue("message.id", job.id())
-            .observeChecked(() -> handler.handle(job));
+  /** Returns the name of the job type; empty for an untyped listener. */
+  String type() {
+    JobType type = payloadClass(method).getAnnotation(JobType.class);
+    return type == null ? "" : type.name();
   }
 
-  private static ReceiverContext<Job> contextOf(Job job) {
-    ReceiverContext<Job> context = new ReceiverContext<>((each, name) -> each.headers().get(name));
-    context.setCarrier(job);
-    return context;
+  JobHandler handler() {
+    Class<?> payload = payloadClass(method);
+    return payload.isAnnotationPresent(JobType.class)
+        ? JobHandler.returning(payload, this::call)
+        : JobHandler.returning(job -> call(job, argument(job, payload)));
   }
 
-  private @Nullable Object call(Job job) throws Exception {
+  private @Nullable Object call(Job job, Object payload) throws Exception {
+    if (validator != null) {
+      validator.check(payload);
+    }
     Object[] arguments =
-        Arrays.stream(method.getParameterTypes()).map(type -> argument(job, type)).toArray();
+        Arrays.stream(method.getParameterTypes())
+            .map(type -> type == Job.class ? job : payload)
+            .toArray();
     try {
       return method.invoke(bean, arguments);
     } catch (InvocationTargetException e) {

@@ -1,5 +1,6 @@
 package dev.vez.spring;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
@@ -8,6 +9,7 @@ import dev.vez.client.TemporaryBroker;
 import dev.vez.client.TlsOptions;
 import dev.vez.client.VezClient;
 import io.micrometer.observation.ObservationRegistry;
+import java.math.BigDecimal;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -22,6 +24,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Creates the Vez beans. The application may define its own client or {@link JsonCodec}. */
@@ -87,7 +91,10 @@ public final class VezAutoConfiguration {
         client, properties, beans, observations.getIfUnique(() -> ObservationRegistry.NOOP));
   }
 
-  /** Payloads use the application's mapper, so they follow {@code spring.jackson.*}. */
+  /**
+   * Payloads use the application's mapper, so they follow {@code spring.jackson.*}, except for what
+   * all clients agree on: times and decimals are strings, and unknown fields are ignored.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.jackson.autoconfigure.JacksonProperties")
   @ConditionalOnBean(type = "tools.jackson.databind.json.JsonMapper")
@@ -95,7 +102,16 @@ public final class VezAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    JsonCodec vezJsonCodec(JsonMapper mapper) {
+    JsonCodec vezJsonCodec(JsonMapper original) {
+      JsonMapper mapper =
+          original
+              .rebuild()
+              .withConfigOverride(
+                  BigDecimal.class,
+                  each -> each.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
+              .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+              .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+              .build();
       return new JsonCodec() {
         @Override
         public byte[] encode(Object value) {
@@ -118,7 +134,14 @@ public final class VezAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    JsonCodec vezJsonCodec(com.fasterxml.jackson.databind.ObjectMapper mapper) {
+    JsonCodec vezJsonCodec(com.fasterxml.jackson.databind.ObjectMapper original) {
+      var mapper = original.copy();
+      mapper
+          .configOverride(BigDecimal.class)
+          .setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+      mapper.disable(com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+      mapper.disable(
+          com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
       return new JsonCodec() {
         @Override
         public byte[] encode(Object value) throws Exception {

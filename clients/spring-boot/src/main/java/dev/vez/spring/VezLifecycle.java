@@ -1,6 +1,5 @@
 package dev.vez.spring;
 
-import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
@@ -71,38 +70,36 @@ final class VezLifecycle implements SmartLifecycle {
 
   @Override
   public void start() {
-    List<Listener> listeners =
-        Listener.findAll(
-            beans, ConsumeOptions.DEFAULT.withShutdownTimeout(properties.shutdownTimeout()));
+    List<Subscription> subscriptions = Subscription.ofAll(Listener.findAll(beans), properties);
     int cells = properties.listenersEnabled() ? client.cells().consumed().size() : 0;
-    for (Listener each : listeners) {
+    for (Subscription each : subscriptions) {
       if (each.options().concurrency() < cells) {
         throw new IllegalStateException(
-            "The listener of queue %s needs a concurrency of at least %d, one per cell"
+            "vez.listeners.%s.concurrency must be at least %d, one per cell"
                 .formatted(each.queue(), cells));
       }
     }
     CountDownLatch current = new CountDownLatch(1);
     running = current;
-    attempt(listeners, current);
+    attempt(subscriptions, current);
     VezException first = failure;
     if (first != null && first.code() == VezException.Code.INVALID_ARGUMENT) {
       throw new IllegalStateException(
           "The broker rejected the declaration of a queue or limit: " + first.getMessage());
     }
-    Thread thread = new Thread(() -> supervise(listeners, current), "vez-listeners");
+    Thread thread = new Thread(() -> supervise(subscriptions, current), "vez-listeners");
     // Keeps a worker without a web server alive.
-    thread.setDaemon(listeners.isEmpty() || !properties.listenersEnabled());
+    thread.setDaemon(subscriptions.isEmpty() || !properties.listenersEnabled());
     thread.start();
   }
 
-  private void supervise(List<Listener> listeners, CountDownLatch current) {
+  private void supervise(List<Subscription> subscriptions, CountDownLatch current) {
     try {
       while (!current.await(RETRY_SECONDS, TimeUnit.SECONDS)) {
         if (failure != null || consumers.values().stream().anyMatch(VezLifecycle::hasEnded)) {
-          attempt(listeners, current);
+          attempt(subscriptions, current);
         } else {
-          missing.removeIf(cell -> declareIn(cell, listeners) == null);
+          missing.removeIf(cell -> declareIn(cell, subscriptions) == null);
         }
       }
     } catch (InterruptedException e) {
@@ -110,7 +107,7 @@ final class VezLifecycle implements SmartLifecycle {
     }
   }
 
-  private void attempt(List<Listener> listeners, CountDownLatch current) {
+  private void attempt(List<Subscription> subscriptions, CountDownLatch current) {
     try {
       // The broker ends a consumer if it rejects its API key.
       for (Consumer consumer : consumers.values()) {
@@ -120,8 +117,8 @@ final class VezLifecycle implements SmartLifecycle {
         }
       }
       await(client.connect());
-      declareInAll(listeners);
-      listen(properties.listenersEnabled() ? listeners : List.of(), current);
+      declareInAll(subscriptions);
+      listen(properties.listenersEnabled() ? subscriptions : List.of(), current);
     } catch (VezException e) {
       VezException before = failure;
       failure = e;
@@ -143,15 +140,15 @@ final class VezLifecycle implements SmartLifecycle {
     }
   }
 
-  private void declareInAll(List<Listener> listeners) {
+  private void declareInAll(List<Subscription> subscriptions) {
     List<String> cells = client.cells().names();
     if (cells.size() == 1) {
-      declare(client, listeners);
+      declare(client, subscriptions);
       return;
     }
     missing.clear();
     for (String cell : cells) {
-      VezException e = declareIn(cell, listeners);
+      VezException e = declareIn(cell, subscriptions);
       if (e != null) {
         missing.add(cell);
         boolean isDown =
@@ -166,22 +163,22 @@ final class VezLifecycle implements SmartLifecycle {
   }
 
   /** Returns the failure, if any. */
-  private @Nullable VezException declareIn(String cell, List<Listener> listeners) {
+  private @Nullable VezException declareIn(String cell, List<Subscription> subscriptions) {
     try (VezClient one = client.forCell(cell)) {
       await(one.connect());
-      declare(one, listeners);
+      declare(one, subscriptions);
       return null;
     } catch (VezException e) {
       return e;
     }
   }
 
-  private void declare(VezClient target, List<Listener> listeners) {
+  private void declare(VezClient target, List<Subscription> subscriptions) {
     limits.forEach(target::declareLimit);
     queues.forEach(target::declareQueue);
-    for (Listener listener : listeners) {
+    for (Subscription each : subscriptions) {
       try {
-        target.declareQueue(listener.queue());
+        target.declareQueue(each.queue());
       } catch (VezException e) {
         // The key of a worker need not create queues.
         if (e.code() != VezException.Code.PERMISSION_DENIED) {
@@ -191,11 +188,11 @@ final class VezLifecycle implements SmartLifecycle {
     }
   }
 
-  private synchronized void listen(List<Listener> listeners, CountDownLatch current) {
+  private synchronized void listen(List<Subscription> subscriptions, CountDownLatch current) {
     if (current.getCount() == 0) {
       return;
     }
-    for (Listener each : listeners) {
+    for (Subscription each : subscriptions) {
       consumers.computeIfAbsent(
           each.queue(), queue -> client.consume(queue, each.options(), each.handler(observations)));
     }

@@ -27,6 +27,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     accepts the message only once.
  * @param workerName How operators see this worker. By default, its host and process ID.
  * @param listenersEnabled Whether this process runs the methods that have VezListener.
+ * @param listeners Options of the listeners in this process, by the name of their queue.
  * @param shutdownTimeout How long running jobs may continue at shutdown, before they are stopped.
  * @param queues Settings to declare at start-up, by the name of the queue.
  * @param limits Shared limits to declare at start-up. Write a name with a colon in brackets, and
@@ -43,6 +44,7 @@ public record VezProperties(
     @DefaultValue("true") boolean idempotent,
     @DefaultValue("") String workerName,
     @DefaultValue("true") boolean listenersEnabled,
+    @DefaultValue Map<String, Listeners> listeners,
     @DefaultValue("20s") Duration shutdownTimeout,
     @DefaultValue Map<String, Queue> queues,
     @DefaultValue Map<String, SharedLimit> limits) {
@@ -51,6 +53,16 @@ public record VezProperties(
   @Override
   public String toString() {
     return "VezProperties[addr=" + addr + ", queues=" + queues + ", limits=" + limits + "]";
+  }
+
+  /**
+   * The options that the listeners of a queue share.
+   *
+   * @param concurrency Number of jobs that run in parallel in this process, 1 to 100,000.
+   */
+  public record Listeners(int concurrency) {
+
+    static final Listeners DEFAULT = new Listeners(10);
   }
 
   /** The settings of a queue. The methods of {@link Settings} describe them. */

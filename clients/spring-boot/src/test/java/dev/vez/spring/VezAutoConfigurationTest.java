@@ -2,13 +2,15 @@ package dev.vez.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vez.client.ConsumeOptions;
 import dev.vez.client.HandlerTester;
 import dev.vez.client.Job;
+import dev.vez.client.JobType;
 import dev.vez.client.Message;
 import dev.vez.client.Outcome;
 import dev.vez.client.Permanent;
 import io.micrometer.observation.ObservationRegistry;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.Email;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.scheduling.annotation.Async;
@@ -47,7 +51,7 @@ final class VezAutoConfigurationTest {
   public record Report(int number) {}
 
   static final class Reports {
-    @VezListener(value = "${queue}", concurrency = "${threads:3}")
+    @VezListener("${queue}")
     CompletableFuture<String> render(Job job, Report report) {
       if (report.number() < 0) {
         throw new Permanent("no such report");
@@ -78,11 +82,10 @@ final class VezAutoConfigurationTest {
   void shouldCallAListenerWithItsPayload() {
     runner
         .withBean(Reports.class)
-        .withPropertyValues("queue=reports")
+        .withPropertyValues("queue=reports", "vez.listeners.reports.concurrency=3")
         .run(
             context -> {
-              Listener listener =
-                  Listener.findAll(context.getBeanFactory(), ConsumeOptions.DEFAULT).get(0);
+              Subscription listener = onlySubscription(context);
 
               assertThat(listener.queue()).isEqualTo("reports");
               assertThat(listener.options().concurrency()).isEqualTo(3);
@@ -93,9 +96,55 @@ final class VezAutoConfigurationTest {
             });
   }
 
-  private static Outcome run(Listener listener, Object payload) {
+  @JobType(name = "mail", queue = "notifications")
+  record Mail(@Email String to) {}
+
+  @JobType(name = "sms", queue = "notifications")
+  record Sms(int number) {}
+
+  static final class Notifications {
+    @VezListener
+    String mail(@Valid Mail mail) {
+      return mail.to();
+    }
+
+    @VezListener
+    String sms(Sms sms, Job job) {
+      return job.type() + sms.number();
+    }
+  }
+
+  @Test
+  void shouldRouteAndValidateTypedJobsInOneSubscription() {
+    runner
+        .withConfiguration(AutoConfigurations.of(ValidationAutoConfiguration.class))
+        .withBean(Notifications.class)
+        .run(
+            context -> {
+              Subscription all = onlySubscription(context);
+
+              assertThat(all.queue()).isEqualTo("notifications");
+              assertThat(run(all, new Mail("a@b.org")).result()).isEqualTo("a@b.org");
+              assertThat(run(all, new Sms(1)).result()).isEqualTo("sms1");
+              assertThat(run(all, new Mail("secret")).verdict())
+                  .isInstanceOf(Permanent.class)
+                  .hasMessage("invalid payload: to violates @Email");
+            });
+  }
+
+  private static Subscription onlySubscription(ConfigurableApplicationContext context) {
+    List<Subscription> all =
+        Subscription.ofAll(
+            Listener.findAll(context.getBeanFactory()), context.getBean(VezProperties.class));
+    assertThat(all).hasSize(1);
+    return all.get(0);
+  }
+
+  private static Outcome run(Subscription listener, Object payload) {
     return new HandlerTester()
-        .run(listener.handler(ObservationRegistry.NOOP), Message.of(payload).tenant("acme"));
+        .run(
+            listener.handler(ObservationRegistry.NOOP),
+            Message.of("reports", payload).tenant("acme"));
   }
 
   static final class Asynchronous {
@@ -121,6 +170,11 @@ final class VezAutoConfigurationTest {
     void handle(List<Report> reports) {}
   }
 
+  static final class NoQueue {
+    @VezListener
+    void handle(Report report) {}
+  }
+
   static final class SameQueue {
     @VezListener("a")
     void first() {}
@@ -135,7 +189,9 @@ final class VezAutoConfigurationTest {
         Arguments.of(Reactive.class, "acked too early"),
         Arguments.of(TwoPayloads.class, "at most one parameter"),
         Arguments.of(GenericPayload.class, "cannot be generic"),
-        Arguments.of(SameQueue.class, "already has a listener"),
+        Arguments.of(SameQueue.class, "untyped fallback"),
+        Arguments.of(NoQueue.class, "name its queue"),
+        Arguments.of(Notifications.class, "spring-boot-starter-validation"),
         Arguments.of(Reports.class, "\"${queue}\" does not resolve"));
   }
 
@@ -190,7 +246,10 @@ final class VezAutoConfigurationTest {
   void shouldRejectAListenerWithFewerSlotsThanCells() {
     runner
         .withBean(Reports.class)
-        .withPropertyValues("queue=reports", "threads=1", "vez.addr=a=127.0.0.1:1;b=127.0.0.1:2")
+        .withPropertyValues(
+            "queue=reports",
+            "vez.listeners.reports.concurrency=1",
+            "vez.addr=a=127.0.0.1:1;b=127.0.0.1:2")
         .run(
             context ->
                 assertThat(context).getFailure().rootCause().hasMessageContaining("at least 2"));

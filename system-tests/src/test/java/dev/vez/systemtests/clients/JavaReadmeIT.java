@@ -73,7 +73,7 @@ final class JavaReadmeIT extends SharedBroker {
             .results()
             .map(sample -> sample.group(1))
             .toList();
-    assertThat(samples).hasSize(3);
+    assertThat(samples).hasSize(4);
     String[] arguments = {
       "--release=17",
       "-proc:none",
@@ -81,7 +81,8 @@ final class JavaReadmeIT extends SharedBroker {
       LIBRARIES,
       write("Reports.java", samples.get(0)),
       write("ReportsTest.java", samples.get(1)),
-      write("Statements.java", STATEMENTS.replace("SAMPLE", samples.get(2))),
+      write(
+          "Statements.java", STATEMENTS.replace("SAMPLE", samples.get(2) + "\n" + samples.get(3))),
       write("Runner.java", RUNNER)
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();

@@ -1,0 +1,126 @@
+package dev.vez.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Routing, attempts and timeouts. The starter, which has Jackson, tests the payloads. */
+@Timeout(60)
+final class JobTypeTest {
+
+  @JobType(name = "mail", queue = "mails", maxAttempts = 2, timeoutSeconds = 1, keepSeconds = 60)
+  record Mail() {}
+
+  private static final JsonCodec MAILS =
+      new JsonCodec() {
+        @Override
+        public byte[] encode(Object value) {
+          return new byte[0];
+        }
+
+        @Override
+        public <T> T decode(byte[] json, Class<T> type) {
+          return type.cast(new Mail());
+        }
+      };
+
+  private static final Message MAIL = Message.of(new Mail());
+  private static final Message UNTYPED = Message.of("mails", "");
+  private static final JobHandler HANDLER = JobHandler.returning(Mail.class, (_, _) -> "typed");
+  private static final JobHandler FALLBACK = JobHandler.returning(_ -> "fallback");
+
+  private final HandlerTester tester = new HandlerTester(MAILS);
+
+  @Test
+  void shouldRouteByType() {
+    JobHandler route = JobHandler.route(JobHandler.route(FALLBACK), HANDLER);
+
+    assertThat(List.of(MAIL, UNTYPED, UNTYPED.type("sms")))
+        .map(each -> tester.run(route, each).result())
+        .containsExactly("typed", "fallback", "fallback");
+    assertThat(tester.run(HANDLER, UNTYPED.type("sms")).verdict()).isInstanceOf(Snooze.class);
+    assertThat(tester.run(HANDLER, UNTYPED).failure())
+        .isNotInstanceOf(Verdict.class)
+        .hasMessageContaining("no job type");
+  }
+
+  @Test
+  void shouldRejectMistakesAtTheCall() {
+    assertThatThrownBy(() -> Message.of("text")).hasMessageContaining("no @JobType");
+    assertThatThrownBy(() -> JobHandler.of(String.class, (_, _) -> {}))
+        .hasMessageContaining("no @JobType");
+    assertThatThrownBy(() -> UNTYPED.type("send mail")).hasMessageContaining("whitespace");
+    assertThatThrownBy(JobHandler::route).hasMessageContaining("at least 1");
+    assertThatThrownBy(() -> JobHandler.route(HANDLER, HANDLER))
+        .hasMessageContaining("two handlers");
+    assertThatThrownBy(() -> JobHandler.route(FALLBACK, FALLBACK)).hasMessageContaining("fallback");
+  }
+
+  @Test
+  void shouldNotApplyTheDefaultKeepToASchedule() {
+    assertThat(MAIL.encode(MAILS).getKeepMs()).isEqualTo(60_000);
+    assertThat(MAIL.uniqueKey("k").every(Duration.ofHours(1)).encode(MAILS).getKeepMs()).isZero();
+  }
+
+  @Test
+  void shouldSnoozeEachUnknownTypeFor15Minutes() {
+    Route route = new Route(List.of(HANDLER));
+    Job sms = tester.run(FALLBACK, UNTYPED.type("sms")).job();
+    Job fax = tester.run(FALLBACK, UNTYPED.type("fax")).job();
+    long end = Duration.ofMinutes(15).toNanos();
+
+    assertThat(route.unknownType(sms, 0)).isInstanceOf(Snooze.class);
+    assertThat(route.unknownType(sms, end - 1)).isInstanceOf(Snooze.class);
+    assertThat(route.unknownType(sms, end)).isNotInstanceOf(Verdict.class);
+    assertThat(route.unknownType(fax, end)).isInstanceOf(Snooze.class);
+  }
+
+  @Test
+  void shouldMakeOnlyCountedFailuresOfTheLastAttemptPermanent() {
+    Duration delay = Duration.ofSeconds(1);
+    List<Exception> counted =
+        List.of(new IllegalStateException(), new RetryAfter(delay), new Pause(delay));
+    assertThat(counted).noneMatch(this::isPermanent);
+
+    tester.attempts(1);
+
+    assertThat(tester.run(HANDLER, MAIL).job().isLastAttempt()).isTrue();
+    assertThat(counted).allMatch(this::isPermanent);
+    assertThat(List.of(new Snooze(delay), new Pause(delay, "api"))).noneMatch(this::isPermanent);
+  }
+
+  private boolean isPermanent(Exception failure) {
+    return tester.run(JobHandler.returning(Mail.class, (_, _) -> failure), MAIL).verdict()
+        instanceof Permanent;
+  }
+
+  @Test
+  void shouldNotRunAJobWithoutAttemptsUnlessItIsADeadLetter() {
+    tester.attempts(2);
+
+    assertThat(tester.run(HANDLER, MAIL).verdict()).isInstanceOf(Permanent.class);
+    assertThat(tester.run(HANDLER, MAIL.header("vez-attempts", "2")).result()).isEqualTo("typed");
+  }
+
+  @Test
+  void shouldDeadLetterALastAttemptThatExceedsTheTimeoutOfItsType() {
+    try (StreamingBroker broker = new StreamingBroker();
+        VezClient client = new VezClient(broker.channel(), ClientOptions.DEFAULT.withJson(MAILS))) {
+      broker.deliverWith(
+          "slow",
+          each -> each.getMessageBuilder().setType("mail").getMetadataBuilder().setAttempts(1));
+
+      client.consume(
+          "mails", 1, JobHandler.of(Mail.class, (_, _) -> new CountDownLatch(1).await()));
+
+      SubscriberTest.until(() -> broker.nacks().size() == 1);
+      assertThat(broker.nacks().getFirst().getError()).startsWith("[mail] the job was stopped");
+      assertThat(broker.nacks().getFirst().hasPermanent()).isTrue();
+    }
+  }
+}
