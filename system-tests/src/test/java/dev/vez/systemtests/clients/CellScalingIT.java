@@ -107,7 +107,7 @@ final class CellScalingIT {
           () -> {
             while (!isOver.get()) {
               client.publish(
-                  "costly", Message.of("job").tenant("t" + sent.getAndIncrement() % TENANTS));
+                  Message.of("costly", "job").tenant("t" + sent.getAndIncrement() % TENANTS));
             }
           };
       List<CompletableFuture<Void>> callers =

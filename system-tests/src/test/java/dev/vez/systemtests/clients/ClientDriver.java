@@ -89,10 +89,15 @@ final class ClientDriver implements AutoCloseable {
     command(Map.of("do", "consume", "queue", queue, "concurrency", concurrency * cells));
   }
 
+  /** Starts a worker that has only the handler of the driver's job type. */
+  void consumeTyped(int concurrency) {
+    command(Map.of("do", "consume", "queue", "typed", "concurrency", concurrency, "typed", true));
+  }
+
   /**
    * Publishes messages, and waits for the answer.
    *
-   * @param how {@code single}, {@code batch}, {@code stream}, {@code reuse} or {@code json}
+   * @param how {@code single}, {@code batch}, {@code stream}, {@code typed} and so on
    * @return the reason why a message was not accepted, or an empty text
    */
   String publish(String how, String queue, Map<String, String> headers, List<String> payloads) {
@@ -123,8 +128,8 @@ final class ClientDriver implements AutoCloseable {
   }
 
   /** Returns the result, such as {@code NOT_FOUND}. */
-  String cancel(String queue, String tenant, String name) {
-    return ask(Map.of("do", "cancel", "queue", queue, "tenant", tenant, "name", name))
+  String cancel(String queue, String tenant, String uniqueKey) {
+    return ask(Map.of("do", "cancel", "queue", queue, "tenant", tenant, "unique_key", uniqueKey))
         .getFieldsOrThrow("cancelled")
         .getStringValue();
   }
@@ -153,6 +158,20 @@ final class ClientDriver implements AutoCloseable {
         .filter(event -> event.containsFields(kind))
         .map(event -> event.getFieldsOrThrow(kind).getStringValue())
         .toList();
+  }
+
+  /** The texts in a list of an answer, such as {@code statuses}. */
+  static List<String> list(Struct answer, String field) {
+    assertThat(answer.getFieldsMap()).containsKey(field);
+    return answer.getFieldsOrThrow(field).getListValue().getValuesList().stream()
+        .map(Value::getStringValue)
+        .toList();
+  }
+
+  /** A text of an answer, such as the reason in {@code rejected}. */
+  static String text(Struct answer, String field) {
+    assertThat(answer.getFieldsMap()).containsKey(field);
+    return answer.getFieldsOrThrow(field).getStringValue();
   }
 
   /** Waits for an event. */

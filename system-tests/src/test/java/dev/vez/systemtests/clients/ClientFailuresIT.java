@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import dev.vez.cli.demo.LoopbackPorts;
+import dev.vez.client.CancelResult;
 import dev.vez.client.Job;
 import dev.vez.client.LaneLimits;
 import dev.vez.client.Message;
@@ -98,8 +98,8 @@ final class ClientFailuresIT extends SharedBroker {
       Struct first = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
       Struct second = driver.answer("single", queue, Map.of("key", "k"), List.of("a"));
 
-      assertThat(only(first, "duplicates").getBoolValue()).isFalse();
-      assertThat(only(second, "duplicates").getBoolValue()).isTrue();
+      assertThat(only(first, "statuses")).isEqualTo("created");
+      assertThat(only(second, "statuses")).isEqualTo("duplicate");
       assertThat(only(second, "published")).isEqualTo(only(first, "published"));
     }
   }
@@ -347,6 +347,46 @@ final class ClientFailuresIT extends SharedBroker {
     }
   }
 
+  /** Only the stream that delivered a job is notified, so an extension must tell the worker. */
+  @ParameterizedTest
+  @EnumSource
+  void shouldStopAJobThatIsCancelledAfterItsConnectionBroke(Language language) throws Exception {
+    String queue = createQueue(language, "reconnected", Duration.ofSeconds(4));
+    int port = LoopbackPorts.free();
+    try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
+        ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
+      String id = publish(driver, queue, Map.of("awaits_stop", "throw"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+
+      proxy.breakConnections();
+      assertThat(client.vez().cancel(queue, id)).isEqualTo(CancelResult.RUNNING);
+
+      driver.awaitStop("job", "cancelled");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldPublishWithALateAck(Language language) throws Exception {
+    String queue = createQueue(language, "late-ack", SHORT_LEASE);
+    String next = createQueue(language, "after-late-ack", LONG_LEASE);
+    try (ClientDriver driver = start(language, Map.of())) {
+      var _ = publish(driver, queue, Map.of("then", next, "awaits_stop", "return"));
+      driver.consume(queue, 1);
+      driver.await("started", "job");
+      // No second attempt can publish the message.
+      client.vez().declareQueue(queue, Settings.of().visibilityTimeout(SHORT_LEASE).paused(true));
+
+      driver.signal("STOP");
+      Conditions.await("the lease to expire", () -> stats(queue).getInFlight() == 0);
+      driver.signal("CONT");
+
+      Conditions.await("the late ack", () -> stats(queue).getDepth() == 0);
+      assertThat(stats(next).getDepth()).isOne();
+    }
+  }
+
   // Late deliveries
 
   @ParameterizedTest
@@ -453,7 +493,7 @@ final class ClientFailuresIT extends SharedBroker {
         client
             .vez()
             .publishAll(
-                queue, Stream.of(payloads).map(each -> Message.of(each).lane("order")).toList());
+                Stream.of(payloads).map(each -> Message.of(queue, each).lane("order")).toList());
   }
 
   private ClientDriver start(Language language, Map<String, String> settings)
@@ -483,13 +523,11 @@ final class ClientFailuresIT extends SharedBroker {
 
   /** Publishes a message with the payload {@code job}, and returns its ID. */
   private static String publish(ClientDriver driver, String queue, Map<String, String> headers) {
-    return only(driver.answer("single", queue, headers, List.of("job")), "published")
-        .getStringValue();
+    return only(driver.answer("single", queue, headers, List.of("job")), "published");
   }
 
-  private static Value only(Struct answer, String list) {
-    assertThat(answer.getFieldsMap()).containsKey(list);
-    return answer.getFieldsOrThrow(list).getListValue().getValues(0);
+  private static String only(Struct answer, String list) {
+    return ClientDriver.list(answer, list).getFirst();
   }
 
   private GetStatsResponse stats(String queue) {

@@ -174,8 +174,9 @@ abstract class ClientScenarios {
   void shouldDelayAndCancelMessages(Language language) throws Exception {
     String queue = createQueue(language, "scheduled");
     ClientDriver driver = driver(language);
-    Map<String, String> tomorrow = Map.of("delay_ms", "86400000", "name", "tomorrow");
-    Map<String, String> soon = Map.of("delay_ms", "500", "name", "soon");
+    Map<String, String> tomorrow = Map.of("delay_ms", "86400000", "unique_key", "tomorrow");
+    Map<String, String> soon =
+        Map.of("delay_ms", "500", "unique_key", "soon", "on_conflict", "replace");
     Instant before = Instant.now();
     assertThat(driver.publish("single", queue, tomorrow, List.of("tomorrow"))).isEmpty();
     assertThat(driver.publish("single", queue, soon, List.of("replaced"))).isEmpty();
@@ -210,7 +211,7 @@ abstract class ClientScenarios {
   @MethodSource("languages")
   void shouldFinishItsJobAndLeaveTheOthersOnSigterm(Language language) throws Exception {
     String queue = createQueue(language, "stopped");
-    try (ClientDriver driver = start(language, ROOT, SHUTDOWN)) {
+    try (ClientDriver driver = start(language)) {
       Map<String, String> headers = Map.of("takes_ms", "1000");
       assertThat(driver.publish("batch", queue, headers, List.of("first", "second"))).isEmpty();
       driver.consume(queue, 1);
@@ -301,10 +302,15 @@ abstract class ClientScenarios {
       throws IOException, InterruptedException {
     ClientDriver driver = drivers.get(language);
     if (driver == null) {
-      driver = start(language, ROOT, SHUTDOWN);
+      driver = start(language);
       drivers.put(language, driver);
     }
     return driver;
+  }
+
+  /** Starts another driver, which the caller must close. */
+  final ClientDriver start(Language language) throws IOException, InterruptedException {
+    return start(language, ROOT, SHUTDOWN);
   }
 
   private synchronized ClientDriver start(Language language, String apiKey, Duration shutdown)

@@ -41,6 +41,23 @@ final class Faults {
             exchange.send(flood.build());
           });
 
+  /** Stops each job twice as it is delivered, and leases that never existed. */
+  static final Fault STOPS =
+      Fault.ofResponse(
+          "stops known and unknown leases",
+          (exchange, response) -> {
+            SubscribeResponse valid = (SubscribeResponse) response;
+            SubscribeResponse.Builder changed =
+                valid.toBuilder()
+                    .addStopped(ByteString.EMPTY)
+                    .addStopped(ByteString.copyFromUtf8("unknown"));
+            valid
+                .getDeliveriesList()
+                .forEach(
+                    each -> changed.addStopped(each.getLeaseId()).addStopped(each.getLeaseId()));
+            exchange.send(changed.build());
+          });
+
   /** Clients notice this only after 5 seconds. */
   static final Fault NO_HEADERS = Fault.ofOpening("no headers", Exchange::mute);
 

@@ -12,8 +12,11 @@ import dev.vez.protos.vez.v1.Done;
 import dev.vez.protos.vez.v1.JobState;
 import dev.vez.protos.vez.v1.LookupResponse;
 import dev.vez.protos.vez.v1.Nack;
+import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
+import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.SettleStatus;
@@ -176,15 +179,22 @@ final class FuzzedBroker implements AutoCloseable {
     return request -> {
       PublishResponse.Builder response =
           PublishResponse.newBuilder().setSequence(request.getSequence());
-      request
-          .getMessagesList()
-          .forEach(_ -> response.addResultsBuilder().setMessageId(UUID.randomUUID().toString()));
+      request.getMessagesList().forEach(each -> response.addResults(created(each)));
       if (!exchange.isOver()) {
         attempt(VezServiceGrpc.getPublishMethod(), false)
             .respond()
             .accept(exchange, response.build());
       }
     };
+  }
+
+  private static PublishResult created(NewMessage message) {
+    String id = UUID.randomUUID().toString();
+    return PublishResult.newBuilder()
+        .setMessageId(id)
+        .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+        .setUniqueKey(message.getIdAsKey() ? id : message.getUniqueKey())
+        .build();
   }
 
   private <Q> void serveUnary(MethodDescriptor<Q, ?> method, Message response) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import dev.vez.ports.runtime.Conditions;
 import dev.vez.protos.vez.v1.Delivery;
 import dev.vez.protos.vez.v1.JobState;
@@ -83,7 +82,7 @@ final class FuzzedBrokerIT {
         type -> Faults.ofFields(type).stream().filter(ofFields).toList();
     try (FuzzedBroker broker = new FuzzedBroker();
         ClientDriver driver = start(language, broker)) {
-      List<Fault> faults = new ArrayList<>(List.of(Faults.NO_HEADERS, Faults.FLOOD));
+      List<Fault> faults = new ArrayList<>(List.of(Faults.NO_HEADERS, Faults.FLOOD, Faults.STOPS));
       faults.addAll(Faults.ofResponses());
       faults.addAll(Faults.ofStreams());
       faults.addAll(fields.apply(SubscribeResponse.getDescriptor()));
@@ -300,11 +299,8 @@ final class FuzzedBrokerIT {
     assertThat(ClientDriver.texts(List.of(answer), "cancelled")).as(what).isSubsetOf("CANCELLED");
     assertThat(ClientDriver.texts(List.of(answer), "state")).as(what).isSubsetOf("SUCCEEDED");
     if (answer.containsFields("published")) {
-      assertThat(answer.getFieldsOrThrow("published").getListValue().getValuesList())
-          .as(what)
-          .map(Value::getStringValue)
-          .hasSize(1)
-          .doesNotContain("");
+      assertThat(ClientDriver.list(answer, "published")).as(what).hasSize(1).doesNotContain("");
+      assertThat(ClientDriver.list(answer, "statuses")).as(what).containsExactly("created");
     }
     Conditions.await(
         "success after " + what, () -> !ask(driver, command, what).containsFields("rejected"));
@@ -320,7 +316,8 @@ final class FuzzedBrokerIT {
 
   private static Map<String, Object> command(MethodDescriptor<?, ?> method, String queue) {
     Map<String, Object> command =
-        new HashMap<>(Map.of("queue", queue, "tenant", "t", "name", "n", "headers", Map.of()));
+        new HashMap<>(
+            Map.of("queue", queue, "tenant", "t", "unique_key", "n", "headers", Map.of()));
     command.putAll(
         switch (String.valueOf(method.getBareMethodName())) {
           case "Publish" -> Map.of("do", "publish", "how", "single", "payloads", List.of("a"));

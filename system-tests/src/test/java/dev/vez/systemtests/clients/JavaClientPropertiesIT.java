@@ -105,7 +105,7 @@ class JavaClientPropertiesIT {
     try {
       sent =
           producer
-              .send(QUEUE, options.apply(Message.of(payload).headers(headers)))
+              .send(options.apply(Message.of(QUEUE, payload).headers(headers)))
               .toCompletableFuture()
               .join();
     } catch (IllegalArgumentException | CompletionException failure) {
@@ -117,8 +117,9 @@ class JavaClientPropertiesIT {
       Statistics.collect("rejected");
       return;
     }
-    Statistics.collect(sent.isDuplicate() ? "duplicate" : "delivered");
-    if (sent.isDuplicate()) {
+    boolean isDuplicate = sent.status() == Published.Status.DUPLICATE;
+    Statistics.collect(isDuplicate ? "duplicate" : "delivered");
+    if (isDuplicate) {
       return;
     }
     handlers.add(handler);
@@ -156,8 +157,8 @@ class JavaClientPropertiesIT {
             Arbitraries.of(forever, Duration.ofNanos(-1)));
     return Combinators.combine(texts(), texts(), delays, lives)
         .as(
-            (key, name, delay, ttl) ->
-                message -> message.idempotencyKey(key).name(name).delay(delay).ttl(ttl));
+            (key, uniqueKey, delay, ttl) ->
+                message -> message.idempotencyKey(key).uniqueKey(uniqueKey).delay(delay).ttl(ttl));
   }
 
   @Provide

@@ -7,15 +7,18 @@ import com.google.protobuf.util.JsonFormat;
 import dev.vez.app.config.LogFormat;
 import dev.vez.app.logging.Logs;
 import dev.vez.cli.support.Json;
+import dev.vez.client.CancelResult;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Counts;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import dev.vez.client.JobStatus;
+import dev.vez.client.JobType;
 import dev.vez.client.LaneLimits;
 import dev.vez.client.Limits;
 import dev.vez.client.Message;
+import dev.vez.client.OnConflict;
 import dev.vez.client.Pause;
 import dev.vez.client.Permanent;
 import dev.vez.client.Published;
@@ -34,21 +37,26 @@ import io.opentelemetry.context.Scope;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /** Runs the Java client for the conformance suite, as the drivers of the other languages do. */
@@ -56,7 +64,23 @@ final class JavaDriver {
 
   private static final AtomicInteger STARTED = new AtomicInteger();
 
+  /** What the last publish or batch has returned. Only for the thread that executes commands. */
+  private static @Nullable Published lastHandle;
+
   private JavaDriver() {}
+
+  /** The job type that all drivers know. */
+  @JobType(name = "invoice-v2", queue = "typed", maxAttempts = 2, timeoutSeconds = 2)
+  public record Invoice(String text, Instant at, UUID id, BigDecimal amount) {
+
+    static Invoice of(String text) {
+      return new Invoice(
+          text,
+          Instant.parse("2026-01-02T03:04:05Z"),
+          UUID.fromString("123e4567-e89b-12d3-a456-426614174000"),
+          new BigDecimal("19.99"));
+    }
+  }
 
   /** The payload of messages that are published as JSON. */
   public record Text(String text) {}
@@ -98,11 +122,16 @@ final class JavaDriver {
         client.declareLimit(text(command, "limit"), settings(command));
         say(Map.of("declared", text(command, "limit")));
       }
-      case "cancel" ->
-          say(Map.of("cancelled", client.cancel(queue, tenant, text(command, "name")).name()));
+      case "cancel" -> {
+        CancelResult result =
+            flag(command, "handle")
+                ? client.cancel(Objects.requireNonNull(lastHandle))
+                : client.cancel(queue, tenant, text(command, "unique_key"));
+        say(Map.of("cancelled", result.name()));
+      }
       case "cancel_all" -> say(Map.of("cancelled_all", client.cancelAll(queue, tenant)));
       case "stop_job" -> {
-        client.stopJob(queue, text(command, "id"), command.getFieldsOrThrow("drop").getBoolValue());
+        client.stopJob(queue, text(command, "id"), flag(command, "drop"));
         say(Map.of("stopping", text(command, "id")));
       }
       case "batch" -> batch(client, queue, command);
@@ -113,27 +142,45 @@ final class JavaDriver {
   }
 
   private static void batch(VezClient client, String queue, Struct command) {
+    Map<String, String> headers = headers(command);
     Published followUp =
         client.batch(
-            queue,
-            message(text(command, "payload"), headers(command)),
+            withOptions(Message.of(queue, text(command, "payload")), headers),
+            millis(headers, "batch_timeout_ms", 3_600_000),
             batch -> {
               for (Value each :
                   command.getFieldsOrThrow("members").getListValue().getValuesList()) {
                 Struct member = each.getStructValue();
                 batch.publish(
-                    text(member, "queue"), message(text(member, "payload"), headers(member)));
+                    withOptions(
+                        Message.of(text(member, "queue"), text(member, "payload")),
+                        headers(member)));
               }
-              if (command.getFieldsOrThrow("fails").getBoolValue()) {
+              if (flag(command, "cancels")) {
+                var _ =
+                    client.cancel(
+                        queue,
+                        headers.getOrDefault("tenant", ""),
+                        headers.getOrDefault("unique_key", ""));
+              }
+              if (flag(command, "fails")) {
                 throw new IllegalArgumentException("the import has failed");
               }
             });
-    say(Map.of("batch", followUp.name()));
+    lastHandle = followUp;
+    say(Map.of("batch", followUp.uniqueKey(), "status", statusOf(followUp)));
+  }
+
+  private static String statusOf(Published published) {
+    return published.status().name().toLowerCase(Locale.ROOT);
   }
 
   private static void lookup(VezClient client, String queue, Struct command) {
     Duration wait = Duration.ofMillis((long) command.getFieldsOrThrow("wait_ms").getNumberValue());
-    JobStatus status = client.lookup(queue, text(command, "tenant"), text(command, "name"), wait);
+    JobStatus status =
+        flag(command, "handle")
+            ? client.lookup(Objects.requireNonNull(lastHandle), wait)
+            : client.lookup(queue, text(command, "tenant"), text(command, "unique_key"), wait);
     say(
         Map.of(
             "state", status.state().name(),
@@ -148,8 +195,13 @@ final class JavaDriver {
     return counts
         .map(
             all ->
-                "%d %d %d %d"
-                    .formatted(all.unfinished(), all.succeeded(), all.failed(), all.dropped()))
+                "%d %d %d %d %b"
+                    .formatted(
+                        all.unfinished(),
+                        all.succeeded(),
+                        all.failed(),
+                        all.dropped(),
+                        all.allSucceeded()))
         .orElse("");
   }
 
@@ -165,6 +217,10 @@ final class JavaDriver {
 
   private static String text(Struct object, String name) {
     return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
+  }
+
+  private static boolean flag(Struct object, String name) {
+    return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getBoolValue();
   }
 
   private static Duration millis(Map<String, String> values, String name, long otherwise) {
@@ -219,9 +275,13 @@ final class JavaDriver {
         ConsumeOptions.DEFAULT
             .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
             .withShutdownTimeout(millis(System.getenv(), "DRIVER_SHUTDOWN_MS", 20_000));
+    JobHandler handler =
+        flag(command, "typed")
+            ? JobHandler.route(JobHandler.returning(Invoice.class, JavaDriver::handleInvoice))
+            : JobHandler.returning(JavaDriver::handleText);
     var _ =
         client
-            .consume(queue, options, JobHandler.returning(JavaDriver::handle))
+            .consume(queue, options, handler)
             .ended()
             .whenComplete(
                 (_, failure) -> {
@@ -231,21 +291,46 @@ final class JavaDriver {
                 });
   }
 
-  private static Object handle(Job job) throws InterruptedException {
+  private static Object handleInvoice(Job job, Invoice invoice) throws InterruptedException {
+    String fields = invoice.at().getEpochSecond() + " " + invoice.id() + " " + invoice.amount();
+    return handle(job, invoice.text(), Map.of("invoice", fields));
+  }
+
+  private static Object handleText(Job job) throws InterruptedException {
+    return handle(
+        job,
+        job.headers().containsKey("json") ? job.json(Text.class).text() : job.text(),
+        Map.of());
+  }
+
+  private static Object handle(Job job, String name, Map<String, String> details)
+      throws InterruptedException {
     Map<String, String> headers = job.headers();
-    String name = headers.containsKey("json") ? job.json(Text.class).text() : job.text();
     STARTED.incrementAndGet();
-    say(
+    Map<String, Object> started = new HashMap<>(details);
+    started.putAll(
         Map.of(
-            "started", name,
-            "attempts", job.attempts(),
-            "last_attempt", job.isLastAttempt(),
-            "tenant", job.tenant(),
-            "trace", currentTrace(),
-            "name", job.name(),
-            "lane", job.lane(),
-            "progress", job.progress(String.class).orElse(""),
-            "counts", textOf(job.counts())));
+            "started",
+            name,
+            "attempts",
+            job.attempts(),
+            "last_attempt",
+            job.isLastAttempt(),
+            "tenant",
+            job.tenant(),
+            "trace",
+            currentTrace(),
+            "unique_key",
+            job.uniqueKey(),
+            "type",
+            job.type(),
+            "lane",
+            job.lane(),
+            "progress",
+            job.progress(String.class).orElse(""),
+            "counts",
+            textOf(job.counts())));
+    say(started);
     addEffects(job, name);
     while (STARTED.get() < Integer.parseInt(headers.getOrDefault("together", "0"))) {
       TimeUnit.MILLISECONDS.sleep(10);
@@ -273,15 +358,19 @@ final class JavaDriver {
     }
     if (headers.containsKey("then")) {
       String padding = " ".repeat(Integer.parseInt(headers.getOrDefault("then_bytes", "0")));
-      job.then(headers.get("then"), Message.of(name + " next" + padding).header("takes_ms", "300"));
+      Message next =
+          Message.of(headers.get("then"), name + " next" + padding)
+              .header("takes_ms", "300")
+              .uniqueKey(headers.getOrDefault("then_key", ""));
+      String lane = headers.get("then_lane");
+      job.then(lane == null ? next : next.lane(lane.equals("none") ? "" : lane));
     }
     if (headers.containsKey("fan_out")) {
       job.batch(
-          job.queue(),
-          Message.of(name + " done"),
+          Message.of(job.queue(), name + " done"),
           batch -> {
             for (int i = 0; i < Integer.parseInt(headers.get("fan_out")); i++) {
-              batch.publish(job.queue(), Message.of(name + " member"));
+              batch.publish(Message.of(job.queue(), name + " member"));
             }
           });
     }
@@ -359,33 +448,48 @@ final class JavaDriver {
         payload = buffer.clear().put(each.getStringValue().getBytes(StandardCharsets.UTF_8)).flip();
         headers.put("index", Integer.toString(messages.size()));
       }
-      Message message = message(payload, headers);
-      messages.add(how.equals("one_invalid") ? message.name(each.getStringValue()) : message);
+      Message message =
+          withOptions(
+              how.equals("typed")
+                  ? Message.of(Invoice.of(each.getStringValue()))
+                  : Message.of(queue, payload),
+              headers);
+      messages.add(how.equals("one_invalid") ? message.uniqueKey(each.getStringValue()) : message);
     }
     List<Published> results;
     try (Scope _ = trace(headers.getOrDefault("trace", "")).makeCurrent()) {
       // publishAll uses send, so it also stands for a stream.
       results =
-          how.equals("single")
-              ? messages.stream().map(each -> client.publish(queue, each)).toList()
-              : client.publishAll(queue, messages);
+          how.equals("single") || how.equals("typed")
+              ? messages.stream().map(client::publish).toList()
+              : client.publishAll(messages);
     }
+    lastHandle = results.getLast();
     say(
         Map.of(
-            "published", results.stream().map(Published::id).toList(),
-            "duplicates", results.stream().map(Published::isDuplicate).toList(),
-            "names", results.stream().map(Published::name).toList()));
+            "published",
+            results.stream().map(Published::id).toList(),
+            "statuses",
+            results.stream().map(JavaDriver::statusOf).toList(),
+            "unique_keys",
+            results.stream().map(Published::uniqueKey).toList()));
   }
 
-  private static Message message(Object payload, Map<String, String> headers) {
+  private static Message withOptions(Message plain, Map<String, String> headers) {
     Message message =
-        Message.of(payload)
+        plain
             .headers(headers)
             .tenant(headers.getOrDefault("tenant", ""))
-            .name(headers.getOrDefault("name", ""))
+            .uniqueKey(headers.getOrDefault("unique_key", ""))
+            .onConflict(
+                OnConflict.valueOf(
+                    headers.getOrDefault("on_conflict", "fail").toUpperCase(Locale.ROOT)))
             .idempotencyKey(headers.getOrDefault("key", ""))
             .lane(headers.getOrDefault("lane", ""))
             .keep(millis(headers, "keep_ms", 0));
+    if (headers.containsKey("type")) {
+      message = message.type(headers.get("type"));
+    }
     if (headers.containsKey("every_ms")) {
       message = message.every(millis(headers, "every_ms", 0));
     }

@@ -8,21 +8,16 @@ import com.google.protobuf.Struct;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
 import dev.vez.ports.runtime.Conditions;
-import dev.vez.protos.vez.v1.ExplainRequest;
-import dev.vez.protos.vez.v1.ExplainResponse;
 import dev.vez.protos.vez.v1.MessageState;
 import dev.vez.protos.vez.v1.OverrideRequest;
 import dev.vez.protos.vez.v1.PeekMessagesRequest;
 import dev.vez.protos.vez.v1.PeekedMessage;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -40,8 +35,8 @@ abstract class JobScenarios {
 
   private static final String HOUR = Long.toString(Duration.ofHours(1).toMillis());
 
-  /** Clients learn of a cancellation when they extend the lease, after half of this time. */
-  private static final Map<String, ?> SHORT_LEASE = Map.of("visibility_timeout_ms", 4_000);
+  /** No lease is extended during a test, so only a notice of the broker can stop a job. */
+  private static final Map<String, ?> LONG_LEASE = Map.of("visibility_timeout_ms", 3_600_000);
 
   private final ClientScenarios suite;
 
@@ -58,7 +53,8 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldLetTwoTenantsTakeTurnsWithThreeJobsEach(Language language) throws Exception {
-    Queue queue = new Queue(language, "turns", Map.of("per_tenant", Map.of("concurrency", 3)));
+    ScenarioQueue queue =
+        new ScenarioQueue(suite, language, "turns", Map.of("per_tenant", Map.of("concurrency", 3)));
     for (String tenant : List.of("a", "b")) {
       queue.publishMany(tenant, 9, Map.of("takes_ms", "400"));
     }
@@ -77,7 +73,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldDeclareTheWeightOfATenant(Language language) throws Exception {
-    Queue queue = new Queue(language, "weights", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "weights", Map.of());
     queue.declare(
         Map.of("do", "declare_tenant", "queue", queue.name, "tenant", "a"), Map.of("weight", 3));
     queue.publishMany("a", 6, Map.of());
@@ -93,8 +89,9 @@ abstract class JobScenarios {
   @MethodSource("languages")
   void shouldShareALimitThatMessagesName(Language language) throws Exception {
     String limit = "shared-" + language + ":api";
-    Queue queue =
-        new Queue(language, "shared", Map.of("shared_limits", List.of(limit.replace("api", "*"))));
+    ScenarioQueue queue =
+        new ScenarioQueue(
+            suite, language, "shared", Map.of("shared_limits", List.of(limit.replace("api", "*"))));
     queue.declare(Map.of("do", "declare_limit", "limit", limit), Map.of("concurrency", 1));
     for (String tenant : List.of("a", "b")) {
       queue.publishMany(tenant, 2, Map.of("limit", limit, "takes_ms", "100"));
@@ -109,7 +106,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldWarnIfAnOverrideHidesItsDeclaration(Language language) throws Exception {
-    Queue queue = new Queue(language, "hidden", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "hidden", Map.of());
     OverrideRequest.Builder override = OverrideRequest.newBuilder();
     override.getTargetBuilder().setQueue(queue.name);
     override.getSettingsBuilder().setMaxAttempts(1);
@@ -123,7 +120,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldSendAndReceiveJson(Language language) throws Exception {
-    Queue queue = new Queue(language, "json", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "json", Map.of());
     String text = queue.payload("\"quoted\"");
     Map<String, String> headers = Map.of("json", "true");
     assertThat(queue.driver.publish("json", queue.name, headers, List.of(text, text))).isEmpty();
@@ -131,7 +128,7 @@ abstract class JobScenarios {
     assertThat(sent.headers()).containsEntry("content-type", "application/json");
     assertThat(sent.json(JavaDriver.Text.class).text()).isEqualTo(text);
     String broken =
-        suite.root(queue.name).vez().publish(queue.name, Message.of("{").headers(headers)).id();
+        suite.root(queue.name).vez().publish(Message.of(queue.name, "{").headers(headers)).id();
 
     queue.consume(1);
 
@@ -146,7 +143,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldRetryAfterTheTimeThatTheHandlerNames(Language language) throws Exception {
-    Queue queue = new Queue(language, "retry", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "retry", Map.of());
     queue.publish("job", Map.of("verdict", "retry_after", "verdict_ms", HOUR));
 
     queue.consume(1);
@@ -159,7 +156,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldKnowItsLastAttempt(Language language) throws Exception {
-    Queue queue = new Queue(language, "last", Map.of("max_attempts", 2));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "last", Map.of("max_attempts", 2));
     queue.publish("job", Map.of("verdict", "retry_after", "verdict_ms", "0"));
 
     queue.consume(1);
@@ -174,7 +171,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldSnoozeWithoutAnAttemptForAtMostAWeek(Language language) throws Exception {
-    Queue queue = new Queue(language, "snooze", Map.of("max_attempts", 1));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "snooze", Map.of("max_attempts", 1));
     String tooLong = Long.toString(Duration.ofDays(8).toMillis());
     queue.publish("job", Map.of("verdict", "snooze", "verdict_ms", tooLong));
 
@@ -188,7 +185,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldMakeADeadLetterOfAPermanentFailure(Language language) throws Exception {
-    Queue queue = new Queue(language, "permanent", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "permanent", Map.of());
     queue.publish("job", Map.of("verdict", "permanent"));
 
     queue.consume(1);
@@ -201,7 +198,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldPauseItsTenant(Language language) throws Exception {
-    Queue queue = new Queue(language, "pause", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "pause", Map.of());
 
     PeekedMessage paused = checkPause(queue, Map.of("tenant", "a"), Map.of("tenant", "a"));
 
@@ -212,8 +209,9 @@ abstract class JobScenarios {
   @MethodSource("languages")
   void shouldPauseASharedLimit(Language language) throws Exception {
     String limit = "paused-" + language + ":api";
-    Queue queue =
-        new Queue(language, "limit", Map.of("shared_limits", List.of(limit.replace("api", "*"))));
+    ScenarioQueue queue =
+        new ScenarioQueue(
+            suite, language, "limit", Map.of("shared_limits", List.of(limit.replace("api", "*"))));
 
     PeekedMessage paused =
         checkPause(
@@ -224,7 +222,7 @@ abstract class JobScenarios {
 
   /** Checks that a pause holds back one message but not another. Returns the job that paused. */
   private static PeekedMessage checkPause(
-      Queue queue, Map<String, String> pausing, Map<String, String> held) {
+      ScenarioQueue queue, Map<String, String> pausing, Map<String, String> held) {
     Map<String, String> headers = new HashMap<>(pausing);
     headers.putAll(Map.of("verdict", "pause", "verdict_ms", "600000"));
     queue.publish("pausing", headers);
@@ -247,8 +245,8 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldStopAJobThatIsCancelled(Language language) throws Exception {
-    Queue queue = new Queue(language, "cancel", SHORT_LEASE);
-    queue.publish("job", Map.of("tenant", "a", "name", "n", "awaits_stop", "throw"));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "cancel", LONG_LEASE);
+    queue.publish("job", Map.of("tenant", "a", "unique_key", "n", "awaits_stop", "throw"));
     queue.consume(1);
     queue.awaitStart("job");
 
@@ -263,9 +261,9 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldCancelAllMessagesOfATenant(Language language) throws Exception {
-    Map<String, Object> settings = new HashMap<>(SHORT_LEASE);
+    Map<String, Object> settings = new HashMap<>(LONG_LEASE);
     settings.put("per_tenant", Map.of("concurrency", 1));
-    Queue queue = new Queue(language, "all", settings);
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "all", settings);
     queue.publishMany("a", 4, Map.of("awaits_stop", "throw"));
     queue.consume(1);
     queue.awaitStart("a0");
@@ -282,9 +280,9 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldCountAStoppedJobAsAFailedAttempt(Language language) throws Exception {
-    Map<String, Object> settings = new HashMap<>(SHORT_LEASE);
+    Map<String, Object> settings = new HashMap<>(LONG_LEASE);
     settings.put("max_attempts", 1);
-    Queue queue = new Queue(language, "stop", settings);
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "stop", settings);
     String id = queue.publish("job", Map.of("awaits_stop", "throw"));
     queue.consume(1);
     queue.awaitStart("job");
@@ -300,7 +298,8 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldStopJobsAtTheirTimeLimitAndAckOneThatReturns(Language language) throws Exception {
-    Queue queue = new Queue(language, "timeout", Map.of("timeout_ms", 300, "max_attempts", 1));
+    ScenarioQueue queue =
+        new ScenarioQueue(suite, language, "timeout", Map.of("timeout_ms", 300, "max_attempts", 1));
     String id = queue.publish("failing", Map.of("awaits_stop", "throw"));
     queue.publish("returning", Map.of("awaits_stop", "return"));
 
@@ -315,9 +314,10 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldNotLogACancelledJobAsAFailure(Language language) throws Exception {
-    Queue queue =
-        new Queue(language, "quiet", Map.of("visibility_timeout_ms", 2_000, "max_attempts", 1));
-    String id = queue.publish("job", Map.of("name", "n", "awaits_stop", "throw"));
+    ScenarioQueue queue =
+        new ScenarioQueue(
+            suite, language, "quiet", Map.of("visibility_timeout_ms", 2_000, "max_attempts", 1));
+    String id = queue.publish("job", Map.of("unique_key", "n", "awaits_stop", "throw"));
     queue.consume(1);
     queue.awaitStart("job");
 
@@ -332,7 +332,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldSendNothingIfOneOfSeveralMessagesIsInvalid(Language language) throws Exception {
-    Queue queue = new Queue(language, "invalid", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "invalid", Map.of());
 
     String reason =
         queue.driver.publish(
@@ -348,17 +348,17 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldNameItsWorkerAndSendAStackTrace(Language language) throws Exception {
-    Queue queue = new Queue(language, "operators", Map.of());
-    queue.publish("job", Map.of("name", "n", "fails_with", "stack_trace"));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "operators", Map.of());
+    queue.publish("job", Map.of("unique_key", "n", "fails_with", "stack_trace"));
 
     queue.consume(3);
 
-    PeekMessagesRequest byName =
-        PeekMessagesRequest.newBuilder().setQueue(queue.name).setName("n").build();
+    PeekMessagesRequest byKey =
+        PeekMessagesRequest.newBuilder().setQueue(queue.name).setUniqueKey("n").build();
     Conditions.await(
         "a stack trace with the handler",
         () ->
-            join(suite.root(queue.name).call(VezAdminGrpc.getPeekMessagesMethod(), byName))
+            join(suite.root(queue.name).call(VezAdminGrpc.getPeekMessagesMethod(), byKey))
                 .getMessagesList()
                 .stream()
                 .anyMatch(each -> each.getStackTrace().contains("handle")));
@@ -372,7 +372,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldPublishWithTheAckOnlyIfTheJobSucceeds(Language language) throws Exception {
-    Queue queue = new Queue(language, "then", Map.of("max_attempts", 1));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "then", Map.of("max_attempts", 1));
     queue.publish("failing", Map.of("tenant", "acme", "then", queue.name, "fails", "no"));
     queue.publish("job", Map.of("tenant", "acme", "then", queue.name));
 
@@ -387,12 +387,14 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldFailAJobWhoseMessagesCannotBePublished(Language language) throws Exception {
-    Queue queue = new Queue(language, "unpublished", Map.of("max_attempts", 1));
-    Queue other = new Queue(language, "large", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "unpublished", Map.of());
+    ScenarioQueue other = new ScenarioQueue(suite, language, "large", Map.of());
     Map<String, String> kept = Map.of("keep_ms", HOUR);
-    queue.publish("a", with(kept, "name", "missing", "then", "no-such-queue"));
-    queue.publish("b", with(kept, "name", "huge", "then", queue.name, "then_bytes", "5000000"));
-    queue.publish("c", with(kept, "name", "large", "then", other.name, "then_bytes", "1000000"));
+    queue.publish("a", with(kept, "unique_key", "missing", "then", "no-such-queue"));
+    queue.publish(
+        "b", with(kept, "unique_key", "huge", "then", queue.name, "then_bytes", "5000000"));
+    queue.publish(
+        "c", with(kept, "unique_key", "large", "then", other.name, "then_bytes", "1000000"));
 
     queue.consume(3);
 
@@ -405,6 +407,7 @@ abstract class JobScenarios {
         .extractingByKey("error", STRING)
         .contains("max_message_bytes");
     assertThat(queue.awaitEnd("large")).containsEntry("state", "SUCCEEDED");
+    assertThat(queue.starts()).as("no job is retried").hasSize(3);
   }
 
   // Batches
@@ -412,8 +415,7 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldRunTheFollowUpAfterAllMembersAndTheirMessages(Language language) throws Exception {
-    Queue queue = new Queue(language, "batch", Map.of("max_attempts", 1));
-    queue.consume(5);
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "batch", Map.of("max_attempts", 1));
 
     Struct answer =
         queue.batch(
@@ -421,40 +423,38 @@ abstract class JobScenarios {
             /* fails= */ false,
             queue.member(Map.of("then", queue.name)),
             queue.member(Map.of("fails", "no")),
-            queue.member(Map.of("key", "twice")),
-            queue.member(Map.of("key", "twice")));
+            queue.member(Map.of("unique_key", "twice", "on_conflict", "skip")),
+            queue.member(Map.of("unique_key", "twice", "on_conflict", "skip")));
 
     assertThat(answer.getFieldsOrThrow("batch").getStringValue()).isNotEmpty();
+    queue.consume(5);
     queue.awaitStart("follow-up");
-    assertThat(queue.started("counts")).containsExactly("", "", "", "", "0 3 1 0");
+    assertThat(queue.started("counts")).containsExactly("", "", "", "", "0 3 1 0 false");
     assertThat(queue.tenantsStarted()).containsOnly("acme");
   }
 
   @ParameterizedTest
   @MethodSource("languages")
   void shouldOpenABatchWithTheAck(Language language) throws Exception {
-    Queue queue = new Queue(language, "fan", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "fan", Map.of());
     queue.publish("job", Map.of("tenant", "acme", "fan_out", "3"));
 
     queue.consume(5);
 
     queue.awaitStart("job done");
-    assertThat(queue.started("counts")).containsExactly("", "", "", "", "0 3 0 0");
+    assertThat(queue.started("counts")).containsExactly("", "", "", "", "0 3 0 0 true");
   }
 
   @ParameterizedTest
   @MethodSource("languages")
   void shouldCancelTheFollowUpOfAnIncompleteBatch(Language language) throws Exception {
-    Queue queue = new Queue(language, "incomplete", Map.of());
-    Map<String, String> followUp = Map.of("name", "import", "keep_ms", HOUR);
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "incomplete", Map.of());
+    Map<String, String> followUp = Map.of("unique_key", "import", "keep_ms", HOUR);
     Map<String, ?> keyed = queue.member(Map.of("key", "row 1"));
     Map<String, ?> lost = Map.of("queue", "no-such-queue", "payload", "", "headers", Map.of());
 
-    assertThat(reason(queue.batch(followUp, /* fails= */ true, keyed)))
-        .isEqualTo("INVALID_ARGUMENT");
-    assertThat(queue.lookup("import", 0)).containsEntry("state", "CANCELLED");
     assertThat(reason(queue.batch(followUp, /* fails= */ false, keyed)))
-        .isEqualTo("ALREADY_EXISTS");
+        .isEqualTo("INVALID_ARGUMENT");
     assertThat(queue.lookup("import", 0)).containsEntry("state", "CANCELLED");
     assertThat(reason(queue.batch(followUp, /* fails= */ false, lost)))
         .isEqualTo("QUEUE_NOT_FOUND");
@@ -463,7 +463,33 @@ abstract class JobScenarios {
     assertThat(reason(queue.batch(followUp, /* fails= */ false, stranger)))
         .isEqualTo("INVALID_ARGUMENT");
     assertThat(queue.lookup("import", 0)).containsEntry("state", "CANCELLED");
-    assertThat(suite.depth(queue.name)).as("the member that was accepted").isOne();
+    assertThat(reason(queue.batch(followUp, /* fails= */ true, queue.member(Map.of()))))
+        .isEqualTo("INVALID_ARGUMENT");
+
+    queue.consume(1);
+
+    assertThat(queue.lookup("import", 30_000)).containsEntry("state", "CANCELLED");
+    queue.awaitEmpty();
+    assertThat(queue.starts()).isEmpty();
+  }
+
+  // Handles
+
+  @ParameterizedTest
+  @MethodSource("languages")
+  void shouldLookUpAndCancelWithAHandle(Language language) throws Exception {
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "handle", Map.of());
+    for (String tenant : List.of("", "a", "acme")) {
+      Map<String, String> headers = tenant.isEmpty() ? Map.of() : Map.of("tenant", tenant);
+
+      assertThat(queue.useHandle(() -> queue.publish("job", headers)))
+          .containsExactly("PENDING", "CANCELLED", "UNKNOWN");
+      assertThat(queue.useHandle(() -> queue.batch(headers, /* fails= */ false)))
+          .endsWith("CANCELLED", "UNKNOWN");
+      assertThat(queue.driver.cancel(queue.name, tenant, queue.publish("by ID", headers)))
+          .isEqualTo("CANCELLED");
+    }
+    assertThat(suite.depth(queue.name)).isZero();
   }
 
   // Schedules
@@ -471,9 +497,10 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldRunAScheduleUntilItIsCancelled(Language language) throws Exception {
-    Queue queue = new Queue(language, "schedule", Map.of());
-    queue.publish("run", Map.of("name", "often", "every_ms", "1000", "lane", "reports"));
-    queue.publish("rare", Map.of("name", "yearly", "cron", "0 2 29 2 *", "zone", "Europe/Berlin"));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "schedule", Map.of());
+    queue.publish("run", Map.of("unique_key", "often", "every_ms", "1000", "lane", "reports"));
+    queue.publish(
+        "rare", Map.of("unique_key", "yearly", "cron", "0 2 29 2 *", "zone", "Europe/Berlin"));
 
     queue.consume(1);
 
@@ -485,8 +512,8 @@ abstract class JobScenarios {
         .containsEntry("cron", "0 2 29 2 *");
     for (Map<String, String> invalid :
         List.of(
-            Map.of("name", "n", "cron", "at two"),
-            Map.of("name", "n", "every_ms", "60"),
+            Map.of("unique_key", "n", "cron", "at two"),
+            Map.of("unique_key", "n", "every_ms", "60"),
             Map.of("every_ms", "1000"))) {
       assertThat(queue.driver.publish("single", queue.name, invalid, List.of("x")))
           .isEqualTo("INVALID_ARGUMENT");
@@ -498,28 +525,28 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldWaitForAResult(Language language) throws Exception {
-    Queue queue = new Queue(language, "result", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "result", Map.of());
     Map<String, String> headers = Map.of("keep_ms", HOUR, "returns", "42", "takes_ms", "300");
     Struct answer =
         queue.driver.answer("single", queue.name, headers, List.of(queue.payload("job")));
-    String name = answer.getFieldsOrThrow("names").getListValue().getValues(0).getStringValue();
-    assertThat(queue.lookup(name, 100)).containsEntry("state", "PENDING");
+    String key = ClientDriver.list(answer, "unique_keys").getFirst();
+    assertThat(queue.lookup(key, 100)).containsEntry("state", "PENDING");
 
     queue.consume(1);
 
-    assertThat(queue.lookup(name, 30_000))
+    assertThat(queue.lookup(key, 30_000))
         .containsEntry("state", "SUCCEEDED")
         .containsEntry("result", "42");
-    assertThat(queue.started("name")).containsExactly(name);
+    assertThat(queue.started("unique_key")).containsExactly(key);
     assertThat(queue.lookup("never published", 30_000)).containsEntry("state", "UNKNOWN");
   }
 
   @ParameterizedTest
   @MethodSource("languages")
   void shouldNotRepeatAJobWhoseResultCannotBeStored(Language language) throws Exception {
-    Queue queue = new Queue(language, "unstored", Map.of());
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "unstored", Map.of());
     for (String result : List.of("invalid", "huge")) {
-      queue.publish(result, Map.of("name", result, "keep_ms", HOUR, "returns", result));
+      queue.publish(result, Map.of("unique_key", result, "keep_ms", HOUR, "returns", result));
       queue.publish("ignored", Map.of("returns", result));
     }
 
@@ -538,11 +565,12 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldReportProgressAndPassItToTheNextAttempt(Language language) throws Exception {
-    Queue queue = new Queue(language, "progress", Map.of("max_attempts", 2));
+    ScenarioQueue queue = new ScenarioQueue(suite, language, "progress", Map.of("max_attempts", 2));
     Map<String, String> kept = Map.of("keep_ms", HOUR, "progress", "half");
-    queue.publish("long", with(kept, "name", "long", "awaits_stop", "throw"));
+    queue.publish("long", with(kept, "unique_key", "long", "awaits_stop", "throw"));
     queue.publish(
-        "failing", with(kept, "name", "failing", "verdict", "retry_after", "verdict_ms", "1"));
+        "failing",
+        with(kept, "unique_key", "failing", "verdict", "retry_after", "verdict_ms", "1"));
 
     queue.consume(2);
 
@@ -557,7 +585,8 @@ abstract class JobScenarios {
   @ParameterizedTest
   @MethodSource("languages")
   void shouldRunOneJobOfEachLaneAtATime(Language language) throws Exception {
-    Queue queue = new Queue(language, "lanes", Map.of("per_lane", Map.of("concurrency", 1)));
+    ScenarioQueue queue =
+        new ScenarioQueue(suite, language, "lanes", Map.of("per_lane", Map.of("concurrency", 1)));
     for (String job : List.of("a0", "a1", "a2", "b0")) {
       queue.publish(job, Map.of("lane", job.substring(0, 1), "takes_ms", "200"));
     }
@@ -578,165 +607,6 @@ abstract class JobScenarios {
   }
 
   private static String reason(Struct answer) {
-    return answer.getFieldsOrThrow("rejected").getStringValue();
-  }
-
-  /** A queue that a driver has declared. */
-  private final class Queue {
-
-    final ClientDriver driver;
-    final String name;
-
-    Queue(Language language, String scenario, Map<String, ?> settings)
-        throws IOException, InterruptedException {
-      driver = suite.driver(language);
-      name = "jobs-" + scenario + "-" + language;
-      declare(Map.of("do", "declare_queue", "queue", name), settings);
-    }
-
-    void declare(Map<String, String> command, Map<String, ?> settings) {
-      Map<String, Object> all = new HashMap<>(command);
-      all.put("settings", settings);
-      assertThat(driver.ask(all).getFieldsMap()).containsKey("declared");
-    }
-
-    String payload(String job) {
-      return name + " " + job;
-    }
-
-    /** Returns the ID of the message. */
-    String publish(String job, Map<String, String> headers) {
-      Struct answer = driver.answer("single", name, headers, List.of(payload(job)));
-      assertThat(answer.getFieldsMap()).containsKey("published");
-      return answer.getFieldsOrThrow("published").getListValue().getValues(0).getStringValue();
-    }
-
-    /** Publishes jobs that are named after their tenant: a0, a1, and so on. */
-    void publishMany(String tenant, int count, Map<String, String> headers) {
-      Map<String, String> all = new HashMap<>(headers);
-      all.put("tenant", tenant);
-      List<String> payloads = IntStream.range(0, count).mapToObj(i -> payload(tenant + i)).toList();
-      assertThat(driver.publish("batch", name, all, payloads)).isEmpty();
-    }
-
-    void consume(int concurrency) {
-      driver.consume(name, concurrency);
-    }
-
-    List<Struct> starts() {
-      return driver.about(text -> text.startsWith(payload("")), "started");
-    }
-
-    /** A field of each start. */
-    List<String> started(String field) {
-      return ClientDriver.texts(starts(), field);
-    }
-
-    Map<String, ?> member(Map<String, String> headers) {
-      return Map.of("queue", name, "payload", payload("member"), "headers", headers);
-    }
-
-    Struct batch(Map<String, String> headers, boolean fails, Object... members) {
-      return driver.ask(
-          Map.of(
-              "do",
-              "batch",
-              "queue",
-              name,
-              "payload",
-              payload("follow-up"),
-              "headers",
-              headers,
-              "members",
-              List.of(members),
-              "fails",
-              fails));
-    }
-
-    Map<String, String> lookup(String message, int waitMillis) {
-      Map<String, String> status = new HashMap<>();
-      driver
-          .ask(
-              Map.of(
-                  "do",
-                  "lookup",
-                  "queue",
-                  name,
-                  "tenant",
-                  "",
-                  "name",
-                  message,
-                  "wait_ms",
-                  waitMillis))
-          .getFieldsMap()
-          .forEach((field, value) -> status.put(field, value.getStringValue()));
-      return status;
-    }
-
-    /** Returns the outcome of a message. Polls, so that the driver can serve other commands. */
-    Map<String, String> awaitEnd(String message) {
-      Conditions.await(
-          () -> List.of("SUCCEEDED", "DEAD").contains(lookup(message, 50).get("state")));
-      return lookup(message, 0);
-    }
-
-    ExplainResponse explain() {
-      ExplainRequest request = ExplainRequest.newBuilder().setQueue(name).build();
-      return join(suite.root(name).call(VezAdminGrpc.getExplainMethod(), request));
-    }
-
-    List<String> tenantsStarted() {
-      return ClientDriver.texts(starts(), "tenant");
-    }
-
-    /** The greatest number of jobs with this prefix that have run at the same time. */
-    int mostRunning(String prefix) {
-      int running = 0;
-      int most = 0;
-      for (Struct event :
-          driver.about(text -> text.startsWith(payload(prefix)), "started", "finished")) {
-        running += event.containsFields("started") ? 1 : -1;
-        most = Math.max(most, running);
-      }
-      return most;
-    }
-
-    void awaitStart(String job) {
-      driver.await("started", payload(job));
-    }
-
-    void awaitStop(String job, String reason) {
-      driver.awaitStop(payload(job), reason);
-    }
-
-    /** Waits until all messages are settled, and expects no dead letters. */
-    void awaitEmpty() {
-      Conditions.await(() -> suite.depth(name) == 0);
-      assertThat(suite.depth(name + ".dlq")).isZero();
-      // Events come in order, so all earlier ones have arrived with this answer.
-      var _ = driver.cancel(name, "", "nothing");
-    }
-
-    Job deadLetter() {
-      return suite.root(name).take(name + ".dlq", 1).getFirst();
-    }
-
-    PeekedMessage awaitDelayed() {
-      return await(each -> each.getRemainingMs() > Duration.ofMinutes(1).toMillis());
-    }
-
-    /** Waits until the only message of the queue meets a condition, which then keeps holding. */
-    PeekedMessage await(Predicate<PeekedMessage> condition) {
-      Conditions.await(() -> peek().stream().anyMatch(condition));
-      return peek().getFirst();
-    }
-
-    private List<PeekedMessage> peek() {
-      PeekMessagesRequest request = PeekMessagesRequest.newBuilder().setQueue(name).build();
-      return suite.roots().stream()
-          .map(root -> join(root.call(VezAdminGrpc.getPeekMessagesMethod(), request)))
-          .flatMap(page -> page.getMessagesList().stream())
-          .toList();
-    }
+    return ClientDriver.text(answer, "rejected");
   }
 }

@@ -27,7 +27,9 @@ enum Language {
           JavaDriver.class.getName());
     }
   },
-  PYTHON("python3 with grpcio", () -> Programs.hasPythonModule("grpc")) {
+  PYTHON(
+      "python3 with grpcio and pydantic",
+      () -> Programs.hasPythonModule("grpc") && Programs.hasPythonModule("pydantic")) {
     @Override
     List<String> prepare(Path folder) {
       return List.of("python3", CLIENTS.resolve("conformance/driver.py").toString());

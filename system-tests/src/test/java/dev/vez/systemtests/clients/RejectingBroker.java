@@ -5,6 +5,7 @@ import dev.vez.protos.vez.v1.NewMessage;
 import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -83,7 +84,9 @@ final class RejectingBroker implements AutoCloseable {
       response.addResults(
           isChosen && attempts.isEmpty()
               ? PublishResult.newBuilder().setFailure(LIMIT_REACHED)
-              : PublishResult.newBuilder().setMessageId(UUID.randomUUID().toString()));
+              : PublishResult.newBuilder()
+                  .setStatus(PublishStatus.PUBLISH_STATUS_CREATED)
+                  .setMessageId(UUID.randomUUID().toString()));
       if (isChosen) {
         attempts.add(request);
       }

@@ -3,9 +3,10 @@ package dev.vez.systemtests.clients;
 import dev.vez.app.server.VezServer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** Runs the scenarios with a standalone broker. */
+/** Runs the scenarios with a standalone broker, including those that need no other setup. */
 @Tag("long")
 final class StandaloneClientsIT extends ClientScenarios {
 
@@ -26,6 +27,27 @@ final class StandaloneClientsIT extends ClientScenarios {
   void stopBrokers() {
     if (broker != null) {
       broker.close();
+    }
+  }
+
+  @Nested
+  final class Keys extends KeyScenarios {
+    Keys() {
+      super(StandaloneClientsIT.this);
+    }
+  }
+
+  @Nested
+  final class ChainsAndBatches extends ChainAndBatchScenarios {
+    ChainsAndBatches() {
+      super(StandaloneClientsIT.this);
+    }
+  }
+
+  @Nested
+  final class JobTypes extends JobTypeScenarios {
+    JobTypes() {
+      super(StandaloneClientsIT.this);
     }
   }
 }

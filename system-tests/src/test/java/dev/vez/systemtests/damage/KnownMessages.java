@@ -30,7 +30,7 @@ final class KnownMessages {
 
   /** Creates queues, and sends messages of random sizes. Consumes and acks a few of them. */
   static KnownMessages fill(TestClient client) {
-    // Without retry keys, the tables contain little besides messages, so damage hits those.
+    // Without retry keys and handles, the tables contain almost only messages, so damage hits them.
     return fill(client, ProducerOptions.DEFAULT.withIdempotency(false));
   }
 
@@ -56,7 +56,10 @@ final class KnownMessages {
         String queue = QUEUES.get(i % QUEUES.size());
         known.payloads.put(
             producer
-                .publish(queue, Message.of(body).headers(Map.of("tenant", "t" + random.nextInt(9))))
+                .publish(
+                    Message.of(queue, body)
+                        .headers(Map.of("tenant", "t" + random.nextInt(9)))
+                        .handle(false))
                 .id(),
             body);
       }

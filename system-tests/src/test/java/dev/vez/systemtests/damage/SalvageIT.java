@@ -10,12 +10,14 @@ import dev.vez.app.server.TestConfig;
 import dev.vez.app.server.VezServer;
 import dev.vez.cli.Invocation;
 import dev.vez.client.BrokerAddress;
+import dev.vez.client.CancelResult;
 import dev.vez.client.Counts;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import dev.vez.client.LaneLimits;
 import dev.vez.client.Message;
 import dev.vez.client.Producer;
+import dev.vez.client.Published;
 import dev.vez.client.Settings;
 import dev.vez.client.VezClient;
 import dev.vez.protos.vez.v1.ExplainRequest;
@@ -32,6 +34,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -81,7 +84,7 @@ final class SalvageIT {
       client.vez().declareQueue("lanes");
       for (String event : List.of("a1", "a2", "a3", "b1")) {
         producer
-            .send("lanes", Message.of(ByteString.copyFromUtf8(event)).lane(event.substring(0, 1)))
+            .send(Message.of("lanes", ByteString.copyFromUtf8(event)).lane(event.substring(0, 1)))
             .toCompletableFuture()
             .join();
       }
@@ -99,29 +102,30 @@ final class SalvageIT {
 
   @Test
   void shouldKeepIdempotencyKeysNextToRetryKeys() {
-    Message keyed = Message.of("once").idempotencyKey("key");
+    Message keyed = Message.of("keys", "once").idempotencyKey("key");
     withBroker(
         data,
         client -> {
           client.vez().declareQueue("keys");
-          client.vez().publishAll("keys", List.of(Message.of("plain"), keyed));
+          client.vez().publishAll(List.of(Message.of("keys", "plain"), keyed));
         });
 
     assertThat(salvage()).contains("Salvaged everything");
 
     withBroker(
         folder.resolve("new"),
-        client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isTrue());
+        client ->
+            assertThat(client.vez().publish(keyed).status()).isEqualTo(Published.Status.DUPLICATE));
   }
 
   @Test
   void shouldNotReviveTheIdempotencyKeysOfAResetQueue() {
-    Message keyed = Message.of("once").idempotencyKey("key");
+    Message keyed = Message.of("keys", "once").idempotencyKey("key");
     withBroker(
         data,
         client -> {
           client.vez().declareQueue("keys");
-          client.vez().publish("keys", keyed);
+          client.vez().publish(keyed);
           join(
               client.call(
                   VezAdminGrpc.getPurgeMessagesMethod(),
@@ -132,7 +136,8 @@ final class SalvageIT {
 
     withBroker(
         folder.resolve("new"),
-        client -> assertThat(client.vez().publish("keys", keyed).isDuplicate()).isFalse());
+        client ->
+            assertThat(client.vez().publish(keyed).status()).isEqualTo(Published.Status.CREATED));
   }
 
   @Test
@@ -143,7 +148,7 @@ final class SalvageIT {
           VezClient vez = client.vez();
           vez.declareQueue("lanes", Settings.of().perLane(LaneLimits.of().rate(0.001)));
           vez.declareTenant("lanes", "limited", Settings.of().rate(0.001));
-          vez.publishAll("lanes", List.of(inLane("used"), Message.of(1).tenant("limited")));
+          vez.publishAll(List.of(inLane("used"), Message.of("lanes", 1).tenant("limited")));
           client.take("lanes", 2);
           for (String lane : List.of("paused", "empty")) {
             join(
@@ -156,7 +161,7 @@ final class SalvageIT {
                         .setDurationMs(3_600_000)
                         .build()));
           }
-          vez.publishAll("lanes", List.of(inLane("paused")));
+          vez.publishAll(List.of(inLane("paused")));
         });
 
     salvage();
@@ -167,11 +172,10 @@ final class SalvageIT {
           client
               .vez()
               .publishAll(
-                  "lanes",
                   List.of(
                       inLane("used"),
                       inLane("empty"),
-                      Message.of(1).tenant("limited"),
+                      Message.of("lanes", 1).tenant("limited"),
                       inLane("open")));
           assertThat(client.take("lanes", 1)).extracting(Job::lane).containsExactly("open");
           assertThat(
@@ -193,7 +197,7 @@ final class SalvageIT {
   }
 
   private static Message inLane(String lane) {
-    return Message.of(1).tenant("acme").lane(lane);
+    return Message.of("lanes", 1).tenant("acme").lane(lane);
   }
 
   @Test
@@ -206,7 +210,7 @@ final class SalvageIT {
               .declareQueue(
                   "lanes",
                   Settings.of().onEnqueue("function on_enqueue(msg) return { weight = 7 } end"));
-          client.vez().publishAll("lanes", List.of(inLane("a")));
+          client.vez().publishAll(List.of(inLane("a")));
         });
 
     salvage();
@@ -224,16 +228,15 @@ final class SalvageIT {
         client -> {
           VezClient vez = client.vez();
           vez.declareQueue("jobs");
-          vez.publishAll("jobs", List.of(Message.of(1).name("done").keep(day)));
+          vez.publishAll(List.of(Message.of("jobs", 1).uniqueKey("done").keep(day)));
           try (var _ = vez.consume("jobs", 1, JobHandler.returning(_ -> 42))) {
             assertThat(vez.lookup("jobs", "", "done", Duration.ofMinutes(1)).result(Integer.class))
                 .hasValue(42);
           }
-          vez.publishAll("jobs", List.of(Message.of(1).name("daily").every(day)));
+          vez.publishAll(List.of(Message.of("jobs", 1).uniqueKey("daily").every(day)));
           vez.batch(
-              "jobs",
-              Message.of(1).name("follow-up"),
-              batch -> batch.publish("jobs", Message.of(2)));
+              Message.of("jobs", 1).uniqueKey("follow-up"),
+              batch -> batch.publish(Message.of("jobs", 2)));
         });
 
     assertThat(salvage()).contains("Salvaged everything");
@@ -244,10 +247,40 @@ final class SalvageIT {
           VezClient vez = client.vez();
           assertThat(vez.lookup("jobs", "", "done").result(Integer.class)).hasValue(42);
           assertThat(vez.lookup("jobs", "", "daily").every()).isEqualTo(day);
-          assertThat(vez.lookup("jobs", "", "follow-up").counts()).hasValue(new Counts(1, 0, 0, 0));
+          assertThat(vez.lookup("jobs", "", "follow-up").counts())
+              .hasValue(new Counts(1, 0, 0, 0, false));
           assertThat(client.take("jobs", 2))
               .extracting(Job::counts)
-              .containsExactly(Optional.empty(), Optional.of(new Counts(0, 1, 0, 0)));
+              .containsExactly(Optional.empty(), Optional.of(new Counts(0, 1, 0, 0, true)));
+        });
+  }
+
+  @Test
+  void shouldKeepHandlesAndCancelledBatches() {
+    List<Published> handles = new ArrayList<>();
+    withBroker(
+        data,
+        client -> {
+          VezClient vez = client.vez();
+          vez.declareQueue("jobs");
+          Published batch =
+              vez.batch(
+                  Message.of("jobs", "follow-up"),
+                  members -> members.publish(Message.of("jobs", "member")));
+          assertThat(vez.cancel(batch)).isEqualTo(CancelResult.CANCELLED);
+          handles.add(vez.publish(Message.of("jobs", "cancelled later")));
+          vez.publish(Message.of("jobs", "last").type("report"));
+        });
+
+    assertThat(salvage()).contains("Salvaged everything");
+
+    withBroker(
+        folder.resolve("new"),
+        client -> {
+          assertThat(client.vez().cancel(handles.getFirst())).isEqualTo(CancelResult.CANCELLED);
+          assertThat(client.take("jobs", 1))
+              .extracting(Job::text, Job::type)
+              .containsExactly(tuple("last", "report"));
         });
   }
 

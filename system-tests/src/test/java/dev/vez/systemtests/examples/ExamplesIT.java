@@ -214,7 +214,7 @@ final class ExamplesIT {
   private void publishWebhook(String tenant, String endpoint) {
     String payload =
         "{\"url\":\"%s/%s/%s\",\"event\":{\"order\":7}}".formatted(web.url(), tenant, endpoint);
-    client.vez().publish("webhooks", Message.of(payload).tenant(tenant).lane(endpoint));
+    client.vez().publish(Message.of("webhooks", payload).tenant(tenant).lane(endpoint));
   }
 
   /** Answers with 429, and returns the retry. Without a verdict, that would follow at once. */
@@ -256,7 +256,7 @@ final class ExamplesIT {
   private void check(List<String> producer, List<String> worker)
       throws IOException, InterruptedException {
     client.createQueue(NewQueue.named("orders")).toCompletableFuture().join();
-    client.vez().publish("orders", Message.of(LARGE).tenant("acme"));
+    client.vez().publish(Message.of("orders", LARGE).tenant("acme"));
     String sent =
         run(with(producer, "orders", "acme", "one", "two", "three").toArray(String[]::new));
     assertThat(sent).containsSubsequence("published one ", "published two ", "published three ");

@@ -248,7 +248,7 @@ final class JobChecker {
         succeeded++;
       }
     }
-    Counts expected = new Counts(0, succeeded, failed, 0);
+    Counts expected = new Counts(0, succeeded, failed, 0, failed == 0);
     for (Timed<Delivered> delivery : followUp.deliveries.values()) {
       Counts counts = delivery.event().counts();
       require(

@@ -40,7 +40,7 @@ class JobCheckerTest {
     complete(SCHEDULED, "f", 6);
     complete(SCHEDULED, "g", 7);
     completeMembers();
-    completeFollowUp("h", 20, new Counts(0, 1, 1, 0));
+    completeFollowUp("h", 20, new Counts(0, 1, 1, 0, false));
 
     assertBroken();
     assertThat(JobChecker.check(events)).allMatch(rule -> rule.judged() > 0);
@@ -192,25 +192,26 @@ class JobCheckerTest {
   @Test
   void shouldFindSecondFollowUp() {
     completeMembers();
-    completeFollowUp("f", 20, new Counts(0, 1, 1, 0));
-    completeFollowUp("g", 21, new Counts(0, 1, 1, 0));
+    completeFollowUp("f", 20, new Counts(0, 1, 1, 0, false));
+    completeFollowUp("g", 21, new Counts(0, 1, 1, 0, false));
 
     assertBroken(Rule.BATCHES);
   }
 
   @Test
   void shouldFindFollowUpBeforeItsMembers() {
-    completeFollowUp("f", 1, new Counts(0, 1, 1, 0));
+    completeFollowUp("f", 1, new Counts(0, 1, 1, 0, false));
     completeMembers();
 
     assertBroken(Rule.BATCHES);
   }
 
   @ParameterizedTest
-  @CsvSource({"1,1,1,0", "0,2,1,0", "0,2,0,0", "0,1,1,1"})
-  void shouldFindWrongCounts(long unfinished, long succeeded, long failed, long dropped) {
+  @CsvSource({"1,1,1,0,false", "0,2,1,0,false", "0,2,0,0,false", "0,1,1,1,false", "0,1,1,0,true"})
+  void shouldFindWrongCounts(
+      long unfinished, long succeeded, long failed, long dropped, boolean allSucceeded) {
     completeMembers();
-    completeFollowUp("f", 20, new Counts(unfinished, succeeded, failed, dropped));
+    completeFollowUp("f", 20, new Counts(unfinished, succeeded, failed, dropped, allSucceeded));
 
     assertBroken(Rule.BATCHES);
   }

@@ -165,7 +165,8 @@ final class JobTap implements ClientInterceptor {
                 counts.getUnfinished(),
                 counts.getSucceeded(),
                 counts.getFailed(),
-                counts.getDropped())
+                counts.getDropped(),
+                counts.getAllSucceeded())
             : null);
   }
 

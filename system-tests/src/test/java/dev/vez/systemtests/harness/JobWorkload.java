@@ -95,7 +95,7 @@ public final class JobWorkload implements AutoCloseable {
     producer.declareQueue(lanes, settings.keepOrder(true).perLane(LaneLimits.of().concurrency(1)));
     for (int i = 0; i < SCHEDULES; i++) {
       Task task = new Task(Kind.SCHEDULED, i, 0);
-      producer.publish(jobs, message(task).name(task.toString()).every(Duration.ofSeconds(1)));
+      producer.publish(message(jobs, task).uniqueKey(task.toString()).every(Duration.ofSeconds(1)));
     }
     for (VezClient worker : clients.subList(1, clients.size())) {
       worker.consume(jobs, 16, this::handle);
@@ -215,14 +215,14 @@ public final class JobWorkload implements AutoCloseable {
             .mapToObj(_ -> new Task(Kind.SINGLE, singles.getAndIncrement(), 0))
             .toList();
     List<Published> accepted =
-        producer.publishAll(queue, tasks.stream().map(JobWorkload::message).toList());
+        producer.publishAll(tasks.stream().map(task -> message(queue, task)).toList());
     for (int i = 0; i < count; i++) {
-      expect(tasks.get(i), accepted.get(i).id());
+      expect(tasks.get(i), accepted.get(i));
     }
   }
 
   private void publish(String queue, Task task) {
-    expect(task, producer.publish(queue, message(task)).id());
+    expect(task, producer.publish(message(queue, task)));
   }
 
   private void publishBatch(int group) {
@@ -231,11 +231,18 @@ public final class JobWorkload implements AutoCloseable {
         IntStream.range(0, MEMBERS).mapToObj(i -> new Task(Kind.MEMBER, group, i)).toList();
     Published accepted =
         producer.batch(
-            jobs,
-            message(followUp),
-            batch -> members.forEach(each -> batch.publish(jobs, message(each))));
+            message(jobs, followUp),
+            batch -> members.forEach(each -> batch.publish(message(jobs, each))));
     members.forEach(each -> expect(each, ""));
-    expect(followUp, accepted.id());
+    expect(followUp, accepted);
+  }
+
+  /** A repeated request must not be taken for another message with the same key. */
+  private void expect(Task task, Published accepted) {
+    if (accepted.status() != Published.Status.CREATED) {
+      history.add(new JobEvent.Failed(task + " was published as " + accepted.status()));
+    }
+    expect(task, accepted.id());
   }
 
   private void expect(Task task, String id) {
@@ -243,9 +250,14 @@ public final class JobWorkload implements AutoCloseable {
     published.add(task);
   }
 
-  private static Message message(Task task) {
-    Message message = Message.of(task.toString()).tenant(tenant(task));
-    return task.kind() == Kind.ORDERED ? message.lane("lane-" + task.group()) : message;
+  /** Each step of a chain takes over the unique key of its predecessor. */
+  private static Message message(String queue, Task task) {
+    Message message = Message.of(queue, task.toString()).tenant(tenant(task));
+    return switch (task.kind()) {
+      case ORDERED -> message.lane("lane-" + task.group());
+      case STEP -> message.uniqueKey("chain-" + task.group());
+      case SINGLE, MEMBER, FOLLOW_UP, SCHEDULED -> message;
+    };
   }
 
   /** The lanes share a tenant. */
@@ -276,7 +288,7 @@ public final class JobWorkload implements AutoCloseable {
           (task.kind() == Kind.STEP && next.index() < STEPS)
               || (task.kind() == Kind.MEMBER && next.index() == MEMBERS);
       if (hasNext) {
-        job.then(jobs, message(next).header(JobTap.PARENT_HEADER, Long.toString(run)));
+        job.then(message(jobs, next).header(JobTap.PARENT_HEADER, Long.toString(run)));
       }
       if (ThreadLocalRandom.current().nextInt(10) == 0) {
         throw new RetryAfter(Duration.ofMillis(20));

@@ -185,7 +185,7 @@ final class DiskFullIT {
     create(client, QUIET_QUEUE);
     try (Producer producer = client.producer()) {
       for (int i = 0; i < 5_000; i++) {
-        var _ = producer.send(QUIET_QUEUE, Message.of("hello"));
+        var _ = producer.send(Message.of(QUIET_QUEUE, "hello"));
       }
     }
     assertThat(join(client.queueStats(QUIET_QUEUE)).getDepth())
@@ -211,7 +211,7 @@ final class DiskFullIT {
           byte[] payload = new byte[payloadBytes];
           random.nextBytes(payload);
           producer
-              .send(QUEUE, Message.of(payload))
+              .send(Message.of(QUEUE, payload))
               .whenComplete(
                   (_, failure) -> (failure == null ? sent : rejections).incrementAndGet());
         }

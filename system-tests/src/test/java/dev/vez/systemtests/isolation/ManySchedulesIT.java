@@ -67,7 +67,8 @@ class ManySchedulesIT {
         Session session = new Session(broker)) {
       long due = System.currentTimeMillis() + 8_000 + COUNT / 4;
       session.publishAll(
-          i -> dueIn.apply(Math.max(1_000, due - System.currentTimeMillis())).setName("n" + i));
+          i ->
+              dueIn.apply(Math.max(1_000, due - System.currentTimeMillis())).setUniqueKey("n" + i));
       Elapse.of(Duration.ofMillis(Math.max(0, due - System.currentTimeMillis())));
 
       Set<ByteString> ran = new HashSet<>();
@@ -127,12 +128,17 @@ class ManySchedulesIT {
   private Start restartWith(int count, String name) throws IOException {
     try (BrokerProcess broker = BrokerProcess.startServing(folder.resolve(name));
         Session session = new Session(broker)) {
-      session.publishAll(count, i -> every(HOUR_MILLIS).setName("schedule-" + i));
-      session.publishAll(
-          count, i -> NewMessage.newBuilder().setName("batch-" + i).setBatchTimeoutMs(HOUR_MILLIS));
+      session.publishAll(count, i -> every(HOUR_MILLIS).setUniqueKey("schedule-" + i));
       session.publishAll(
           count,
-          i -> NewMessage.newBuilder().setName("result-" + i).setKeepMs(HOUR_MILLIS).setTtlMs(1));
+          i -> NewMessage.newBuilder().setUniqueKey("batch-" + i).setBatchTimeoutMs(HOUR_MILLIS));
+      session.publishAll(
+          count,
+          i ->
+              NewMessage.newBuilder()
+                  .setUniqueKey("result-" + i)
+                  .setKeepMs(HOUR_MILLIS)
+                  .setTtlMs(1));
       assertThat(session.await("result-" + (count - 1))).isEqualTo(JobState.JOB_STATE_EXPIRED);
       broker.terminate();
       broker.awaitExit(LIMIT);
@@ -214,12 +220,12 @@ class ManySchedulesIT {
       return hasOther;
     }
 
-    JobState await(String name) {
+    JobState await(String key) {
       return stub.lookup(
               LookupRequest.newBuilder()
                   .setQueue(QUEUE)
                   .setTenant(LARGE)
-                  .setName(name)
+                  .setUniqueKey(key)
                   .setWaitMs(20_000)
                   .build())
           .getState();

@@ -96,7 +96,7 @@ class OversizedMessageIT {
     try (Producer producer = client.producer()) {
       List<CompletionStage<Published>> answers =
           IntStream.range(0, 30)
-              .mapToObj(_ -> producer.send("medium", Message.of(payload(300_000))))
+              .mapToObj(_ -> producer.send(Message.of("medium", payload(300_000))))
               .toList();
       producer.flush();
       assertThat(answers).allSatisfy(answer -> assertThat(failureOf(answer)).isNull());
@@ -116,7 +116,7 @@ class OversizedMessageIT {
     try (Producer producer = client.producer(ProducerOptions.DEFAULT)) {
       List<CompletionStage<Published>> answers =
           IntStream.range(0, count)
-              .mapToObj(_ -> producer.send("many-large-headers", Message.of("").headers(headers)))
+              .mapToObj(_ -> producer.send(Message.of("many-large-headers", "").headers(headers)))
               .toList();
       producer.flush();
       assertThat(answers).allSatisfy(answer -> assertThat(failureOf(answer)).isNull());
@@ -157,8 +157,8 @@ class OversizedMessageIT {
       for (int i = 0; i < 201; i++) {
         answers.add(
             i == 100
-                ? producer.send(queue, Message.of(payload(bytes)).headers(headers))
-                : producer.send(queue, Message.of(SMALL)));
+                ? producer.send(Message.of(queue, payload(bytes)).headers(headers))
+                : producer.send(Message.of(queue, SMALL)));
       }
       producer.flush();
       assertThat(failureOf(answers.remove(100))).hasMessageContaining(limit);

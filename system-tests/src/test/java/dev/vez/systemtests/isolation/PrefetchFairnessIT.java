@@ -106,7 +106,7 @@ class PrefetchFairnessIT extends SharedBroker {
         .join();
     try (Producer producer = client.producer()) {
       for (int i = 0; i < JOBS; i++) {
-        var _ = producer.send(queue, Message.of("").headers(Map.of("tenant", "noisy")));
+        var _ = producer.send(Message.of(queue, "").headers(Map.of("tenant", "noisy")));
       }
     }
   }

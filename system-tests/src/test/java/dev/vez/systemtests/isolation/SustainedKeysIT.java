@@ -133,9 +133,9 @@ final class SustainedKeysIT {
         Elapse.of(
             Duration.ofNanos(start + tick * 1_000_000_000 / TICKS_PER_SECOND - System.nanoTime()));
         random.nextBytes(payload);
-        Message message = Message.of(ByteString.copyFrom(payload));
+        Message message = Message.of(QUEUE, ByteString.copyFrom(payload));
         for (int i = 0; i < rate / TICKS_PER_SECOND; i++) {
-          var _ = producer.send(QUEUE, keyed.apply(message)).thenRun(accepted::incrementAndGet);
+          var _ = producer.send(keyed.apply(message)).thenRun(accepted::incrementAndGet);
           sent++;
         }
         if (tick % TICKS_PER_SECOND == 0) {

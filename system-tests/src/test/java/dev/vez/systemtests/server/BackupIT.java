@@ -119,7 +119,7 @@ final class BackupIT extends ClusterProcesses {
 
   private static void schedule(TestClient client, String name, Duration delay) {
     try (Producer producer = client.producer()) {
-      join(producer.send("reminders", Message.of(name).name(name).delay(delay)));
+      join(producer.send(Message.of("reminders", name).uniqueKey(name).delay(delay)));
     }
   }
 

@@ -19,6 +19,7 @@ import dev.vez.protos.vez.v1.PublishRequest;
 import dev.vez.protos.vez.v1.PublishResponse;
 import dev.vez.protos.vez.v1.PublishResult;
 import dev.vez.protos.vez.v1.ReceiveResponse;
+import dev.vez.protos.vez.v1.RetryKey;
 import dev.vez.protos.vez.v1.SettleRequest;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
@@ -32,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -162,14 +164,10 @@ final class BatchesAndChainsIT extends ClusterProcesses {
   }
 
   private static BatchRef open(TestClient client) {
-    NewMessage followUp =
-        numbered(0)
-            .setName("import")
-            .setIdempotencyKey("import")
-            .setBatchTimeoutMs(3_600_000)
-            .build();
+    NewMessage followUp = numbered(0).setUniqueKey("import").setBatchTimeoutMs(3_600_000).build();
+
     String id = publish(client, "mail", List.of(followUp)).getResults(0).getMessageId();
-    return BatchRef.newBuilder().setQueue("mail").setName("import").setMessageId(id).build();
+    return BatchRef.newBuilder().setQueue("mail").setUniqueKey("import").setMessageId(id).build();
   }
 
   private static void addMembers(TestClient client, BatchRef batch, int from, int to) {
@@ -178,7 +176,7 @@ final class BatchesAndChainsIT extends ClusterProcesses {
           client,
           "rows",
           IntStream.range(first, Math.min(to, first + 500))
-              .mapToObj(i -> numbered(i).setBatch(batch).setIdempotencyKey("row " + i).build())
+              .mapToObj(i -> numbered(i).setBatch(batch).build())
               .toList());
     }
   }
@@ -186,7 +184,14 @@ final class BatchesAndChainsIT extends ClusterProcesses {
   private static PublishResponse publish(
       TestClient client, String queue, List<NewMessage> messages) {
     PublishRequest request =
-        PublishRequest.newBuilder().setQueue(queue).addAllMessages(messages).build();
+        PublishRequest.newBuilder()
+            .setQueue(queue)
+            .addAllMessages(messages)
+            .setRetry(
+                RetryKey.newBuilder()
+                    .setKey(UUID.randomUUID().toString())
+                    .setWindowMs(LIMIT.toMillis()))
+            .build();
     PublishResponse response = repeated(client, VezServiceGrpc.getPublishMessagesMethod(), request);
     assertThat(response.getResultsList()).noneMatch(PublishResult::hasFailure);
     return response;

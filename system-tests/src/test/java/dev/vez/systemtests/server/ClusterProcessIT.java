@@ -111,12 +111,12 @@ final class ClusterProcessIT extends ClusterProcesses {
       try (Producer producer = client.producer(ProducerOptions.DEFAULT);
           Consumer _ =
               client.subscribe("jobs", ConsumeOptions.DEFAULT, job -> done.add(job.text()))) {
-        producer.publish("jobs", Message.of("before"));
+        producer.publish(Message.of("jobs", "before"));
         // A delivery that is lost with its leader is repeated only after the visibility timeout.
         Conditions.await("the first job to be done", () -> done.size() == 1);
         node(node).kill();
         node(node).awaitExit();
-        producer.publish("jobs", Message.of("after"));
+        producer.publish(Message.of("jobs", "after"));
         Conditions.await("both jobs to be done", Duration.ofSeconds(20), () -> done.size() == 2);
       }
     }

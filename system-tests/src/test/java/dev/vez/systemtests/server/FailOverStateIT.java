@@ -9,6 +9,7 @@ import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Consumer;
 import dev.vez.client.Job;
 import dev.vez.client.Message;
+import dev.vez.client.OnConflict;
 import dev.vez.client.Producer;
 import dev.vez.client.VezException;
 import dev.vez.protos.fila.v1.PerFairnessKeyStats;
@@ -232,18 +233,22 @@ final class FailOverStateIT extends ClusterProcesses {
         .contains("\"kind\":\"nacked\"");
   }
 
-  // Delayed and named messages
+  // Delays and unique keys
 
   /** Producers replace and cancel messages. Returns a time before the last delay began. */
   private static Instant schedule(TestClient one, TestClient other) {
     try (Producer first = one.producer();
         Producer second = other.producer()) {
       for (String name : List.of("report", "reminder", "invitation")) {
-        first.publish("scheduled", Message.of("first " + name).delay(AWAY).name(name));
+        first.publish(Message.of("scheduled", "first " + name).delay(AWAY).uniqueKey(name));
       }
-      first.publish("scheduled", Message.of("expires soon").ttl(Duration.ofMillis(1)));
+      first.publish(Message.of("scheduled", "expires soon").ttl(Duration.ofMillis(1)));
       Instant before = Instant.now();
-      second.publish("scheduled", Message.of("second report").delay(AWAY).name("report"));
+      second.publish(
+          Message.of("scheduled", "second report")
+              .delay(AWAY)
+              .uniqueKey("report")
+              .onConflict(OnConflict.REPLACE));
       assertThat(other.vez().cancel("scheduled", "reminder")).isEqualTo(CancelResult.CANCELLED);
       return before;
     }

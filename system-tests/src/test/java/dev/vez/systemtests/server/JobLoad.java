@@ -80,7 +80,7 @@ final class JobLoad implements AutoCloseable {
         sent.put(number, System.nanoTime());
         var _ =
             producer
-                .send("jobs", Message.of(number + PADDING))
+                .send(Message.of("jobs", number + PADDING))
                 .thenRun(() -> accepted.put(number, System.nanoTime()));
       }
     } catch (InterruptedException closed) {

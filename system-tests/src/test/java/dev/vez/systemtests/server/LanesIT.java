@@ -93,8 +93,7 @@ final class LanesIT extends ClusterProcesses {
         for (int event = 0; event < EVENTS_PER_LANE; event++) {
           sent.add(
               producer.send(
-                  "events",
-                  Message.of(ByteString.copyFromUtf8(Integer.toString(event)))
+                  Message.of("events", ByteString.copyFromUtf8(Integer.toString(event)))
                       .lane(Integer.toString(lane))));
         }
       }

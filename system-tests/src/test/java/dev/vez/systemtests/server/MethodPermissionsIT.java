@@ -333,21 +333,22 @@ final class MethodPermissionsIT {
         row(
             VezServiceGrpc.getCancelMethod(),
             Needs.PRODUCE,
-            CancelRequest.newBuilder().setQueue("orders.vez").addNames("none").build()),
+            CancelRequest.newBuilder().setQueue("orders.vez").addUniqueKeys("none").build()),
         row(
             VezServiceGrpc.getCloseBatchMethod(),
             Needs.PRODUCE,
             CloseBatchRequest.newBuilder()
+                .setCancel(true)
                 .setBatch(
                     BatchRef.newBuilder()
                         .setQueue("orders.vez")
-                        .setName("none")
+                        .setUniqueKey("none")
                         .setMessageId(UNKNOWN_ID))
                 .build()),
         row(
             VezServiceGrpc.getLookupMethod(),
             Needs.PRODUCE_OR_VIEW,
-            LookupRequest.newBuilder().setQueue("orders.vez").setName("none").build()),
+            LookupRequest.newBuilder().setQueue("orders.vez").setUniqueKey("none").build()),
         row(
             VezServiceGrpc.getCancelAllMethod(),
             Needs.ADMIN_OF_QUEUE,

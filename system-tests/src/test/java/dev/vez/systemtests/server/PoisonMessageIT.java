@@ -131,7 +131,7 @@ class PoisonMessageIT extends SharedBroker {
         .join();
     try (Producer producer = client.producer()) {
       for (int i = 0; i < MESSAGES; i++) {
-        var _ = producer.send(queue, Message.of(i == POISON ? PoisonedWorker.POISON : "m" + i));
+        var _ = producer.send(Message.of(queue, i == POISON ? PoisonedWorker.POISON : "m" + i));
       }
     }
   }

@@ -102,7 +102,7 @@ final class SnapshotCopyIT {
       client.declareQueue("backlog");
       for (int i = 0; i < MESSAGES; i++) {
         random.nextBytes(payload);
-        client.publish("backlog", Message.of(ByteString.copyFrom(payload)));
+        client.publish(Message.of("backlog", ByteString.copyFrom(payload)));
       }
     }
   }

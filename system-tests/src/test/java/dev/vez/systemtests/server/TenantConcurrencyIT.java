@@ -116,16 +116,16 @@ class TenantConcurrencyIT extends SharedBroker {
     createQueue("full");
     set("backlog.full/*", "2");
     try (Producer producer = client.producer()) {
-      var first = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
-      var second = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
-      var third = producer.send("full", Message.of("").headers(Map.of("tenant", "a")));
-      var other = producer.send("full", Message.of("").headers(Map.of("tenant", "b")));
+      var first = producer.send(Message.of("full", "").headers(Map.of("tenant", "a")));
+      var second = producer.send(Message.of("full", "").headers(Map.of("tenant", "a")));
+      var third = producer.send(Message.of("full", "").headers(Map.of("tenant", "a")));
+      var other = producer.send(Message.of("full", "").headers(Map.of("tenant", "b")));
       join(first);
       join(second);
       join(other);
       assertThatThrownBy(() -> join(third))
           .hasCauseInstanceOf(VezException.class)
-          .hasMessageContaining("already has 2 pending messages");
+          .hasMessageContaining("has reached its backlog limit of 2");
     }
   }
 
@@ -173,7 +173,7 @@ class TenantConcurrencyIT extends SharedBroker {
   private void send(String queue, String tenant, int count) {
     try (Producer producer = client.producer()) {
       for (int i = 0; i < count; i++) {
-        var _ = producer.send(queue, Message.of("").headers(Map.of("tenant", tenant)));
+        var _ = producer.send(Message.of(queue, "").headers(Map.of("tenant", tenant)));
       }
     }
   }

@@ -85,8 +85,7 @@ final class NormalLoadIT {
             String tenant = "tenant-" + sent % 10;
             var _ =
                 producer.send(
-                    "orders",
-                    Message.of(new byte[1_000])
+                    Message.of("orders", new byte[1_000])
                         .headers(
                             sent % MESSAGES_PER_FAILURE == 0
                                 ? Map.of("tenant", tenant, "fails", "once")
