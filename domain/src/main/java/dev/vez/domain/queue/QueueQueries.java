@@ -106,15 +106,15 @@ public final class QueueQueries {
   /**
    * Returns why the messages of a queue wait, or empty if it does not exist.
    *
-   * @param tenant the only key to describe, or null for the first {@code max} keys
+   * @param tenant the only tenant to describe, or null for the first {@code max}
    */
   public Optional<DeliveryStatus> deliveryStatus(QueueId id, @Nullable String tenant, int max) {
     return queue(id).map(queue -> DeliveryStatusReader.read(group, queue, tenant, max));
   }
 
   /**
-   * Returns the same as {@link #deliveryStatus}, but with the {@code max} keys whose next messages
-   * have waited longest. Looks at all flows of the queue, so it must not be called often.
+   * Returns the same as {@link #deliveryStatus}, but with the {@code max} tenants whose next
+   * messages have waited longest. Looks at all flows of the queue, so it must not be called often.
    */
   public Optional<DeliveryStatus> longestWaiting(QueueId id, int max) {
     return queue(id).map(queue -> DeliveryStatusReader.longestWaiting(group, queue, max));
@@ -159,7 +159,7 @@ public final class QueueQueries {
     return queue(id).map(queue -> parts.messageBrowser.at(queue, message, at));
   }
 
-  /** Returns up to {@code max} tenants of a queue, in order, after a key or from the start. */
+  /** Returns up to {@code max} tenants of a queue, in order, optionally after a given one. */
   public List<String> tenants(QueueId id, @Nullable String after, int max) {
     return group.reader.readFlows(id, after, max).stream().map(FlowRecord::tenant).toList();
   }
@@ -280,10 +280,7 @@ public final class QueueQueries {
     return queue(id).map(queue -> queue.sweeps.lastRekey());
   }
 
-  /**
-   * Returns the levels of the first {@code max} token buckets at the current log time, ordered by
-   * key.
-   */
+  /** Returns the levels of the first {@code max} token buckets at the current log time, by name. */
   public List<TokenBucketLevel> sharedLimits(int max) {
     return parts.limitTable.levels(max);
   }

@@ -118,6 +118,6 @@ final class QueueStateRecovery {
     parts.leases.restore(flow, record);
   }
 
-  /** A flow that belongs into a ring. Only a throttled one keeps its record, to save memory. */
+  /** A flow that belongs in a ring. Only a throttled one keeps its record, to save memory. */
   private record Placement(Flow flow, FlowState state, @Nullable FlowRecord throttled) {}
 }

@@ -69,7 +69,7 @@ final class Lane {
     return front != null;
   }
 
-  /** Returns the record of its front if that has this position in the lane; otherwise null. */
+  /** Returns the front's record if the front is at this lane position; otherwise null. */
   @Nullable MessageRecord frontAt(MessagePosition position) {
     LaneRecord.Front at = front;
     if (at == null || !at.inLane().equals(position)) {
@@ -159,7 +159,7 @@ final class Lane {
     return Math.max(rateMicros, SharedLimitRecord.MICROS);
   }
 
-  /** Describes it at a log time, and at a wall-clock time in epoch milliseconds. */
+  /** Returns the status at a log time and wall-clock time in epoch milliseconds. */
   LanePage.Status status(long nowMicros, long wallMillis) {
     long pending = waiting.size() + (front == null ? 0 : 1);
     long waitMicros = Math.max(0, opensAtMicros(nowMicros) - nowMicros);

@@ -13,8 +13,7 @@ import java.util.List;
 /**
  * Messages that wait for the end of a delay, which their producer has chosen, or for the end of a
  * retry delay (backoff). They are only in the store, by tenant and time. Each flow has a timer in
- * memory. So if many messages of one key are due at the same time, they do not delay the messages
- * of other keys.
+ * memory. So a tenant with many messages due at once does not delay other tenants.
  *
  * <p>The same timer removes pending messages that have expired, as long as they are the first of
  * their flow. One that waits behind a message without an expiry is removed when its turn comes. It

@@ -51,10 +51,7 @@ public final class EndedMessages {
     }
   }
 
-  /**
-   * Passes the unique key of a message to its outcome if that is kept, and otherwise removes the
-   * unique key.
-   */
+  /** Passes a message's unique key to its kept outcome, or else removes the key. */
   void releaseKey(MessageQueue queue, MessageMetadata message, Ending ending, Bytes report) {
     if (!results.keep(queue, message, ending, report)) {
       uniqueKeys.remove(queue, message);

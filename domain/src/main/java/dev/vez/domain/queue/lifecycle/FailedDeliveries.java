@@ -268,7 +268,7 @@ public final class FailedDeliveries {
     }
   }
 
-  /** The old position shows that the message still has old keys when its delay ends. */
+  /** The old position shows that the message needs a rekey when its delay ends. */
   private MessagePosition positionOfDelay(Lease lease) {
     return lease.flow.queue.sweeps.needsRekey(lease.id.index())
         ? lease.position

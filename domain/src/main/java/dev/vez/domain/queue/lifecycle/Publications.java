@@ -135,7 +135,7 @@ public final class Publications {
     }
   }
 
-  /** Ends the current holder of a unique key, so that a schedule can take the unique key. */
+  /** Ends the current holder of a unique key, so that a schedule can take the key. */
   void replace(MessageQueue queue, String uniqueKey) {
     WaitingMessage earlier = supersede(queue, uniqueKey, /* isCancelled= */ false);
     if (earlier != null) {

@@ -152,7 +152,7 @@ public final class Schedules {
         && group.reader.hasPayload(queue.id, runs.last());
   }
 
-  /** Enqueues a run with the payload of its schedule, whatever the backlog. */
+  /** Publishes a run with its schedule's payload, whatever the backlog. */
   private MessagePosition start(Flow flow, MessageMetadata schedule, NewMessage run) {
     MessageQueue queue = flow.queue;
     Bytes payload = group.reader.readPayload(queue.id, schedule.published()).orElseThrow();

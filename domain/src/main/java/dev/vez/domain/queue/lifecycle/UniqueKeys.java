@@ -51,9 +51,7 @@ public final class UniqueKeys {
     return uniqueKeys.get(new RecordKey.OfUniqueKey(queue.id, uniqueKey));
   }
 
-  /**
-   * Notes where a message waits from now on. If it has a unique key, the unique key belongs to it.
-   */
+  /** Points the message's unique key, if any, at the message's new place. */
   void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
     String uniqueKey = message.traits().uniqueKey();
     if (uniqueKey.isEmpty()) {
@@ -71,7 +69,7 @@ public final class UniqueKeys {
 
   /**
    * Sets the state of an existing unique key. The state is reset when another message takes the
-   * unique key.
+   * key.
    */
   void setState(MessageQueue queue, String uniqueKey, KeyState state) {
     Holder earlier = Objects.requireNonNull(find(queue, uniqueKey));
@@ -79,9 +77,7 @@ public final class UniqueKeys {
     uniqueKeys.replace(new RecordKey.OfUniqueKey(queue.id, uniqueKey), earlier, next);
   }
 
-  /**
-   * Removes the unique key of a message that has ended, unless a newer message has the unique key.
-   */
+  /** Removes the unique key of an ended message, unless a newer message holds the key. */
   void remove(MessageQueue queue, MessageMetadata message) {
     String uniqueKey = message.traits().uniqueKey();
     Holder holder = uniqueKey.isEmpty() ? null : find(queue, uniqueKey);

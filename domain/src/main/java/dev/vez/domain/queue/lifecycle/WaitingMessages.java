@@ -35,7 +35,7 @@ public final class WaitingMessages {
   private final EndedMessages ended;
   private final BatchMembers members;
 
-  /** Queues for which the current entry has asked the leader for keys. */
+  /** Queues for which the current entry has requested a rekey. */
   private final SequencedSet<QueueId> needingRekey = new LinkedHashSet<>();
 
   public WaitingMessages(
@@ -57,7 +57,7 @@ public final class WaitingMessages {
    * Adds a message. A pending message that has a lane gets the position in that lane.
    *
    * @param position a position that no other message has. If the script of the queue was replaced
-   *     after it, a delayed message gets new keys when its delay ends
+   *     after it, a delayed message is rekeyed when its delay ends
    */
   public void put(Flow flow, Place place, MessagePosition position, MessageMetadata message) {
     if (Place.isPending(place) && message.lane().isActive()) {
@@ -220,7 +220,7 @@ public final class WaitingMessages {
 
   /**
    * Returns a message to its flow, unless it has expired. If the script of the queue was replaced
-   * meanwhile, the message first waits for its new keys, unless it has a lane.
+   * meanwhile, the message first awaits a rekey, unless it has a lane.
    *
    * @param sinceIndex log index at which its lease or delay began
    * @param position its old position, or null for the end of the flow

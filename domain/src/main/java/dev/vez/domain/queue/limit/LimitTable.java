@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class LimitTable {
 
   /**
-   * Ratio of the maximum number of messages in flight to that of the limits that keys have
-   * inherited from patterns.
+   * Ratio of the maximum number of messages in flight to that of the limits inherited from
+   * patterns.
    */
   private static final int LEASES_PER_LIMIT = 2;
 
   /**
-   * The same ratio for limits that exist only because their key is paused. A pause does not end
-   * earlier if the key is not used, so there must be fewer of them.
+   * The same ratio for limits that exist only because they are paused. A pause does not end earlier
+   * if the limit is unused, so there must be fewer of them.
    */
   private static final int LEASES_PER_PAUSE = 16;
 
@@ -47,7 +47,7 @@ public final class LimitTable {
   /** All limits, ordered by name. */
   private final TreeMap<String, SharedLimit> ordered = new TreeMap<>();
 
-  /** Limits for each key with a prefix, by that prefix. */
+  /** Pattern limits, by prefix. */
   private final TreeMap<String, SharedLimit> patterns = new TreeMap<>();
 
   /** Patterns whose last change has not been adopted by all limits. */
@@ -66,7 +66,7 @@ public final class LimitTable {
     this.monitor = group.limitMonitor;
   }
 
-  /** Limits the rate of a key. A new limit is full, and an existing one keeps its tokens. */
+  /** Sets a limit's rate. A new limit is full, and an existing one keeps its tokens. */
   public void set(String name, long rateMicros, long burstMicros) {
     SharedLimit limit = findOrCreate(name);
     limit.setRate(rateMicros, burstMicros, group);
@@ -74,8 +74,8 @@ public final class LimitTable {
   }
 
   /**
-   * Removes the rate limit of a key, if it has one, and ends its pause. Flows that wait for either
-   * may continue.
+   * Removes the rate of a shared limit, if any, and ends its pause. Flows that wait for either may
+   * continue.
    */
   public void remove(String name) {
     SharedLimit limit = group.limit(name);
@@ -104,10 +104,10 @@ public final class LimitTable {
   }
 
   /**
-   * Delivers nothing with this key until the given log time. Never shortens a pause.
+   * Pauses a shared limit until the given log time. Never shortens a pause.
    *
    * @param queue the queue that needs the pause
-   * @return false if the key has no limit yet, and the queue has paused too many such keys
+   * @return false if the limit is new, and the queue has paused too many such limits
    */
   public boolean pause(MessageQueue queue, String name, long untilMicros) {
     if (group.limit(name) == null && !allows(paused, queue, maxOf(LEASES_PER_PAUSE))) {
@@ -118,7 +118,7 @@ public final class LimitTable {
     return true;
   }
 
-  /** Ends the pause of a key, if it has one. */
+  /** Ends the pause of a limit, if any. */
   public void endPause(String name) {
     SharedLimit limit = group.limit(name);
     if (limit != null && limit.isPaused()) {
@@ -158,7 +158,7 @@ public final class LimitTable {
     return false;
   }
 
-  /** Returns the levels of the first {@code max} rates at the current log time, ordered by key. */
+  /** Returns the levels of the first {@code max} rates at the current log time, by name. */
   public List<TokenBucketLevel> levels(int max) {
     return ordered.values().stream()
         .filter(limit -> limit.hasRate())
@@ -167,7 +167,7 @@ public final class LimitTable {
         .toList();
   }
 
-  /** Returns what a key has left at a log time, without creating a limit from its pattern. */
+  /** Returns a limit's capacity at a log time, without creating it from its pattern. */
   public SharedLimit.Capacity capacity(String name, long nowMicros) {
     SharedLimit own = group.limit(name);
     SharedLimit limit = own == null ? patternOf(name) : own;
@@ -218,7 +218,7 @@ public final class LimitTable {
     return needed;
   }
 
-  /** Returns the limit of a key, or null if it has none. */
+  /** Returns the limit with this name, or null. */
   @Nullable SharedLimit find(String name) {
     SharedLimit limit = group.limit(name);
     SharedLimit pattern = patternOf(name);
@@ -304,7 +304,7 @@ public final class LimitTable {
     return pattern.name.substring(0, pattern.name.length() - 1);
   }
 
-  /** Registers a limit that applies to each key with a prefix. */
+  /** Registers a limit for all names with a prefix. */
   private void notePattern(SharedLimit limit) {
     if (LimitName.isPattern(limit.name)) {
       // A pause concerns only messages that have the pattern itself as their shared limit.
@@ -335,7 +335,7 @@ public final class LimitTable {
     monitor.save(limit);
   }
 
-  /** How many limits exist that are not configured for their key. */
+  /** Number of limits without explicit settings. */
   private static final class Usage {
 
     /** Sum of their charges. */

@@ -27,7 +27,7 @@ public final class ParkedFlows {
 
   private final GroupState group;
 
-  /** Queues whose parked flows must be checked, because the limit of each key was raised. */
+  /** Queues whose parked flows must be checked, because the per-tenant limit was raised. */
   private final TreeSet<QueueId> releasing = new TreeSet<>();
 
   public ParkedFlows(GroupState group) {
@@ -97,7 +97,7 @@ public final class ParkedFlows {
   }
 
   /**
-   * Checks flows that were parked when the limit of each key changed, up to the entry's limit.
+   * Checks flows that were parked when the per-tenant limit changed, up to the entry's limit.
    * Queues share it equally.
    *
    * @return whether flows are left to check

@@ -52,7 +52,7 @@ public final class Throttler {
     this.starvationGuard = group.starvationGuard;
   }
 
-  /** Whether any shared limit has a limit. */
+  /** Whether any shared limit exists. */
   public boolean hasLimits() {
     return group.hasLimits();
   }
@@ -93,8 +93,8 @@ public final class Throttler {
   }
 
   /**
-   * Corrects the amounts that a delivery has taken. What was not used is returned, and what was
-   * used in addition becomes debt.
+   * Corrects the amounts that a delivery has taken. Unused tokens are refunded, and overuse becomes
+   * debt.
    */
   public void correct(Lease lease, List<LimitAmount> used) {
     for (LimitAmount each : used) {

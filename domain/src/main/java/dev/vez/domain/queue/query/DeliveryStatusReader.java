@@ -39,7 +39,7 @@ public final class DeliveryStatusReader {
   /**
    * Reads the status of a queue.
    *
-   * @param tenant the only key to describe, or null for the first {@code max} keys in scheduling
+   * @param tenant the only tenant to describe, or null for the first {@code max} in scheduling
    *     order
    */
   public static DeliveryStatus read(
@@ -54,7 +54,7 @@ public final class DeliveryStatusReader {
   }
 
   /**
-   * Reads the status of a queue, with the {@code max} keys whose next messages have waited longest.
+   * Reads the status of a queue, with the {@code max} tenants whose next messages waited longest.
    * Looks at all flows, but reads at most {@code max} messages from the store. If more flows than
    * that are not cached, for example after a restart, it reads those with the oldest positions.
    */

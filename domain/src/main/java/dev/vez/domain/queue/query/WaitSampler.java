@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the tenants with the longest wait, for metrics. An index of all keys, sorted by wait, would
- * cost time for every message. Instead, each sample examines a limited number of keys, and the next
- * sample examines the following ones. A key that waits for long is therefore found within a few
- * samples. It is then checked in each later sample.
+ * Finds the tenants with the longest wait, for metrics. An index of tenants sorted by wait, would
+ * cost time for every message. Instead, each sample examines only some tenants, and the next sample
+ * examines the following ones. A long-waiting tenant is thus found within a few samples. It is then
+ * checked in each later sample.
  *
  * <p>Samples never affect a result of the state machine.
  */
@@ -242,7 +242,7 @@ public final class WaitSampler {
    *
    * @param longest the flow with the longest wait found so far
    * @param next where the next sample continues
-   * @param nextBlocked the key at which it continues among the flows that their lanes block
+   * @param nextBlocked the tenant at which the scan of lane-blocked flows resumes
    */
   private record Sampled(@Nullable Found longest, @Nullable Flow next, String nextBlocked) {}
 }

@@ -21,8 +21,8 @@ import java.util.List;
  *
  * <p>Deficit round robin (Shreedhar and Varghese, "Efficient Fair Queuing using Deficit Round
  * Robin", 1996) with a cost of 1 for each message, or of its {@link WorkerTime}. A delivery takes
- * O(1), regardless of the number of keys and consumers. If a visit is interrupted because consumers
- * have no credit or the limit of leases is reached, it continues later at the same point.
+ * O(1), regardless of the number of flows and consumers. If a visit is interrupted because
+ * consumers have no credit or the limit of leases is reached, it continues later at the same point.
  */
 public final class DeficitRoundRobin {
 

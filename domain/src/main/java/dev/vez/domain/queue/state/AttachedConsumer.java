@@ -48,7 +48,7 @@ public final class AttachedConsumer extends Ring.Link<AttachedConsumer> {
     }
   }
 
-  /** Raises its credit, and notes the last lease that was sent to it. Returns the credit. */
+  /** Raises the consumer's credit, and records the last lease sent. Returns the credit. */
   public long grant(long upTo, LeaseId lastSent) {
     markDirty();
     confirm(lastSent);
@@ -91,7 +91,7 @@ public final class AttachedConsumer extends Ring.Link<AttachedConsumer> {
         .toList();
   }
 
-  /** Removes it from its queue. Its leases remain. */
+  /** Detaches the consumer. Its leases remain. */
   public void detach() {
     markDirty();
     isDetached = true;
@@ -125,7 +125,7 @@ public final class AttachedConsumer extends Ring.Link<AttachedConsumer> {
     }
   }
 
-  /** Writes its record, or removes it if it is detached. */
+  /** Writes the record, or deletes it after a detach. */
   void flush() {
     isDirty = false;
     ChangeSet changes = queue.group.changes;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CachedMessage {
 
-  /** Approximate heap size of a message without its keys, in bytes. */
+  /** Approximate heap size of a message without strings, in bytes. */
   private static final int BYTES = 120;
 
   /** The following message in the cache of its flow. */
@@ -28,7 +28,7 @@ public final class CachedMessage {
   /** Slot of the message in that entry's {@code ChangeSet}. */
   public final int slot;
 
-  /** Wall clock of the enqueue in epoch milliseconds. */
+  /** Wall-clock publish time in epoch milliseconds. */
   public final long publishedAtMillis;
 
   private final long idHigh;
@@ -83,17 +83,17 @@ public final class CachedMessage {
     return lane.isActive() ? lane.position() : position();
   }
 
-  /** Returns its unique key and when it expires. */
+  /** Returns the unique key and expiry time. */
   public MessageTraits traits() {
     return traits;
   }
 
-  /** Returns the names of the limits that apply to it. */
+  /** Returns the names of the message's shared limits. */
   public List<String> sharedLimits() {
     return sharedLimits;
   }
 
-  /** Returns how much it takes from the limit with this position in {@link #sharedLimits}. */
+  /** Returns the amount taken from the limit at this index in {@link #sharedLimits}. */
   public int amount(int sharedLimit) {
     return amounts.isEmpty() ? 1 : amounts.get(sharedLimit);
   }

@@ -162,7 +162,7 @@ public final class FairLimits {
     }
   }
 
-  /** Returns what a queue may have because it leaves as much to others. */
+  /** Returns the per-queue lease cap, derived from free capacity. */
   private int currentLeasesOfAny() {
     GroupSettings settings = group.settings();
     long left = Math.max(0, settings.leasesPerGroupMax() - leaseUnits);
@@ -181,7 +181,7 @@ public final class FairLimits {
             || queue.leaseUnits < equalShare(queue, settings.leasesPerGroupMax()));
   }
 
-  /** Whether a queue has reached its limit of leases. */
+  /** Whether a queue has reached its lease limit. */
   public boolean isFull(MessageQueue queue) {
     return !allowsLease(queue, currentLeasesOfAny());
   }
@@ -214,7 +214,7 @@ public final class FairLimits {
     if (flowBytes < bytesMax / 2 || queue.flows.containsKey(tenant)) {
       return true;
     }
-    // Messages with further keys may have become dead letters.
+    // Other tenants' messages may have become dead letters.
     long used = 0;
     MessageQueue next = queue;
     for (int i = 0; next != null && i <= DEAD_LETTER_QUEUES_MAX; i++) {

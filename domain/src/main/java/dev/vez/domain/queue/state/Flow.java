@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Flow extends Ring.Link<Flow> {
 
-  /** Approximate heap size of a flow without its key and its messages, in bytes. */
+  /** Approximate heap size of a flow without tenant name and messages, in bytes. */
   private static final int BYTES = 384;
 
   public final MessageQueue queue;
@@ -55,14 +55,14 @@ public final class Flow extends Ring.Link<Flow> {
   private long writtenHigh;
   private long writtenLow;
 
-  /** The wait list that contains it; null unless it is {@link FlowState#THROTTLED}. */
+  /** The flow's wait list; null unless {@link FlowState#THROTTLED}. */
   private @Nullable WaitList waitList;
 
   // Log times of the timers in FlowTimers; 0 for never.
   private long checkMicros;
   private long wakeMicros;
 
-  /** No delay of its messages ends earlier; 0 if none is delayed. */
+  /** Lower bound of the next due time; 0 if nothing is delayed. */
   private long delayedFromMicros;
 
   /** Of the lanes seen with waiting messages, the oldest. For queries; not replicated. */
@@ -106,17 +106,17 @@ public final class Flow extends Ring.Link<Flow> {
     return state;
   }
 
-  /** Returns its wait list; null unless it is {@link FlowState#THROTTLED}. */
+  /** Returns the flow's wait list; null unless {@link FlowState#THROTTLED}. */
   public @Nullable WaitList waitList() {
     return waitList;
   }
 
-  /** Returns the shared limit at which it waits; null unless it is {@link FlowState#THROTTLED}. */
+  /** Returns the limit that blocks the flow; null unless {@link FlowState#THROTTLED}. */
   public @Nullable SharedLimit blockingLimit() {
     return waitList == null ? null : waitList.at.limit;
   }
 
-  /** Whether it is in the ring of its queue. */
+  /** Whether the flow is in the queue's ring. */
   public boolean takesTurns() {
     return state == FlowState.ACTIVE || state == FlowState.IN_DEBT;
   }
@@ -127,13 +127,13 @@ public final class Flow extends Ring.Link<Flow> {
     moveTo(FlowState.ACTIVE);
   }
 
-  /** Interrupts its turn until its own limits allow another delivery. */
+  /** Parks the flow until the tenant's limits allow another delivery. */
   public void park() {
     moveTo(FlowState.PARKED);
     limits.scheduleCheck();
   }
 
-  /** Activates it if it is parked and its own limits allow a delivery. */
+  /** Unparks the flow if the tenant's limits allow a delivery. */
   public void unpark() {
     if (state == FlowState.PARKED) {
       limits.scheduleCheck();
@@ -143,7 +143,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Interrupts its turn, and joins the flows that need the same shared limits. */
+  /** Suspends the flow's turn, and joins the wait list for its shared limits. */
   public void throttle(List<String> needed, SharedLimit blocking) {
     moveTo(FlowState.INACTIVE); // This may remove the last wait list at the same limit.
     setRingPosition(queue.group.entry.nextRingPosition());
@@ -182,7 +182,7 @@ public final class Flow extends Ring.Link<Flow> {
     enter(next, null);
   }
 
-  /** Takes the last place of a state, with the ring position and the round that it has. */
+  /** Appends the flow to a state's list, keeping its ring position and round. */
   public void enter(FlowState next, @Nullable WaitList list) {
     state = next;
     waitList = list;
@@ -250,7 +250,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Whether it has pending messages, and all of them wait for the limits of their lanes. */
+  /** Whether the flow has pending messages, all blocked by lane limits. */
   public boolean isBlockedByLanes() {
     return pending == 0 && lanes.waiting() > 0;
   }
@@ -272,7 +272,7 @@ public final class Flow extends Ring.Link<Flow> {
     return leased;
   }
 
-  /** Returns the number of delayed rows of all kinds, and of messages that wait for their keys. */
+  /** Returns the number of delayed rows of all kinds, and of messages that await a rekey. */
   public long delayed() {
     return delayed;
   }
@@ -342,7 +342,7 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Counts a message that is delayed or waits for its keys. */
+  /** Counts a message that is delayed or awaits a rekey. */
   public void addDelayed(Place place, MessageMetadata message) {
     countDelayed(place, message, 1);
     if (place instanceof Place.Delayed(long due, _)) {
@@ -419,7 +419,7 @@ public final class Flow extends Ring.Link<Flow> {
     return new FlowCounts(tenant, allPending(), turns.deficit(), turns.effectiveWeight());
   }
 
-  /** Returns the memory that it uses, without that for its messages. */
+  /** Returns the flow's heap size, excluding messages. */
   int bytes() {
     return BYTES + tenant.length();
   }
@@ -436,12 +436,12 @@ public final class Flow extends Ring.Link<Flow> {
     }
   }
 
-  /** Whether it has no messages of any kind, and a new flow would be the same. */
+  /** Whether the flow is empty and indistinguishable from a new one. */
   public boolean isGone() {
     return isEmpty() && state == FlowState.INACTIVE && checkMicros == 0;
   }
 
-  /** Whether it has no messages of any kind, and no lanes. */
+  /** Whether the flow has neither messages nor lanes. */
   boolean isEmpty() {
     return pending == 0 && leased == 0 && delayed == 0 && lanes.lanes() == 0;
   }
@@ -458,7 +458,7 @@ public final class Flow extends Ring.Link<Flow> {
     cache.endEntry();
   }
 
-  /** Writes its record. If it is gone, removes it from the store and from its queue. */
+  /** Writes the flow's record, or deletes the flow if it is gone. */
   void flush() {
     GroupState group = queue.group;
     if (isEmpty()) {

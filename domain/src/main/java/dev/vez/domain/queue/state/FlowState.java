@@ -8,23 +8,21 @@ package dev.vez.domain.queue.state;
  * allow them: a turn that a limit interrupts is continued later.
  */
 public enum FlowState {
-  /** It has no pending message, no balance and no ring position. */
+  /** No pending message, no balance and no ring position. */
   INACTIVE,
 
-  /** It has pending messages, and is in {@link MessageQueue#ring}. */
+  /** Has pending messages, and is in {@link MessageQueue#ring}. */
   ACTIVE,
 
   /**
-   * It has no pending message, but stays in {@link MessageQueue#ring} until other flows have used
-   * as much worker time.
+   * No pending message, but stays in {@link MessageQueue#ring} until other flows have used as much
+   * worker time.
    */
   IN_DEBT,
 
-  /**
-   * It has pending messages, and is in {@link MessageQueue#parked} because of a limit of its own.
-   */
+  /** Has pending messages, and is in {@link MessageQueue#parked} because of a limit of its own. */
   PARKED,
 
-  /** It has pending messages, and is in a {@link WaitList} because of a shared limit. */
+  /** Has pending messages, and is in a {@link WaitList} because of a shared limit. */
   THROTTLED
 }

@@ -30,7 +30,7 @@ public final class FlowTimers {
       this.ofQueue = ofQueue;
     }
 
-    /** Creates the index of a queue: the flows in the order of their times, then by key. */
+    /** Creates the index of a queue: the flows ordered by time, then by tenant. */
     NavigableSet<Flow> newIndex() {
       return new TreeSet<>(
           Comparator.<Flow>comparingLong(flow -> flow.dueMicros(this))

@@ -16,7 +16,7 @@ import java.util.Comparator;
  */
 public final class Lease {
 
-  /** Memory for shared limits and a name that counts as another lease, in bytes. */
+  /** Bytes of shared limits and unique key that cost one more quota unit. */
   private static final int KEY_BYTES_PER_UNIT = 512;
 
   /** Approximate heap size of a shared limit without its characters. */
@@ -39,18 +39,18 @@ public final class Lease {
   public final ConsumerId consumer;
 
   /**
-   * How many leases it counts as. Leases are in memory with the shared limits and names of their
-   * messages, so one with very long keys counts as several.
+   * Quota units charged for this lease. Its shared limits and unique key stay in memory, so long
+   * ones cost extra units.
    */
   final int units;
 
   long deadlineMicros;
   private LeaseRecord.State state = LeaseRecord.State.ACTIVE;
 
-  /** Log time at which it started. */
+  /** The lease's start in log time. */
   private long startMicros;
 
-  /** Worker time that its flow has been charged for it so far. */
+  /** Worker time charged to the flow for this lease so far. */
   private long chargedMicros;
 
   /** Log time at which its flow is charged again, {@link Long#MAX_VALUE} for never. */
@@ -112,15 +112,12 @@ public final class Lease {
     countVerdict(1);
   }
 
-  /**
-   * Returns the log time at which it expires, or at which something else happens to it if it is not
-   * active.
-   */
+  /** Returns the log time at which the lease expires or, if inactive, is next checked. */
   public long deadlineMicros() {
     return deadlineMicros;
   }
 
-  /** Returns the log time at which it started. */
+  /** Returns the lease's start in log time. */
   public long startMicros() {
     return startMicros;
   }
@@ -170,10 +167,7 @@ public final class Lease {
         : Math.min(stopMicros, cancellation.startMicros() + LeaseRecord.STOP_GRACE_MICROS);
   }
 
-  /**
-   * Starts the grace period of its job, unless it has started already. Returns whether it starts
-   * now.
-   */
+  /** Starts the job's grace period. Returns false if it had already started. */
   public boolean stop(boolean isCancelled) {
     boolean isFirst = stopMicros == LeaseRecord.NOT_STOPPED;
     stopMicros =
@@ -185,9 +179,9 @@ public final class Lease {
   }
 
   /**
-   * Takes over a cancellation of its tenant that is in progress, so that it remains afterwards.
+   * Copies a running tenant cancellation into the lease, to outlast the sweep.
    *
-   * @return the latest deadline that it may have
+   * @return the lease's latest allowed deadline
    */
   public long adoptCancellation() {
     fate = fate();
@@ -203,10 +197,7 @@ public final class Lease {
     }
   }
 
-  /**
-   * Whether {@code other} refers to it: it is its ID, or {@link LeaseId#NONE} for the current
-   * lease.
-   */
+  /** Whether {@code other} is this lease's ID, or {@link LeaseId#NONE} for the current lease. */
   public boolean matches(LeaseId other) {
     return other.equals(LeaseId.NONE) || other.equals(id);
   }

@@ -31,7 +31,7 @@ public final class LimitMonitor {
   /** Limits that need a tick. */
   private final TreeSet<SharedLimit> deadlines = new TreeSet<>(SharedLimit.BY_NEXT_TICK);
 
-  /** Limits with capacity of which some waiting queue may not know, by key. */
+  /** Limits with capacity not yet announced to all waiting queues, by name. */
   private final TreeMap<String, SharedLimit> unannounced = new TreeMap<>();
 
   /** Whether limits were added there since the last {@link #announceTo}. */

@@ -261,8 +261,7 @@ public final class MessageCache {
    * Size of the cache. Does not affect any result.
    *
    * @param budgetBytes heap for the cached messages of all flows, 1 or greater
-   * @param messagesMax number of messages that every flow may cache when they are enqueued, 1 or
-   *     greater
+   * @param messagesMax number of messages that every flow may cache at publish time, 1 or greater
    * @param pageMessages minimum number of messages per read from the store, 1 or greater
    * @param queueMessages number of messages that the flows of a queue divide among themselves, if
    *     each then gets more than {@code messagesMax}

@@ -53,7 +53,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
 
   public final QueueSweeps sweeps = new QueueSweeps();
 
-  /** For look-up by key. Never iterated, because the order is undefined. */
+  /** By tenant. Never iterated, because the order is undefined. */
   final Map<String, Flow> flows = new HashMap<>();
 
   /** Flows that wait for their turn, in scheduling order. */
@@ -65,9 +65,7 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
    */
   public final Ring<Flow> parked = new Ring<>();
 
-  /**
-   * Flows whose pending messages all wait for the limits of their lanes, by key. Only for queries.
-   */
+  /** Flows whose pending messages all wait for lane limits, by tenant. Only for queries. */
   final TreeMap<String, Flow> blockedByLanes = new TreeMap<>();
 
   public final OldestBlockedLane oldestBlockedLane = new OldestBlockedLane();
@@ -314,12 +312,12 @@ public final class MessageQueue extends Ring.Link<MessageQueue> {
     return pending + inLanes;
   }
 
-  /** Returns the flows whose pending messages all wait for the limits of their lanes, by key. */
+  /** Returns the flows whose pending messages all wait for lane limits, by tenant. */
   public NavigableMap<String, Flow> blockedByLanes() {
     return Collections.unmodifiableNavigableMap(blockedByLanes);
   }
 
-  /** Returns the number of delayed rows of all kinds, and of messages that wait for their keys. */
+  /** Returns the number of delayed rows of all kinds, and of messages that await a rekey. */
   public long delayed() {
     return delayed;
   }

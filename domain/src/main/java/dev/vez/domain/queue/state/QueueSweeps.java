@@ -38,8 +38,8 @@ public final class QueueSweeps {
   }
 
   /**
-   * Whether a lease or delay that began at this log index may belong to a message that has the keys
-   * of an earlier script.
+   * Whether a lease or delay that began at this log index may belong to a message classified by an
+   * earlier script.
    */
   public boolean needsRekey(long index) {
     Sweep last = rekey;

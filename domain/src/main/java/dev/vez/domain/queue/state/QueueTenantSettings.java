@@ -10,15 +10,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings of a queue's tenants: one set that applies to each key, and others that override it
- * for individual keys.
- */
+/** The settings of a queue's tenants: per-tenant defaults, and overrides for individual tenants. */
 public final class QueueTenantSettings {
 
   private final MessageQueue queue;
 
-  /** For look-up by key. Never iterated, because the order is undefined. */
+  /** By tenant. Never iterated, because the order is undefined. */
   private final Map<String, TenantSettings> ofTenant = new HashMap<>();
 
   private TenantSettings ofEach = TenantSettings.NONE;
@@ -28,7 +25,7 @@ public final class QueueTenantSettings {
 
   // These two are read for every delivery.
 
-  /** Concurrency limit of keys without one of their own. */
+  /** Concurrency limit of tenants without an override. */
   long concurrency = Long.MAX_VALUE;
 
   /** Whether deliveries of the whole queue are stopped. */
@@ -40,7 +37,7 @@ public final class QueueTenantSettings {
    */
   private RingPosition releaseUpTo = RingPosition.NONE;
 
-  /** Hash of the last written record of the settings for each key. */
+  /** Hash of the last written record of the per-tenant defaults. */
   private Digest written = Digest.ZERO;
 
   QueueTenantSettings(MessageQueue queue) {
@@ -63,29 +60,29 @@ public final class QueueTenantSettings {
   }
 
   /**
-   * Returns the rate limit of a key, or null if it has none.
+   * Returns a tenant's rate limit, or null if it has none.
    *
-   * @param own the settings that the key has of its own, or null
+   * @param own the tenant's overrides, or null
    */
   @Nullable RateLimit rate(@Nullable TenantSettings own) {
     return own == null || own.rate() == null ? ofEach.rate() : own.rate();
   }
 
-  /** Returns the maximum number of pending messages of a key. */
+  /** Returns a tenant's backlog limit. */
   public long backlogMax(String tenant) {
     TenantSettings own = ofTenant.get(tenant);
     long backlog = own == null || own.backlog() == Setting.UNSET ? ofEach.backlog() : own.backlog();
     return backlog == Setting.UNSET ? Long.MAX_VALUE : backlog;
   }
 
-  /** Returns the settings for a key, or for {@link TenantSettings#EACH_TENANT}. */
+  /** Returns the settings of a tenant or {@link TenantSettings#EACH_TENANT}. */
   public TenantSettings get(String tenant) {
     return tenant.equals(TenantSettings.EACH_TENANT)
         ? ofEach
         : ofTenant.getOrDefault(tenant, TenantSettings.NONE);
   }
 
-  /** Replaces the settings for a key, or for {@link TenantSettings#EACH_TENANT}. */
+  /** Replaces the settings of a tenant or {@link TenantSettings#EACH_TENANT}. */
   public void set(String tenant, TenantSettings settings) {
     TenantSettings earlier = get(tenant);
     backlogs += countBacklog(settings) - countBacklog(earlier);
@@ -122,7 +119,7 @@ public final class QueueTenantSettings {
     }
   }
 
-  /** Writes the record of the settings for each key. */
+  /** Writes the record of the per-tenant defaults. */
   public void write() {
     TenantSettingsRecord record =
         new TenantSettingsRecord(
@@ -137,7 +134,7 @@ public final class QueueTenantSettings {
     }
   }
 
-  /** Returns the settings that a key has of its own, or null. */
+  /** Returns a tenant's overrides, or null. */
   @Nullable TenantSettings own(String tenant) {
     return ofTenant.isEmpty() ? null : ofTenant.get(tenant);
   }

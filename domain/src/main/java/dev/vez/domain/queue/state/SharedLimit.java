@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedLimit {
 
-  /** Orders limits by the time at which they need a tick, then by key. */
+  /** Orders limits by their next tick, then by name. */
   static final Comparator<SharedLimit> BY_NEXT_TICK =
       Comparator.<SharedLimit>comparingLong(limit -> limit.tickMicros)
           .thenComparing(limit -> limit.name);
@@ -111,7 +111,7 @@ public final class SharedLimit {
 
   // Configuration
 
-  /** Sets a rate of its own. A new bucket is full, and an existing bucket keeps its tokens. */
+  /** Sets an explicit rate. A new bucket is full, and an existing bucket keeps its tokens. */
   public void setRate(long rateMicros, long burstMicros, GroupState group) {
     if (hasNoRate) {
       bucket.renew(rateMicros, burstMicros, group.logTimeMicros);
@@ -123,7 +123,7 @@ public final class SharedLimit {
     isRateInherited = false;
   }
 
-  /** Sets a concurrency limit of its own. Existing leases do not count. */
+  /** Sets an explicit concurrency limit. Existing leases do not count. */
   public void setConcurrency(long max, GroupState group) {
     changeConcurrency(max, group.entry.index(), group);
     isConcurrencyInherited = false;
@@ -247,7 +247,7 @@ public final class SharedLimit {
         hasNoRate ? Long.MAX_VALUE : tokensMicros / MICROS);
   }
 
-  /** Whether it is not configured for its own key, and exists only while it is used. */
+  /** Whether the limit has no explicit settings, and exists only while in use. */
   public boolean isTemporary() {
     return (hasNoRate || isRateInherited)
         && (concurrency == Setting.UNSET || isConcurrencyInherited)
@@ -303,7 +303,7 @@ public final class SharedLimit {
     return Math.max(pausedUntilMicros, hasNoRate ? 0 : bucket.nextTokensMicros(messages));
   }
 
-  /** Returns when it will be redundant if it is not used before. */
+  /** Returns when the limit becomes redundant if left unused. */
   long nextRedundantMicros() {
     return occupied > 0
         ? Long.MAX_VALUE
@@ -327,7 +327,7 @@ public final class SharedLimit {
     monitor.save(this);
   }
 
-  /** Blocks its key until the given log time. Never shortens a pause. */
+  /** Pauses the limit until a log time. Never shortens a pause. */
   public void pause(QueueId queue, long untilMicros) {
     pausedUntilMicros = Math.max(pausedUntilMicros, untilMicros);
     if (turn.equals(QueueId.NONE)) {
@@ -423,7 +423,7 @@ public final class SharedLimit {
     return !bucket.copyAt(nowMicros, bucket.rateMicros(), burstMicros).hasTokens(2);
   }
 
-  /** Returns its status for people. */
+  /** Returns the display status. */
   public LimitStatus status(long nowMicros) {
     long tokens = hasNoRate ? 0 : Math.floorDiv(level(nowMicros).tokensMicros(), MICROS);
     long max = concurrency == Setting.UNSET ? Long.MAX_VALUE : concurrency;

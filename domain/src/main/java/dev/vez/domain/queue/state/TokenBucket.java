@@ -69,7 +69,7 @@ public final class TokenBucket {
     fill();
   }
 
-  /** Whether it had a whole token at the last refill. */
+  /** Whether the last refill left a whole token. */
   boolean hasToken() {
     return hasTokens(1);
   }
@@ -82,7 +82,7 @@ public final class TokenBucket {
     return tokensMicros == burstMicros;
   }
 
-  /** Takes tokens, also if that causes a debt. */
+  /** Takes tokens, even if that causes a debt. */
   public void take(long tokens) {
     give(-tokens);
   }
@@ -102,13 +102,13 @@ public final class TokenBucket {
     }
   }
 
-  /** Returns when it will have this number of tokens, {@link Long#MAX_VALUE} for never. */
+  /** Returns when the bucket has this many tokens, {@link Long#MAX_VALUE} for never. */
   public long nextTokensMicros(int count) {
     long wantedMicros = (long) count * MICROS;
     return burstMicros < wantedMicros ? Long.MAX_VALUE : timeOf(wantedMicros);
   }
 
-  /** Returns when it will be full, {@link Long#MAX_VALUE} for never. */
+  /** Returns when the bucket fills, {@link Long#MAX_VALUE} for never. */
   public long fullMicros() {
     return timeOf(burstMicros);
   }
@@ -177,7 +177,7 @@ public final class TokenBucket {
     return burstMicros;
   }
 
-  /** Returns its contents at the last refill. */
+  /** Returns the level at the last refill. */
   public long tokensMicros() {
     return tokensMicros;
   }

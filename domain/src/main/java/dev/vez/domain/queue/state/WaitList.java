@@ -32,7 +32,7 @@ public final class WaitList {
   /** Number of moves from one limit to another since one of its flows delivered a message. */
   int futileMoves;
 
-  /** Whether limits keep capacity for it, because it has moved too often. */
+  /** Whether limits reserve capacity for this list after too many moves. */
   boolean isStarved;
 
   /**
@@ -76,7 +76,7 @@ public final class WaitList {
     }
   }
 
-  /** Marks it as changed. If it needs several limits, its first flow stores its state. */
+  /** Marks the list dirty. With several limits, the first flow stores its state. */
   void markDirty() {
     if (!flows.isEmpty() && needed.size() > 1) {
       first().markDirty();

@@ -60,7 +60,7 @@ public final class MessageBrowser {
     lanes = new LaneBrowser(group.reader);
   }
 
-  /** Returns the next messages of a sweep, and perhaps some that are too new for it. */
+  /** Returns the next messages of a sweep, possibly including newer ones. */
   MessagePage read(MessageQueue queue, Sweep sweep, int max) {
     if (sweep.task() instanceof SweepTask.Purge(String tenant, _, _, String lane)
         && tenant != null
@@ -184,7 +184,7 @@ public final class MessageBrowser {
             : afterDelayed(queue));
   }
 
-  /** Messages that wait for their keys come last. */
+  /** Messages that await a rekey come last. */
   private static @Nullable MessageCursor afterDelayed(MessageQueue queue) {
     return queue.sweeps.lastRekey() == null ? null : unkeyedFrom(MessagePosition.NONE);
   }
@@ -258,7 +258,7 @@ public final class MessageBrowser {
         pending.next() == null);
   }
 
-  /** Returns messages that wait for their keys, which count as delayed. */
+  /** Returns messages that await a rekey, which count as delayed. */
   private MessagePage unkeyed(
       MessageQueue queue, @Nullable String onlyTenant, MessagePosition from, int max) {
     if (queue.delayed() == 0) {

@@ -13,11 +13,11 @@ import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.record.Sweep;
 
 /**
- * Gives the messages of a queue the keys of a new script. The state machine cannot run scripts, so
- * the leader asks for more messages, runs the script, and proposes its verdicts.
+ * Reassigns tenants and limits after a script change. The state machine cannot run scripts, so the
+ * leader asks for more messages, runs the script, and proposes the output.
  *
- * <p>A message moves to the flow of its new key at its old position, so messages of one key keep
- * their order. Messages that are leased or delayed get their key when they return ({@link
+ * <p>A message moves to its new tenant's flow at its old position, so a tenant's messages keep
+ * their order. Messages that are leased or delayed are rekeyed when they return ({@link
  * Place#UNKEYED}), however much later that is.
  */
 public final class Rekeys {
@@ -36,7 +36,7 @@ public final class Rekeys {
     if (queue == null
         || rekey == null
         || !rekey.id().equals(command.sweep())
-        // A purge could miss messages that move. It asks for keys again when it has finished.
+        // A purge could miss messages that move. The rekey resumes after the purge.
         || queue.sweeps.isPurging()) {
       return new CommandOutcome.Applied();
     }
@@ -57,10 +57,7 @@ public final class Rekeys {
     return new CommandOutcome.Applied();
   }
 
-  /**
-   * Makes a message pending in the flow of its new key. Returns whether it was there and has new
-   * keys.
-   */
+  /** Makes a message pending in its new flow. Returns whether it was found and changed. */
   private boolean move(MessageQueue queue, RekeyMessages.Rekeyed rekeyed) {
     boolean isPending = rekeyed.state() != MessageState.DELAYED;
     Place place = isPending ? Place.PENDING : Place.UNKEYED;
