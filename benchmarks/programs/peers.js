@@ -16,11 +16,11 @@ const payload = () => ({ text: randomBytes(768).toString('base64') });
 /** Each library has publish, publishAll, and consume, which returns a function that ends the worker. */
 const libraries = {
   vez() {
-    const { Client } = require('../../clients/node');
+    const { Client, Message } = require('../../clients/node');
     const client = new Client({ address: `http://127.0.0.1:${port}` });
     return {
       publish: (data) => client.publish(QUEUE, data),
-      publishAll: (all) => client.publishAll(QUEUE, all),
+      publishAll: (all) => client.publishAll(all.map((data) => new Message(QUEUE, data))),
       consume(handler) {
         client.consume(QUEUE, async (job) => handler(job.json()), { concurrency: CONCURRENCY });
         return () => client.close();

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client, Message, Pause, Permanent, RetryAfter, Snooze } from '../node/lib/index.js';
+import { Client, Message, Pause, Permanent, RetryAfter, Snooze, jobType, route } from '../node/lib/index.js';
 
 const { DRIVER_IDEMPOTENT, DRIVER_SHUTDOWN_MS, DRIVER_TIMEOUT_MS } = process.env;
 const client = new Client({
@@ -15,6 +15,7 @@ const client = new Client({
   shutdownTimeoutMs: DRIVER_SHUTDOWN_MS ? Number(DRIVER_SHUTDOWN_MS) : undefined,
 });
 let started = 0;
+let lastHandle;
 
 // The client finds OpenTelemetry in its own folder.
 const load = createRequire(new URL('../node/', import.meta.url));
@@ -23,6 +24,20 @@ const { AsyncLocalStorageContextManager } = load('@opentelemetry/context-async-h
 const { W3CTraceContextPropagator } = load('@opentelemetry/core');
 context.setGlobalContextManager(new AsyncLocalStorageContextManager());
 propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+
+const { z } = load('zod');
+const invoice = jobType('invoice-v2', {
+  queue: 'typed',
+  maxAttempts: 2,
+  timeoutMs: 2_000,
+  schema: z.object({
+    text: z.string(),
+    at: z.iso.datetime({ offset: true }).pipe(z.coerce.date()),
+    id: z.uuid(),
+    amount: z.union([z.string().regex(/^-?\d+(\.\d+)?$/), z.number()]).transform(String),
+  }),
+});
+const INVOICE = { at: new Date('2026-01-02T03:04:05Z'), id: '123e4567-e89b-12d3-a456-426614174000', amount: '19.99' };
 
 const say = (event) => process.stdout.write(`${JSON.stringify(event)}\n`);
 
@@ -47,7 +62,7 @@ const VERDICTS = {
 };
 
 const textOf = (counts) =>
-  counts ? `${counts.unfinished} ${counts.succeeded} ${counts.failed} ${counts.dropped}` : '';
+  counts ? `${counts.unfinished} ${counts.succeeded} ${counts.failed} ${counts.dropped} ${counts.allSucceeded}` : '';
 
 const addEffects = (job, name) => {
   const { headers, queue } = job;
@@ -55,10 +70,12 @@ const addEffects = (job, name) => {
     job.setProgress(headers.progress);
   }
   if (headers.then) {
-    job.then(headers.then, `${name} next${' '.repeat(headers.then_bytes ?? 0)}`, { headers: { takes_ms: '300' } });
+    const lane = headers.then_lane === 'none' ? '' : headers.then_lane;
+    const options = { headers: { takes_ms: '300' }, uniqueKey: headers.then_key, lane };
+    job.then(new Message(headers.then, `${name} next${' '.repeat(headers.then_bytes ?? 0)}`, options));
   }
   if (headers.fan_out) {
-    job.batch(queue, `${name} done`, {}, (batch) => {
+    job.batch(new Message(queue, `${name} done`), (batch) => {
       for (let index = 0; index < Number(headers.fan_out); index++) {
         batch.publish(queue, `${name} member`);
       }
@@ -66,14 +83,15 @@ const addEffects = (job, name) => {
   }
 };
 
-const handle = async (job) => {
+const work = async (job, name, details) => {
   const { headers, attempts, tenant } = job;
-  const name = headers.json ? job.json().text : job.payload.toString();
   started++;
   const trace = {};
   propagation.inject(context.active(), trace);
   const known = {
-    name: job.name ?? '',
+    ...details,
+    type: job.type ?? '',
+    unique_key: job.uniqueKey ?? '',
     lane: job.lane ?? '',
     progress: job.progress ?? '',
     counts: textOf(job.counts),
@@ -109,12 +127,19 @@ const handle = async (job) => {
   return { invalid: new Set(), huge: 'x'.repeat(70_000) }[headers.returns] ?? headers.returns;
 };
 
+const handle = (job) => work(job, job.headers.json ? job.json().text : job.payload.toString());
+
+const handleInvoice = invoice.handler((job, { text, at, id, amount }) =>
+  work(job, text, { invoice: `${at.getTime() / 1_000} ${id} ${amount}` }),
+);
+
 /** Writes all messages from one buffer and one object. */
-const reuse = async (stream, payloads, headers) => {
+const reuse = async (messageOf, payloads, headers) => {
+  const stream = client.writable();
   const buffer = Buffer.alloc(payloads.reduce((max, payload) => Math.max(max, Buffer.byteLength(payload)), 0));
   for (const [index, payload] of payloads.entries()) {
     headers.index = String(index);
-    stream.write(buffer.subarray(0, buffer.write(payload)));
+    stream.write(messageOf(buffer.subarray(0, buffer.write(payload))));
     buffer.fill('?');
     headers.index = '?';
   }
@@ -126,7 +151,9 @@ const optionsOf = (headers) => ({
   tenant: headers.tenant,
   limits: headers.limit && { [headers.limit]: 1 },
   delayMs: headers.delay_ms && Number(headers.delay_ms),
-  name: headers.name,
+  type: headers.type,
+  uniqueKey: headers.unique_key,
+  onConflict: headers.on_conflict,
   idempotencyKey: headers.key,
   lane: headers.lane,
   keepMs: headers.keep_ms && Number(headers.keep_ms),
@@ -137,24 +164,25 @@ const optionsOf = (headers) => ({
 
 const publish = async ({ queue, how, headers, payloads }) => {
   const options = optionsOf(headers);
+  const messageOf = (payload) => new Message(queue, payload, options);
   if (how === 'one_invalid') {
-    return client.publishAll(
-      queue,
-      payloads.map((name) => new Message(name, { name })),
-    );
+    return client.publishAll(payloads.map((uniqueKey) => new Message(queue, uniqueKey, { uniqueKey })));
+  }
+  if (how === 'typed') {
+    return Promise.all(payloads.map((text) => client.publish(invoice.message({ text, ...INVOICE }, options))));
   }
   if (how === 'stream') {
-    await pipeline(Readable.from(payloads), client.writable(queue, options));
+    await pipeline(Readable.from(payloads).map(messageOf), client.writable());
     return [];
   }
   if (how === 'reuse') {
-    await reuse(client.writable(queue, options), payloads, headers);
+    await reuse(messageOf, payloads, headers);
     return [];
   }
   if (how === 'single') {
     return [await client.publish(queue, payloads[0], options)];
   }
-  return client.publishAll(queue, how === 'json' ? payloads.map((text) => ({ text })) : payloads, options);
+  return client.publishAll(payloads.map((text) => messageOf(how === 'json' ? { text } : text)));
 };
 
 const camelCase = (settings = {}) =>
@@ -162,41 +190,50 @@ const camelCase = (settings = {}) =>
     Object.entries(settings).map(([name, value]) => [name.replace(/_(.)/g, (_, next) => next.toUpperCase()), value]),
   );
 
+/** Returns the arguments of `lookup` or `cancel`. */
+const targetOf = ({ handle, queue, tenant, unique_key: key }, options) =>
+  handle ? [lastHandle, options] : [queue, key, { ...options, tenant: tenant || undefined }];
+
 /** Each returns its event, if it has one. */
 const COMMANDS = {
-  consume: ({ queue, concurrency }) => void client.consume(queue, handle, { concurrency: Number(concurrency) }),
+  consume: ({ queue, concurrency, typed }) =>
+    void client.consume(queue, typed ? route(handleInvoice) : handle, { concurrency: Number(concurrency) }),
   declare_queue: ({ queue, settings }) =>
     client.declareQueue(queue, camelCase(settings)).then(() => ({ declared: queue })),
   declare_tenant: ({ queue, tenant, settings }) =>
     client.declareTenant(queue, tenant, settings).then(() => ({ declared: tenant })),
   declare_limit: ({ limit, settings }) => client.declareLimit(limit, settings).then(() => ({ declared: limit })),
-  batch: async ({ queue, payload, headers, members, fails }) => {
-    const { name } = await client.batch(queue, payload, optionsOf(headers), (batch) => {
+  batch: async ({ queue, payload, headers, members, fails, cancels }) => {
+    const fill = async (batch) => {
       // Without await, which must make no difference.
       members.forEach((member) => batch.publish(member.queue, member.payload, optionsOf(member.headers)));
       if (fails) {
         throw new Error('the import has failed');
       }
-    });
-    return { batch: name };
+      if (cancels) {
+        await client.cancel(queue, headers.unique_key, { tenant: headers.tenant });
+      }
+    };
+    const timeoutMs = headers.batch_timeout_ms && Number(headers.batch_timeout_ms);
+    lastHandle = await client.batch(new Message(queue, payload, optionsOf(headers)), fill, { timeoutMs });
+    return { batch: lastHandle.uniqueKey, status: lastHandle.status };
   },
-  lookup: async ({ queue, name, tenant, wait_ms: waitMs }) => {
-    const status = await client.lookup(queue, name, { tenant: tenant || undefined, waitMs });
+  lookup: async (command) => {
+    const status = await client.lookup(...targetOf(command, { waitMs: command.wait_ms }));
     const { state, error, result = '', progress = '', cron = '' } = status;
     return { state, error, result, progress, cron, counts: textOf(status.counts) };
   },
-  cancel: async ({ queue, name, tenant }) => ({
-    cancelled: await client.cancel(queue, name, { tenant: tenant || undefined }),
-  }),
+  cancel: async (command) => ({ cancelled: await client.cancel(...targetOf(command)) }),
   cancel_all: async ({ queue, tenant }) => ({ cancelled_all: await client.cancelAll(queue, tenant) }),
   stop_job: ({ queue, id, drop }) => client.stopJob(queue, id, { drop }).then(() => ({ stopping: id })),
   publish: async (command) => {
     const trace = propagation.extract(ROOT_CONTEXT, { traceparent: command.headers.trace });
     const results = await context.with(trace, () => publish(command));
+    lastHandle = results.at(-1) ?? lastHandle;
     return {
       published: results.map(({ id }) => id),
-      duplicates: results.map(({ duplicate }) => duplicate),
-      names: results.map(({ name }) => name ?? ''),
+      statuses: results.map(({ status }) => status),
+      unique_keys: results.map(({ uniqueKey }) => uniqueKey ?? ''),
     };
   },
 };

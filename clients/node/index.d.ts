@@ -34,28 +34,44 @@ export interface MessageOptions {
    */
   ttlMs?: number;
 
-  /**
-   * For `cancel`, 1 to 128 bytes. If the tenant already has a pending or scheduled message with this name, the new
-   * message replaces it.
-   */
-  name?: string;
+  /** The job type of an untyped message: 1 to 128 bytes, without whitespace, control characters or brackets. */
+  type?: string;
+
+  /** Identifies one unfinished job within its queue and tenant, for `lookup` and `cancel`: 1 to 128 bytes. */
+  uniqueKey?: string;
 
   /**
-   * Bounds the delay of messages that replace each other: it ends this long after the first of them was accepted, at the
-   * latest. 0, the default, is no bound.
+   * What happens if an unfinished message holds the `uniqueKey`. `fail`, the default, causes a VezError with the reason
+   * `UNIQUE_KEY_CONFLICT`, `skip` keeps that message, and `replace` replaces it. A schedule always updates a schedule.
+   * Between an ordinary message, a schedule and a batch, a conflict always fails.
+   */
+  onConflict?: 'fail' | 'skip' | 'replace';
+
+  /**
+   * Whether a message without a key gets its ID as its unique key, so that its handle works. By default, true only in
+   * `Client.publish`. With an `idempotencyKey`, a handle requires a `uniqueKey`.
+   */
+  handle?: boolean;
+
+  /**
+   * With `onConflict: 'replace'`: the delay ends at most this long after the first of the replaced messages was
+   * accepted. 0, the default, is no bound.
    */
   maxDelayMs?: number;
 
-  /** 1 to 128 bytes. The lanes of a tenant take turns, and have the queue's `perLane` limits. */
+  /**
+   * Up to 128 bytes. The lanes of a tenant take turns, and have the queue's `perLane` limits. A message that a job
+   * publishes inherits the job's lane, unless it sets a lane, or `''` for none.
+   */
   lane?: string;
 
   /**
    * For how long `lookup` returns the outcome and the result after the job has ended: 1,000 to 7 days. Progress
-   * also requires it. Without a name and an idempotency key, the message gets a random name.
+   * also requires it. It implies `handle`.
    */
   keepMs?: number;
 
-  /** Makes the message a schedule with this interval, at least 1,000. A schedule needs a name. */
+  /** Makes the message a schedule with this interval, at least 1,000. A schedule needs a `uniqueKey`. */
   everyMs?: number;
 
   /** Makes the message a schedule with a cron expression of five fields. */
@@ -65,24 +81,21 @@ export interface MessageOptions {
   zone?: string;
 }
 
-/** The options of a batch's follow-up. By default, it gets a random name. */
-export interface BatchOptions extends Pick<
-  MessageOptions,
-  'tenant' | 'limits' | 'headers' | 'name' | 'lane' | 'keepMs'
-> {
+export interface BatchOptions {
   /** If the batch has not ended after this time, the follow-up becomes a dead letter: at least 1,000; 7 days by default. */
   timeoutMs?: number;
 }
 
-/** An open batch of jobs. */
-export interface Batch<R = Promise<void>> {
-  /** The name of the follow-up, for `lookup` and `cancel`. */
-  readonly name: string;
+/** An open batch of jobs, and the handle of its follow-up. */
+export interface Batch<R = Promise<void>> extends Handle {
+  readonly uniqueKey: string;
 
   /**
    * Adds a member at once, with the batch's tenant. Awaiting the call only keeps a fast producer from filling the
-   * memory. If a member is not accepted, a later call throws, and the batch fails.
+   * memory. If a member is not accepted, a later call throws, and the batch fails. A member cannot have an
+   * `idempotencyKey`.
    */
+  publish(message: Message): R;
   publish(queue: string, payload: unknown, options?: MessageOptions): R;
 }
 
@@ -92,6 +105,9 @@ export interface Counts {
   succeeded: number;
   failed: number;
   dropped: number;
+
+  /** Whether the batch was closed and every member succeeded, including those of nested batches. */
+  allSucceeded: boolean;
 }
 
 /** The answer of `lookup`. Nothing checks the types of the result and the progress at run time. */
@@ -104,6 +120,7 @@ export interface Status<Result = unknown, Progress = unknown> {
     | 'RUNNING'
     | 'RETRYING'
     | 'WAITING_FOR_BATCH'
+    | 'CANCELLING' // A cancelled batch whose last member has not ended.
     | 'RECURRING'
     | 'SUCCEEDED'
     | 'DEAD'
@@ -141,12 +158,75 @@ export interface Status<Result = unknown, Progress = unknown> {
   skippedRuns: number;
 }
 
-/** A payload with options of its own, for `publishAll` and `writable`. Each replaces the shared option of that name. */
-export class Message<T = unknown> {
-  constructor(payload: T, options?: MessageOptions);
-  payload: T;
-  options: MessageOptions;
+/** A payload with its queue and options. It is immutable, and can be published any number of times. */
+export class Message {
+  /**
+   * Creates an untyped message. Strings and binary data are sent unchanged, and any other payload as JSON, with the
+   * header `content-type`. Copies the arguments, and throws a TypeError or a RangeError if one is invalid.
+   */
+  constructor(queue: string, payload: unknown, options?: MessageOptions);
+  readonly queue: string;
+  readonly type?: string;
+  private readonly brand: unknown; // Keeps other objects with a queue from passing as messages.
 }
+
+/** A synchronous Standard Schema (https://standardschema.dev), such as one from Zod, Valibot or ArkType. */
+export interface Schema<Input = unknown, Output = Input> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => unknown;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** The definition of a job type, with defaults for its messages. A message's headers and limits are merged in. */
+export interface JobTypeOptions<Input = unknown, Output = Input> extends Omit<
+  MessageOptions,
+  'uniqueKey' | 'idempotencyKey' | 'at' | 'type'
+> {
+  queue: string;
+
+  /**
+   * Validates the payload as decoded from JSON, so it must restore values such as a Date from strings. Without a schema,
+   * the payload must be plain JSON, and only the compiler checks its shape.
+   */
+  schema?: Schema<Input, Output>;
+
+  /** At least 1. It can only lower the queue's setting, and does not apply to dead letters. */
+  maxAttempts?: number;
+
+  /** How long a handler may run before it gets the stop signal, at least 1. It can only lower the queue's setting. */
+  timeoutMs?: number;
+}
+
+/** A kind of job. Producers pass its schema's input, and handlers get the output. */
+export interface JobType<Input = unknown, Output = Input> {
+  readonly name: string;
+  readonly queue: string;
+
+  /** Creates a message. If the payload is invalid, throws a TypeError whose `issues` are those of the schema. */
+  readonly message: (payload: Input, options?: Omit<MessageOptions, 'type'>) => Message;
+
+  /** Creates a handler, which acts as a route with only this type. A job with an invalid payload becomes a dead letter. */
+  readonly handler: (work: (job: Job, payload: Output) => unknown) => Handler;
+}
+
+/**
+ * Defines a job type. Its name is 1 to 128 bytes, without whitespace, control characters or brackets. Throws a TypeError
+ * or a RangeError if an argument is invalid.
+ */
+export function jobType<Input = unknown, Output = Input>(
+  name: string,
+  options: JobTypeOptions<Input, Output>,
+): JobType<Input, Output>;
+
+/**
+ * Returns a handler that passes each job to the handler of its type. One untyped handler may serve as the fallback.
+ * Without a fallback, a job without a type fails, and a job of an unknown type is snoozed for 10 seconds at a time. Once
+ * the route has seen that type for 15 minutes, such jobs fail too.
+ *
+ * Throws a TypeError for an empty route, two handlers of one type, or two fallbacks.
+ */
+export function route<T>(...handlers: Handler<T>[]): Handler<T>;
 
 /** Limits of a tenant or a shared limit. One that is not set is unlimited. */
 export interface Limits {
@@ -162,7 +242,7 @@ export interface Limits {
 
 /** The limits of a tenant. */
 export interface TenantLimits extends Limits {
-  /** The maximum number of pending messages. Further ones are rejected with the reason `TENANT_BACKLOG_FULL`. */
+  /** The maximum number of messages that are not running. Further ones are rejected with `TENANT_BACKLOG_FULL`. */
   backlog?: number;
 }
 
@@ -230,16 +310,24 @@ export interface Settings {
   paused?: boolean;
 }
 
-/** A message that the broker has stored durably. */
-export interface Published {
-  /** The ID of the message, a UUID. */
-  id: string;
+/** Identifies a job for `lookup` and `cancel`. It is plain data, which another process can use. */
+export interface Handle {
+  readonly queue: string;
 
-  /** Whether the broker already had a message with this idempotency key. `id` is then the ID of that message. */
-  duplicate: boolean;
+  /** The tenant with which the message was published. */
+  readonly tenant?: string;
 
-  /** The name of the message, for `lookup`. */
-  name?: string;
+  /** Undefined if the message has no key (see the option `handle`). `lookup` and `cancel` then reject with a TypeError. */
+  readonly uniqueKey?: string;
+}
+
+/** The result of a publish. */
+export interface Published extends Handle {
+  /** The ID of the message, a UUID. For `duplicate` and `skipped`, it is the ID of the existing message. */
+  readonly id: string;
+
+  /** `duplicate` means a known `idempotencyKey`; `skipped` and `replaced` result from `onConflict`. */
+  readonly status: 'created' | 'duplicate' | 'skipped' | 'replaced';
 }
 
 /** Why a job should stop. The README says what becomes of its message. */
@@ -260,7 +348,8 @@ export interface Job<T = unknown> {
   json(): T;
 
   /** As the message was published. */
-  name?: string;
+  type?: string;
+  uniqueKey?: string;
   lane?: string;
 
   /** For the follow-up of a batch: how its members have ended. */
@@ -269,29 +358,21 @@ export interface Job<T = unknown> {
   /**
    * Publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all. Returns at once.
    *
-   * The message gets the job's tenant. If the job is a member of a batch, the message joins that batch, unless it is a
-   * schedule or `outsideBatch` is set. A job can publish 1,024 messages. If the broker rejects one of them, the attempt
-   * fails with that error. Throws if the handler has ended.
+   * The message gets the job's tenant, and by default its lane. If the job is a member of a batch, the message joins that
+   * batch, unless it is a schedule or `outsideBatch` is set. A job can publish 1,024 messages. If the broker permanently
+   * rejects one, for example for a key conflict, the job becomes a dead letter. A cancelled job publishes nothing.
+   * Throws if the handler has ended, or if the message has an `idempotencyKey`.
    */
-  then(
-    queue: string,
-    payload: unknown,
-    options?: Omit<MessageOptions, 'idempotencyKey'> & { outsideBatch?: boolean },
-  ): void;
+  then(message: Message, options?: { outsideBatch?: boolean }): void;
 
   /** Only for promises, which call `then` on any value. A job is not a promise: awaiting it returns the job. */
   then(resolve: (job: Omit<Job<T>, 'then'>) => void): void;
 
   /**
    * Like `Client.batch`, but the ack publishes the follow-up and its members, as it does for `then`. If `fill` throws,
-   * the call rejects with that error, and the job publishes none of them. Resolves to the name of the follow-up.
+   * the call rejects with that error, and the job publishes none of them. Resolves to the follow-up's handle.
    */
-  batch(
-    queue: string,
-    payload: unknown,
-    options: BatchOptions,
-    fill: (batch: Batch<void>) => unknown,
-  ): Promise<{ name: string }>;
+  batch(followUp: Message, fill: (batch: Batch<void>) => unknown, options?: BatchOptions): Promise<Handle>;
 
   /** The last value of `setProgress`, at first from an earlier attempt. */
   readonly progress: unknown;
@@ -491,8 +572,7 @@ export class Client {
   declareLimit(name: string, settings: Limits & { paused?: boolean }): Promise<void>;
 
   /**
-   * Publishes a message. Strings and binary data are sent unchanged, and any other payload as JSON, with the header
-   * `content-type`. Resolves once the message is durable. Rejects with a VezError if it was not
+   * Publishes a message, and resolves to its handle once it is durable. Rejects with a VezError if it was not
    * accepted, or if its outcome is unknown (reason `OUTCOME_UNKNOWN`).
    *
    * Concurrent publishes share a request. Messages for the same queue are sent in call order.
@@ -501,45 +581,58 @@ export class Client {
    * leader, a broker restarts, or a limit is reached. It also does so if the outcome is unknown, for example because a
    * connection breaks, and the broker accepts the message only once (see the option `idempotent`).
    */
+  publish(message: Message): Promise<Published>;
+
+  /** Short for `publish(new Message(queue, payload, options))`. */
   publish(queue: string, payload: unknown, options?: MessageOptions): Promise<Published>;
 
   /**
-   * Publishes payloads or `Message`s with shared options. Resolves once all messages are durable. If one is invalid,
-   * nothing is sent. Rejects if the broker has not accepted one; the others may have been accepted.
+   * Publishes messages, and resolves once all are durable. Rejects if the broker has not accepted one; the others may
+   * have been accepted.
    */
-  publishAll(queue: string, messages: readonly unknown[], options?: MessageOptions): Promise<Published[]>;
+  publishAll(messages: readonly Message[]): Promise<Published[]>;
 
   /**
-   * Runs a batch of jobs. The first arguments describe its follow-up message. `fill` publishes the members, which start
-   * at once. When it has finished and all members are durable, the call closes the batch and resolves to the follow-up.
-   * The follow-up is delivered when all members have ended, and has their `job.counts`.
+   * Runs a batch of jobs. `fill` publishes the members, which start at once. When it has finished and all members are
+   * durable, the call closes the batch and resolves to the follow-up's handle. The follow-up is delivered when all members
+   * have ended, and has their `job.counts`. It gets a random unique key by default, and cannot replace another batch. If
+   * it is `skipped`, `fill` still runs, but no member is sent.
    *
-   * If `fill` throws, or a member is not accepted, the follow-up is cancelled, and the call rejects with that error. The
-   * members that were accepted still run.
+   * While the tenant's backlog is full, each member waits up to the client's `timeoutMs`. If `fill` throws, or a member is
+   * not accepted, the batch is cancelled, and the call rejects with that error. Members that have not started are then
+   * dropped. If the batch times out, or is cancelled or purged, before it is closed, the reason is `BATCH_CLOSED`.
    */
   batch(
-    queue: string,
-    payload: unknown,
-    options: BatchOptions,
-    fill: (batch: Batch) => unknown,
-  ): Promise<Required<Published>>;
+    followUp: Message,
+    fill: (batch: Batch & Published) => unknown,
+    options?: BatchOptions,
+  ): Promise<Published & { uniqueKey: string }>;
 
   /**
-   * Returns the state of the newest message that was published with this name and tenant. Waits up to `waitMs` for the
-   * job to end, and then returns its state, whatever it is. The outcome is only known if the message has `keepMs`.
+   * Returns the state of the newest message with this unique key and tenant. Waits up to `waitMs` for the job to end, and
+   * then returns its state, whatever it is. The outcome is only known if the message has `keepMs`.
    */
   lookup<Result = unknown, Progress = unknown>(
+    handle: Handle,
+    options?: { waitMs?: number },
+  ): Promise<Status<Result, Progress>>;
+  lookup<Result = unknown, Progress = unknown>(
     queue: string,
-    name: string,
+    uniqueKey: string,
     options?: { tenant?: string; waitMs?: number },
   ): Promise<Status<Result, Progress>>;
 
   /**
-   * Cancels the message that was published with a name and, if it had one, a tenant. It is never delivered again, even
-   * after a leader change. `RUNNING` means that its handler is signalled within 5 seconds, but may still finish.
+   * Cancels the message, schedule or batch with this unique key and tenant. It is never delivered again, even after a
+   * leader change. `RUNNING` means that its handler is signalled at once, but may still finish.
    * If an answer is lost, the client repeats the call, so `NOT_FOUND` does not prove that the job has run.
    */
-  cancel(queue: string, name: string, options?: { tenant?: string }): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
+  cancel(handle: Handle): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
+  cancel(
+    queue: string,
+    uniqueKey: string,
+    options?: { tenant?: string },
+  ): Promise<'CANCELLED' | 'RUNNING' | 'NOT_FOUND'>;
 
   /**
    * Cancels all messages that a tenant has in a queue, and signals its running jobs to stop. Resolves to the number of
@@ -558,10 +651,10 @@ export class Client {
   stopJob(queue: string, id: string, options?: { drop?: boolean }): Promise<void>;
 
   /**
-   * Returns a stream in object mode for payloads or `Message`s. It takes them only as fast as the broker accepts
+   * Returns a stream in object mode for `Message`s. It takes them only as fast as the broker accepts
    * them, for example with `pipeline`. It fails if a message is not accepted.
    */
-  writable(queue: string, options?: MessageOptions): Writable;
+  writable(): Writable;
 
   /**
    * Calls a handler for each message of a queue, until the consumer is stopped.
@@ -575,7 +668,8 @@ export class Client {
    * If the message has `keepMs`, what the handler returns is stored as its result: at most 64 KiB of JSON. A result that
    * cannot be stored makes the message a dead letter.
    *
-   * If the queue does not exist, the consumer logs a warning and waits for it.
+   * If the queue does not exist, the consumer logs a warning and waits for it. It also warns about a job type that
+   * belongs to another queue.
    *
    * `concurrency` is the number of handlers that run in parallel, 1 to 10,000, by default 1. If they take only a few
    * milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.

@@ -1,11 +1,11 @@
-import type { Client, Counts, Handler, Job, MessageOptions, StopReason } from './index.js';
+import type { Client, Counts, Handler, Job, Message, StopReason } from './index.js';
 
-/** The options of a message, and the state of its job. */
-export interface JobOptions extends MessageOptions {
+/** The state of a job. */
+export interface JobState {
   /** The number of failed attempts; 0 by default. */
   attempts?: number;
 
-  /** False by default. */
+  /** By default, true only for the last attempt that the job type allows. */
   isLastAttempt?: boolean;
 
   /** If set, the job has already received the stop signal for this reason. */
@@ -48,11 +48,11 @@ export interface Outcome {
   published: Job[];
 }
 
-/** Returns the job that a handler would get for a message. Invalid arguments throw as in `Client.publish`. */
-export function createJob<T>(payload: T, options?: JobOptions): Job<T>;
+/** Returns the job that a handler would get for a message. Invalid arguments cause a TypeError. */
+export function createJob<T>(message: Message, state?: JobState): Job<T>;
 
-/** Calls a handler with `createJob(payload, options)`, without a broker. */
-export function run<T>(handler: Handler<T>, payload: T | string | Uint8Array, options?: JobOptions): Promise<Outcome>;
+/** Calls a handler with `createJob(message, state)`, without a broker. A job type's attempts apply, but not its timeout. */
+export function run<T>(handler: Handler<T>, message: Message, state?: JobState): Promise<Outcome>;
 
 /** An empty broker on free ports of this machine. It ends with the process at the latest. */
 export interface Broker {

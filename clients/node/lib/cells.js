@@ -124,12 +124,12 @@ class Cells {
   }
 
   /** Checks a message without a tenant that must be published in the cell of its job or batch. */
-  #checkStays(here, queue, { name, isNameRandom, idempotencyKey }) {
+  #checkStays(here, queue, { uniqueKey, isKeyRandom }) {
     const home = this.of(queue, '').name;
-    if (home !== here && ((name && !isNameRandom) || idempotencyKey)) {
+    if (home !== here && uniqueKey && !isKeyRandom) {
       throw new RangeError(
         `queue ${queue} belongs to cell ${home}, but this message stays in cell ${here} with its job or batch, where ` +
-          'its name or key would not be found. Pin both queues to one cell, or use a tenant',
+          'its unique key would not be found. Pin both queues to one cell, or use a tenant',
       );
     }
   }

@@ -10,7 +10,9 @@ const { Nodes } = require('./connection.js');
 const { Consumer, combine, unlessCalledByJob } = require('./consumer.js');
 const { OUTCOME_UNKNOWN, VezError, invalidResponse, isHarmless, warnerOf } = require('./errors.js');
 const { fromJson } = require('./job.js');
+const { encode, encodeFollowUp, messageOf } = require('./message.js');
 const { Publisher } = require('./publisher.js');
+const { foreignTypes } = require('./route.js');
 const settingsOf = require('./settings.js');
 const validate = require('./validate.js');
 
@@ -36,7 +38,33 @@ const LOOKUP_PAUSE_MS = 20;
 // Waiting cannot change these states.
 const FINAL = ['SUCCEEDED', 'DEAD', 'CANCELLED', 'EXPIRED', 'UNKNOWN', 'RECURRING'];
 
-const { encode } = validate;
+// The default of the option `handle` in `publish`. In bulk calls, it is false.
+const HANDLE_BY_DEFAULT = true;
+
+// The properties of a handle, including an open batch. A job is no handle: its tenant may not be the requested one.
+const HANDLE = { queue: undefined, tenant: '', uniqueKey: '', id: '', status: '', publish: undefined };
+
+/** Returns the queue, tenant, key and options for `(handle, options)` or `(queue, uniqueKey, options)`. */
+const targetOf = (method, [first, ...args], defaults) => {
+  if (!validate.isObject(first)) {
+    const [key, options = {}, ...rest] = args;
+    validate.noMore(`${method}(queue, uniqueKey, options)`, rest);
+    const given = validate.options('options', options, { tenant: undefined, ...defaults });
+    const tenant = validate.optional('tenant', given.tenant);
+    return { ...given, queue: validate.queue(first), tenant, uniqueKey: validate.identifier('uniqueKey', key) };
+  }
+  const [options = {}, ...rest] = args;
+  validate.noMore(`${method}(handle, options)`, Object.keys(defaults).length > 0 ? rest : args);
+  const { queue, tenant, uniqueKey } = validate.options('the handle', first, HANDLE);
+  if (!uniqueKey) {
+    throw new TypeError(
+      `${method} needs a handle with a unique key. A message gets none in a bulk call, with handle: false, or with an ` +
+        'idempotencyKey. Publish it with a uniqueKey, or with handle: true',
+    );
+  }
+  const given = validate.options('options', options, defaults);
+  return targetOf(method, [queue, uniqueKey, { ...given, tenant: tenant || undefined }], defaults);
+};
 
 /** Returns the name of an enum's value without its prefix. protobuf.js leaves an unknown value a number. */
 const nameOf = (value, prefix) => {
@@ -64,10 +92,7 @@ const statusOf = (response) => ({
   skippedRuns: response.skippedRuns,
 });
 
-/**
- * Publishes each message as soon as it is written, so that the caller may reuse its buffers. The stream buffers
- * only the result promises.
- */
+/** Publishes each message as soon as it is written. The stream buffers only the result promises. */
 class MessageStream extends Writable {
   #publish;
 
@@ -181,49 +206,35 @@ class Client {
     return this.#cells.of(queue, message.tenant).publisher.publish(queue, message);
   }
 
-  async publish(queue, payload, options, ...rest) {
-    validate.noMore('publish(queue, payload, options)', rest);
-    return this.#publish(validate.queue(queue), encode(payload, options));
+  async publish(...args) {
+    const message = messageOf(...args);
+    return this.#publish(message.queue, encode(message, HANDLE_BY_DEFAULT));
   }
 
-  async publishAll(queue, messages, options, ...rest) {
-    validate.noMore('publishAll(queue, messages, options)', rest);
-    validate.queue(queue);
+  async publishAll(messages, ...rest) {
     if (!Array.isArray(messages)) {
-      validate.fail('messages', 'an array', messages);
+      validate.fail('messages', 'an array of Messages', messages);
     }
-    const valid = Array.from(messages, (message) => encode(message, options));
-    for (const field of ['name', 'idempotencyKey'].filter((each) => options?.[each])) {
-      const tenants = valid.filter((each) => each[field] === options[field]).map(({ tenant }) => tenant);
-      if (new Set(tenants).size < tenants.length) {
-        throw new TypeError(`${field} must be unique within a tenant, or only one of the messages would run`);
-      }
-    }
-    return Promise.all(valid.map((message) => this.#publish(queue, message)));
+    validate.noMore('publishAll(messages)', rest);
+    const encoded = Array.from(messages, (message) => encode(message));
+    return Promise.all(encoded.map((each, index) => this.#publish(messages[index].queue, each)));
   }
 
-  writable(queue, options, ...rest) {
-    validate.noMore('writable(queue, options)', rest);
-    validate.queue(queue);
-    validate.message('', options);
-    return new MessageStream((message) => this.publish(queue, message, options));
+  writable(...rest) {
+    validate.noMore('writable(); each message contains its queue and options', rest);
+    return new MessageStream(async (message) => this.#publish(message?.queue, encode(message)));
   }
 
-  async batch(queue, payload, options, fill, ...rest) {
-    validate.noMore('batch(queue, payload, options, fill)', rest);
-    validate.fill(fill);
-    validate.queue(queue);
-    const followUp = validate.followUp(payload, options);
-    return runBatch(this, this.#cells.of(queue, followUp.tenant), queue, followUp, fill);
+  async batch(message, fill, options, ...rest) {
+    const followUp = encodeFollowUp(message, options);
+    validate.noMore('batch(followUp, fill, options)', rest);
+    return runBatch(this.#cells.of(message.queue, followUp.tenant), message.queue, followUp, validate.fill(fill));
   }
 
-  async lookup(queue, name, options = {}, ...rest) {
-    validate.noMore('lookup(queue, name, { tenant, waitMs })', rest);
-    const given = validate.options('options', options, { tenant: undefined, waitMs: 0 });
-    const tenant = validate.optional('tenant', given.tenant);
-    const request = { queue: validate.queue(queue), name: validate.identifier('name', name), tenant };
-    const { publisher } = this.#cells.of(queue, tenant);
-    let leftMs = validate.number('waitMs', given.waitMs, 0, validate.DURATION_MS_MAX);
+  async lookup(...args) {
+    const request = targetOf('lookup', args, { waitMs: 0 });
+    const { publisher } = this.#cells.of(request.queue, request.tenant);
+    let leftMs = validate.number('waitMs', request.waitMs, 0, validate.DURATION_MS_MAX);
     for (const deadline = performance.now() + leftMs; ;) {
       const waitMs = Math.min(Math.ceil(leftMs), WAIT_MS_MAX);
       const status = statusOf(await publisher.call('VezService/Lookup', { ...request, waitMs }, isHarmless, waitMs));
@@ -236,10 +247,9 @@ class Client {
     }
   }
 
-  async cancel(queue, name, options = {}, ...rest) {
-    validate.noMore('cancel(queue, name, { tenant })', rest);
-    const tenant = validate.optional('tenant', validate.options('options', options, { tenant: undefined }).tenant);
-    const request = { queue: validate.queue(queue), names: [validate.identifier('name', name)], tenant };
+  async cancel(...args) {
+    const { queue, tenant, uniqueKey } = targetOf('cancel', args, {});
+    const request = { queue, uniqueKeys: [uniqueKey], tenant };
     const { results } = await this.#cells.of(queue, tenant).publisher.call('VezService/Cancel', request, isHarmless);
     return nameOf(results[0], 'CANCEL_RESULT_');
   }
@@ -278,6 +288,12 @@ class Client {
     validate.integer('concurrency', concurrency, 1, CONCURRENCY_MAX);
     if (this.#closed) {
       throw new Error('The client is closed');
+    }
+    // Not an error, because any queue can be the dead-letter queue of another.
+    for (const type of foreignTypes(handler, queue)) {
+      this.#warn(
+        `Queue ${queue}: job type ${type.name} belongs to queue ${type.queue}. Consume that queue to run its jobs`,
+      );
     }
     const consumers = this.#cells.divide(concurrency).map(([cell, part]) => {
       const consumer = new Consumer(

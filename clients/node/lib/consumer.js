@@ -4,6 +4,7 @@
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { types } = require('node:util');
+const { Attempt, PERMANENT } = require('./attempt.js');
 const { Backoff, REJECTED, SAFE_REQUEST_BYTES, takeBatch } = require('./connection.js');
 const { describe, invalidResponse, isHarmless, ofFailure } = require('./errors.js');
 const { finished } = require('./finished.js');
@@ -14,6 +15,9 @@ const validate = require('./validate.js');
 
 // Codes with which a subscription ends if a retry cannot succeed.
 const FINAL = [...REJECTED, 'INVALID_ARGUMENT', 'FAILED_PRECONDITION'];
+
+// Codes with which an ack's messages are rejected only temporarily.
+const TRANSIENT = ['UNAVAILABLE', 'RESOURCE_EXHAUSTED'];
 
 // How often the consumer looks for leases to extend and handlers to stop.
 const LOOK_MS = 200;
@@ -111,7 +115,6 @@ class Work {
   graceEndsAt = Infinity;
   isGivenUp = false; // whether the message was settled while the handler still ran
   #stop = new AbortController();
-  #timeoutMs;
   #isTimed;
   #startedAt = performance.now();
   #workedMs = 0;
@@ -119,14 +122,20 @@ class Work {
   #progressAt = 0;
   #owesProgress = false;
 
-  constructor(delivery, cell) {
+  constructor(delivery, cell, warn) {
     this.id = delivery.message.id; // The handler may change the job.
+    this.type = delivery.message.type;
+    this.attempt = new Attempt(delivery, warn);
     this.effects = new Effects(delivery, cell);
-    this.job = jobOf(delivery, this.#stop, this.effects);
+    this.job = jobOf(delivery, this.#stop, this.effects, this.attempt);
     this.#progress = this.effects.progress;
-    this.#timeoutMs = delivery.timeoutMs || Infinity;
     this.#isTimed = delivery.timed;
     this.lease(delivery);
+  }
+
+  /** Identifies the message in the log. */
+  get label() {
+    return this.type ? `${this.id} [${this.type}]` : this.id;
   }
 
   /** Works under this lease from now on. */
@@ -172,7 +181,7 @@ class Work {
 
   /** Stops the handler if the job or its lease has run out of time. */
   checkTime(now) {
-    if (!this.isPending && now - this.#startedAt >= this.#timeoutMs) {
+    if (!this.isPending && now - this.#startedAt >= this.attempt.timeoutMs) {
       this.stop('timeout');
     } else if (now > this.confirmedUntil) {
       this.stop('lease_lost');
@@ -212,9 +221,9 @@ class Work {
     this.#owesProgress = error !== undefined && this.#hasNewProgress;
     this.isSettled = true;
     this.isLate = this.expiresAt < performance.now();
-    this.error = error;
+    this.error = error !== undefined && this.type ? `[${this.type}] ${error}` : error;
     this.isReleased = this.isPending || (error !== undefined && ['shutdown', 'lease_lost'].includes(this.stopReason));
-    this.bytes = 64 + Buffer.byteLength(JSON.stringify([error, this.stackTrace, this.used, this.verdict]));
+    this.bytes = 64 + Buffer.byteLength(JSON.stringify([this.error, this.stackTrace, this.used, this.verdict]));
     this.bytes += this.done ? Done.encode(this.done).len : 0; // at most, in a request
     this.#workedMs = Math.ceil(performance.now() - this.#startedAt);
   }
@@ -274,7 +283,7 @@ class Consumer {
 
   /** Logs the jobs that still run, because the process is about to exit. */
   abandon() {
-    const ids = this.#unfinished.map(({ id }) => id);
+    const ids = this.#unfinished.map(({ label }) => label);
     if (ids.length > 0) {
       this.#warn(
         `abandoned the running jobs ${ids.join(', ')}, which will be delivered again when their leases expire`,
@@ -301,9 +310,7 @@ class Consumer {
     return [...sent.map(({ work }) => work), ...this.#failed, ...this.#settled];
   }
 
-  #warn(text) {
-    this.#cell.warn(`Queue ${this.#queue}: ${text}`);
-  }
+  #warn = (text) => this.#cell.warn(`Queue ${this.#queue}: ${text}`);
 
   /**
    * Calls the handler if the lease is known to be valid. Otherwise, waits for an extension to confirm the lease, and
@@ -315,7 +322,7 @@ class Consumer {
       this.#work(work);
     } else if (work.stopReason || this.#isStopping) {
       if (work.stopReason === 'lease_lost') {
-        this.#warn(`skipped message ${work.id} because its lease could not be confirmed before the job started`);
+        this.#warn(`skipped message ${work.label} because its lease could not be confirmed before the job started`);
       }
       work.isWaiting = false;
       this.#settle(work, 'not started');
@@ -348,16 +355,17 @@ class Consumer {
       this.#send();
       return;
     }
-    if (error === undefined && work.stopReason) {
+    // For a cancelled job with messages, the broker's answer decides what is logged.
+    if (error === undefined && work.stopReason && !(work.stopReason === 'cancelled' && done?.publish.length > 0)) {
       this.#warn(
-        `the handler of message ${work.id} returned after the stop signal (${work.stopReason}), so the job counts ` +
+        `the handler of message ${work.label} returned after the stop signal (${work.stopReason}), so the job counts ` +
           'as done. To abort a job, throw an error',
       );
     }
     try {
       work.used = validate.used(work.job.used);
     } catch (thrown) {
-      this.#warn(`the usage of message ${work.id} was not reported: ${describe(thrown, ERROR_CHARS)}`);
+      this.#warn(`the usage of message ${work.label} was not reported: ${describe(thrown, ERROR_CHARS)}`);
     }
     work.done = done;
     this.#settle(work, error);
@@ -369,13 +377,13 @@ class Consumer {
     const stopped = work.stopReason ? `stopped (${work.stopReason}): ` : '';
     if (verdict?.durationMs > VERDICT_MS_MAX) {
       this.#warn(
-        `the verdict for message ${work.id} was shortened from ${verdict.durationMs} ms to the maximum of 7 days`,
+        `the verdict for message ${work.label} was shortened from ${verdict.durationMs} ms to the maximum of 7 days`,
       );
     }
     const isCancelled = work.stopReason === 'cancelled' && types.isNativeError(thrown) && thrown.name === 'AbortError';
     const isFailure = !['snooze', 'pause'].includes(verdict?.verdict) && !isCancelled;
     if (isFailure) {
-      this.#warn(`the handler failed for message ${work.id}: ${stopped}${describe(thrown, LOGGED_CHARS, !verdict)}`);
+      this.#warn(`the handler failed for message ${work.label}: ${stopped}${describe(thrown, LOGGED_CHARS, !verdict)}`);
     }
     if (!work.isGivenUp) {
       work.verdict = verdict;
@@ -396,7 +404,7 @@ class Consumer {
     }
     work.graceEndsAt = Infinity;
     this.#warn(
-      `the handler of message ${work.id} ignores the stop signal (${work.stopReason}) and may overlap with the next ` +
+      `the handler of message ${work.label} ignores the stop signal (${work.stopReason}) and may overlap with the next ` +
         'delivery. Pass job.stop to every call you await',
     );
     // After a lost lease, the broker accepts a late ack if nobody else has the job.
@@ -426,16 +434,18 @@ class Consumer {
     this.#send();
   }
 
-  /** Fails a job whose ack cannot be applied. */
+  /** Dead-letters a job whose ack cannot be applied, because a retry would repeat its work. */
   #reject(work, why) {
     const error = `cannot publish the job's messages or store its result: ${why}`;
-    this.#warn(`message ${work.id} failed: ${error}`);
+    this.#warn(`message ${work.label} failed: ${error}`);
     this.#acked.delete(work.id);
     if (!this.#running.has(work.id)) {
       this.#running.set(work.id, work);
     }
     work.done = undefined;
+    work.verdict = PERMANENT;
     this.#settle(work, error);
+    work.isReleased = false; // Even during a shutdown.
   }
 
   #lose(work) {
@@ -445,7 +455,7 @@ class Consumer {
       work.isLost = true;
       work.stop('lease_lost');
       this.#warn(
-        `lost the lease of message ${work.id}, so the job may run twice. If the handler blocks the event loop, ` +
+        `lost the lease of message ${work.label}, so the job may run twice. If the handler blocks the event loop, ` +
           'move that work to a worker thread, or raise the visibility timeout of the queue. Otherwise, check the ' +
           'connection to the broker',
       );
@@ -472,7 +482,8 @@ class Consumer {
     for (let request = this.#nextRequest(); Object.keys(request).length > 0; request = this.#nextRequest()) {
       this.#stream.send({ ...request, clientTimeMs: Date.now() });
     }
-    if (this.#isStopping && this.#running.size === 0) {
+    // A rejected ack with messages still needs the stream for its nack.
+    if (this.#isStopping && this.#running.size === 0 && !this.#unconfirmed.some(({ done }) => done)) {
       this.#stream.end(); // The broker answers all requests, and releases what is still on its way.
     }
   }
@@ -506,7 +517,7 @@ class Consumer {
         nacks: nacked.map((work) => ({
           error: work.error,
           stackTrace: work.stackTrace,
-          ...encodeVerdict(work.verdict),
+          ...encodeVerdict(work.attempt.verdict(work.verdict)),
           ...work.report(),
         })),
         extends: extensions,
@@ -559,7 +570,7 @@ class Consumer {
     return deliveries.every(isComplete) ? undefined : 'an incomplete delivery';
   }
 
-  #receive({ settled, deliveries }) {
+  #receive({ settled, deliveries, stopped }) {
     const failedBefore = this.#failed.length;
     for (const { results, failure, failures } of settled) {
       for (const [index, { work, leaseId, isExtension, sentAt }] of this.#unanswered.shift().entries()) {
@@ -583,19 +594,31 @@ class Consumer {
     }
     for (const delivery of deliveries) {
       this.#credit--;
-      this.#deliver(new Work(delivery, this.#cell));
+      this.#deliver(delivery);
+    }
+    if (stopped.length > 0) {
+      this.#cancel(new Set(stopped.map((leaseId) => leaseId.toString('hex'))));
     }
     this.#sendNow();
   }
 
-  #deliver(work) {
+  /** Signals the jobs with these leases to stop. `#start` releases those that have not started. */
+  #cancel(leaseIds) {
+    for (const work of this.#unfinished.filter(({ leaseId }) => leaseIds.has(leaseId.toString('hex')))) {
+      work.stop('cancelled');
+      this.#resume(work);
+    }
+  }
+
+  #deliver(delivery) {
+    const work = new Work(delivery, this.#cell, this.#warn);
     const before = this.#running.get(work.id);
     if (this.#acked.has(work.id)) {
       work.done = this.#acked.get(work.id);
       this.#settle(work); // The work was done, but took longer than its lease.
     } else if (before && !before.isSettled) {
       this.#lose(before);
-      before.lease(work); // The handler continues under the new lease.
+      before.lease(delivery); // The handler continues under the new lease.
       this.#started = before;
     } else if (this.#isStopping) {
       this.#unwanted.push(work.leaseId);
@@ -610,7 +633,7 @@ class Consumer {
   #answered(work, status, failure) {
     if (failure) {
       const error = ofFailure(failure);
-      if (isHarmless(error)) {
+      if (isHarmless(error) || (work.done && TRANSIENT.includes(error.code))) {
         work.isRepeated = true;
         this.#failed.push(work); // A retry is harmless, because it names the lease.
         return;
@@ -620,12 +643,16 @@ class Consumer {
         return;
       }
       if (work.verdict) {
-        this.#warn(`the verdict for message ${work.id} is invalid, so this is an ordinary failure: ${error.message}`);
+        this.#warn(
+          `the verdict for message ${work.label} is invalid, so this is an ordinary failure: ${error.message}`,
+        );
         work.verdict = undefined;
         this.#settled.push(work);
         return;
       }
-      this.#warn(`cannot settle message ${work.id}, so it may run again: ${error.message}`);
+      this.#warn(`cannot settle message ${work.label}, so it may run again: ${error.message}`);
+    } else if (status === 'SETTLE_STATUS_CANCELLED' && work.done?.publish.length > 0) {
+      this.#warn(`job ${work.label} was cancelled, so its messages were not published`);
     } else if (!['SETTLE_STATUS_SETTLED', 'SETTLE_STATUS_CANCELLED'].includes(status)) {
       // A repeated settlement is also refused if the first one was applied.
       const mayHaveCounted = work.error !== undefined || status === 'SETTLE_STATUS_NOT_FOUND';
@@ -697,7 +724,7 @@ class Consumer {
       }
     }
     if (this.#settled.length > 0) {
-      const ids = this.#settled.map(({ id }) => id).join(', ');
+      const ids = this.#settled.map(({ label }) => label).join(', ');
       this.#warn(`the broker did not confirm the outcome of these jobs, so they may run again: ${ids}`);
     }
     if (rejection) {

@@ -2,7 +2,9 @@
 'use strict';
 
 const { types } = require('node:util');
+const { ATTEMPT, PERMANENT } = require('./attempt.js');
 const { finished } = require('./finished.js');
+const { encode, encodeFollowUp, messageOf, within } = require('./message.js');
 const { inject } = require('./tracing.js');
 const validate = require('./validate.js');
 
@@ -91,7 +93,7 @@ class Permanent extends Error {
 
   constructor(error = 'permanent failure', options) {
     super(String(error), options ?? (typeof error === 'string' ? undefined : { cause: error }));
-    this[VERDICT] = { verdict: 'permanent' };
+    this[VERDICT] = PERMANENT;
   }
 }
 
@@ -126,6 +128,12 @@ const JOB = Object.defineProperty({}, 'data', {
   },
 });
 
+Object.defineProperty(JOB, 'name', {
+  get() {
+    throw new TypeError('A job has no property name. Use job.type, or job.uniqueKey');
+  },
+});
+
 Object.defineProperty(JOB, 'result', {
   set(value) {
     throw new TypeError(`Cannot assign ${show(value)} to job.result: the result must be returned by the handler`);
@@ -157,12 +165,8 @@ class Effects {
   }
 
   add(queue, message) {
-    validate.queue(queue);
     if (this.hasEnded) {
       throw new Error('The message was not published because the handler has ended. Is an await missing?');
-    }
-    if (message.idempotencyKey) {
-      throw new TypeError('idempotencyKey is not allowed because the ack publishes the message exactly once');
     }
     this.#cell?.checkStays(queue, message);
     if (++this.#count > MESSAGES_MAX) {
@@ -177,10 +181,9 @@ class Effects {
 
   /** Removes the follow-up of a batch and its members. */
   discard(batch) {
-    const isPart = (queue, message) =>
-      message.batch === batch || (queue === batch.queue && message.name === batch.name);
+    const isPart = (message) => message.batch === batch || message.opens === batch;
     this.publish = this.publish
-      .map(({ queue, messages }) => ({ queue, messages: messages.filter((message) => !isPart(queue, message)) }))
+      .map(({ queue, messages }) => ({ queue, messages: messages.filter((message) => !isPart(message)) }))
       .filter(({ messages }) => messages.length > 0);
     this.#count = this.publish.reduce((sum, { messages }) => sum + messages.length, 0);
   }
@@ -238,46 +241,47 @@ const ACCESSORS = {
 };
 
 /** Returns the job of a vez.v1.Delivery. Its methods also work if the handler destructures it. */
-const jobOf = (delivery, controller, effects) => {
+const jobOf = (delivery, controller, effects, attempt) => {
   const { id, headers, payload, metadata, timestamps } = delivery.message;
   const tenant = delivery.message.tenant || metadata.tenant;
-  const add = (queue, message, batch) => effects.add(queue, validate.within(tenant, message, batch));
+  const add = (queue, message, batch) => effects.add(queue, within(tenant, message, batch));
 
   // This is job.then.
-  const next = (queue, value, options = {}, ...rest) => {
-    if (typeof queue === 'function') {
-      if (typeof value !== 'function') {
-        throw new TypeError('job.then takes a queue and a payload, not a callback. Consume that queue to run the step');
+  const next = (message, options = {}, ...rest) => {
+    if (typeof message === 'function') {
+      if (typeof options !== 'function') {
+        throw new TypeError('job.then takes a message, not a callback. Consume its queue to run the step');
       }
       // `await job` and `return job` treat the job as a thenable. Hide `then` while resolving, to avoid an endless loop.
       state.isResolving = true;
       try {
-        return void queue(job);
+        return void message(job);
       } finally {
         state.isResolving = false;
       }
     }
-    validate.noMore('then(queue, payload, options)', rest);
-    const known = { ...validate.MESSAGE, outsideBatch: false };
-    const { outsideBatch, ...given } = validate.options('message options', options, known);
-    const message = validate.encode(value, given);
-    add(queue, message, validate.boolean('outsideBatch', outsideBatch) || message.repeat ? undefined : effects.batch);
+    const encoded = encode(message);
+    validate.noMore('then(message, { outsideBatch })', rest);
+    const { outsideBatch } = validate.options('the options of then', options, { outsideBatch: false });
+    const isOutside = validate.boolean('outsideBatch', outsideBatch) || encoded.repeat;
+    add(message.queue, encoded, isOutside ? undefined : effects.batch);
   };
 
   const state = { controller, effects, next, isResolving: false };
 
   const fillBatch = async (reference, fill) => {
+    const handle = { ...reference, tenant: delivery.message.tenant || undefined };
     let isOpen = true;
-    const publish = (queue, value, options, ...rest) => {
-      validate.noMore('publish(queue, payload, options)', rest);
+    const publish = (...args) => {
       if (!isOpen) {
         throw new Error('The batch is not open. Its function must await all work that publishes members');
       }
-      add(queue, validate.encode(value, options), reference);
+      const member = messageOf(...args);
+      add(member.queue, encode(member), reference);
     };
     try {
-      await finished(fill({ name: reference.name, publish }));
-      return { name: reference.name };
+      await finished(fill({ ...handle, publish }));
+      return handle;
     } catch (error) {
       effects.discard(reference); // The handler may catch the error, and the batch is incomplete.
       throw error;
@@ -290,7 +294,8 @@ const jobOf = (delivery, controller, effects) => {
     id,
     queue: metadata.queue,
     tenant,
-    name: delivery.name || undefined,
+    type: delivery.message.type || undefined,
+    uniqueKey: delivery.uniqueKey || undefined,
     lane: metadata.lane || undefined,
     counts: delivery.counts ?? undefined,
     payload,
@@ -302,16 +307,17 @@ const jobOf = (delivery, controller, effects) => {
     json() {
       try {
         return JSON.parse(UTF8.decode(payload));
-      } catch (cause) {
-        throw new Permanent(`cannot decode the payload as JSON: ${cause.message}`, { cause });
+      } catch {
+        throw new Permanent('invalid payload: cannot decode the payload as JSON'); // The parser's error quotes it.
       }
     },
-    batch(queue, value, options, fill, ...rest) {
-      validate.noMore('job.batch(queue, payload, options, fill)', rest);
+    batch(message, fill, options, ...rest) {
+      const followUp = encodeFollowUp(message, options);
+      validate.noMore('job.batch(followUp, fill, options)', rest);
       validate.fill(fill);
-      const followUp = validate.followUp(value, options);
-      add(queue, followUp, effects.batch);
-      const filled = fillBatch({ queue, name: followUp.name }, fill).finally(() => effects.filling.delete(filled));
+      const reference = { queue: message.queue, uniqueKey: followUp.uniqueKey };
+      add(message.queue, { ...followUp, opens: reference }, effects.batch);
+      const filled = fillBatch(reference, fill).finally(() => effects.filling.delete(filled));
       effects.filling.add(filled);
       return filled;
     },
@@ -320,6 +326,7 @@ const jobOf = (delivery, controller, effects) => {
     },
     checkStop: () => controller.signal.throwIfAborted(),
   });
+  job[ATTEMPT] = attempt;
   return Object.defineProperty(job, STATE, { value: state });
 };
 

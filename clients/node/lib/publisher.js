@@ -22,6 +22,17 @@ const RETRY_WINDOW_MS_MAX = 3_600_000;
 const STALL_MS = 1_000;
 const STALL_INTERVAL_MS = 10_000;
 
+// The first delay of a batch member that meets a full backlog. It doubles up to the broker's advice.
+const BACKLOG_DELAY_MS = 50;
+const BACKLOG_FULL = 'TENANT_BACKLOG_FULL';
+
+const STATUSES = {
+  PUBLISH_STATUS_CREATED: 'created',
+  PUBLISH_STATUS_DUPLICATE: 'duplicate',
+  PUBLISH_STATUS_SKIPPED: 'skipped',
+  PUBLISH_STATUS_REPLACED: 'replaced',
+};
+
 const NewMessage = root.lookupType('vez.v1.NewMessage');
 
 const tooLarge = (bytes, bytesMax) =>
@@ -53,15 +64,12 @@ class Outgoing {
     });
   }
 
-  /** Takes `{ id, duplicate }`, or the reason why the message was not accepted. Only the first call counts. */
+  /** Takes the handle, or the reason why the message was not accepted. Only the first call counts. */
   complete(result) {
     this.isDone = true;
     clearTimeout(this.timer);
     if (!(result instanceof VezError)) {
-      const { name, batch } = this.message;
-      // Without a retry key, the broker reports a batch member that was sent again as a duplicate.
-      const isOwn = this.isUnknown && !this.first && batch !== undefined;
-      this.resolve({ id: result.id, duplicate: result.duplicate && !isOwn, ...(name && { name }) });
+      this.resolve(result);
     } else if ((this.isSent || this.isUnknown) && result.reason !== OUTCOME_UNKNOWN) {
       this.reject(unknown(result.message));
     } else {
@@ -79,6 +87,15 @@ class Outgoing {
     }
     return !this.isDone;
   }
+
+  /** Like `attempted`, for a batch member that waits for room in the backlog. The wait may outlast its retry key. */
+  deferred() {
+    this.isSent = this.isUnknown = false;
+    if (Date.now() > this.first?.renewAt) {
+      this.first = undefined;
+    }
+    return !this.isDone;
+  }
 }
 
 /**
@@ -86,6 +103,8 @@ class Outgoing {
  *
  * Only one request is in flight at a time, which preserves order even across retries. Messages that
  * arrive in the meantime are sent together in the next request.
+ *
+ * The members of a batch of jobs have their own outbox, so that their wait for a full backlog delays no other message.
  */
 class Outbox {
   #nodes;
@@ -93,6 +112,9 @@ class Outbox {
   #timeoutMs;
   #isIdempotent;
   #onStall;
+  #owner; // The batch of jobs whose members this outbox sends, if any.
+  #progressAt = -Infinity; // When a member was last accepted, which starts the timeout of the next one.
+  #backlogDelayMs = BACKLOG_DELAY_MS;
   #waiting = [];
   #batch = [];
   #stream;
@@ -103,7 +125,8 @@ class Outbox {
   #wake = () => {};
 
   /** onEnd: called when there have been no messages for a while. No more can be added then. */
-  constructor(nodes, queue, { timeoutMs, isIdempotent, onStall, onEnd }) {
+  constructor(nodes, queue, { timeoutMs, isIdempotent, owner, onStall, onEnd }) {
+    this.#owner = owner;
     this.#isIdempotent = isIdempotent;
     this.#onStall = onStall;
     this.#nodes = nodes;
@@ -127,12 +150,45 @@ class Outbox {
   }
 
   #timeOut = (outgoing) => {
+    const leftMs = this.#progressAt + this.#timeoutMs - performance.now();
+    if (leftMs > 0) {
+      outgoing.timer = setTimeout(this.#timeOut, Math.ceil(leftMs), outgoing);
+      return;
+    }
     const why = this.#lastError?.message ?? 'the broker is not responding';
-    outgoing.complete(new VezError('DEADLINE_EXCEEDED', `not accepted within ${this.#timeoutMs} ms: ${why}`));
+    const error = new VezError('DEADLINE_EXCEEDED', `not accepted within ${this.#timeoutMs} ms: ${why}`);
+    if (this.#owner) {
+      this.#failMembers(this.#lastError?.reason === BACKLOG_FULL ? this.#lastError : error);
+    } else {
+      outgoing.complete(error);
+    }
     if (this.#batch.at(-1)?.isDone) {
       this.#stream?.cancel(); // Messages time out in order, so nobody waits for this batch any more.
     }
   };
+
+  /** Fails all remaining members, so that none runs after a gap. Their batch is cancelled, whatever their outcome. */
+  #failMembers(error) {
+    for (const outgoing of [...this.#batch, ...this.#waiting.splice(0)]) {
+      outgoing.isSent = false;
+      outgoing.complete(error);
+    }
+  }
+
+  /** Takes the result of an attempt for a member. Returns whether to send the member again. */
+  #memberAttempted(outgoing, result) {
+    if (result.reason === BACKLOG_FULL && !this.#owner.hasFailed()) {
+      return outgoing.deferred();
+    }
+    const isRetried = outgoing.attempted(result);
+    if (!(result instanceof VezError)) {
+      this.#progressAt = performance.now();
+      this.#backlogDelayMs = BACKLOG_DELAY_MS;
+    } else if (!isRetried) {
+      this.#failMembers(result);
+    }
+    return isRetried;
+  }
 
   async #run(onEnd) {
     await null; // Messages that are published together go out together.
@@ -169,15 +225,22 @@ class Outbox {
     const results = (await this.#open()) ?? (await this.#send());
     const resultAt = (index) => (Array.isArray(results) ? results[index] : results);
     const batch = this.#batch.splice(0);
-    const again = batch.filter((outgoing, index) => outgoing.attempted(resultAt(index)));
+    const again = batch.filter((outgoing, index) =>
+      this.#owner ? this.#memberAttempted(outgoing, resultAt(index)) : outgoing.attempted(resultAt(index)),
+    );
     this.#lastError = again.length > 0 ? resultAt(batch.indexOf(again[0])) : undefined;
     if (this.#lastError) {
       this.#waiting.unshift(...again);
       if (this.#stream && ['NOT_LEADER', 'DRAINING'].includes(this.#lastError.reason)) {
         this.#leave();
       }
-      const delay = Math.min(this.#nodes.delayAfter(this.#lastError, this.#backoff), this.#timeoutMs);
-      if (this.#lastError.reason && performance.now() - again[0].createdAt + delay >= STALL_MS) {
+      let delay = Math.min(this.#nodes.delayAfter(this.#lastError, this.#backoff), this.#timeoutMs);
+      if (this.#lastError.reason === BACKLOG_FULL) {
+        delay = Math.min(delay, this.#backlogDelayMs);
+        this.#backlogDelayMs *= 2;
+      }
+      const stalledMs = performance.now() - Math.max(again[0].createdAt, this.#progressAt);
+      if (this.#lastError.reason && stalledMs + delay >= STALL_MS) {
         this.#onStall(this.#lastError);
       }
       // The timers of the messages keep the process alive as long as necessary.
@@ -227,20 +290,28 @@ class Outbox {
       return isCertain ? error : unknown(error.message);
     }
     const { failure, results } = response;
-    if (
-      !failure &&
-      (results.length !== this.#batch.length || results.some((each) => !each.messageId && !each.failure))
-    ) {
+    const isValid = (each) => each.failure || (each.messageId && STATUSES[each.status]);
+    if (!failure && (results.length !== this.#batch.length || !results.every(isValid))) {
       stream.cancel();
       this.#leave();
-      return unknown(invalidResponse('wrong number of results').message);
+      return unknown(invalidResponse('missing or unknown results').message);
     }
     this.#answeredAt = Date.now();
     return failure
       ? ofFailure(failure)
-      : results.map((each) =>
-          each.failure ? ofFailure(each.failure) : { id: each.messageId, duplicate: each.duplicate },
-        );
+      : results.map((each, index) => this.#resultOf(each, this.#batch[index].message));
+  }
+
+  #resultOf({ failure, messageId: id, status, uniqueKey }, { tenant }) {
+    return failure
+      ? ofFailure(failure)
+      : {
+          id,
+          status: STATUSES[status],
+          queue: this.#queue,
+          tenant: tenant || undefined,
+          uniqueKey: uniqueKey || undefined,
+        };
   }
 
   /** Returns the retry key of the batch. Gives new messages their first attempt. */
@@ -250,7 +321,11 @@ class Outbox {
       return { key: this.#batch[0].first.key, windowMs, positions: this.#batch.map(({ position }) => position) };
     }
     // Processes that are restored from one snapshot would share the cache.
-    const first = { key: randomUUID({ disableEntropyCache: true }), endsAt: Date.now() + windowMs };
+    const first = {
+      key: randomUUID({ disableEntropyCache: true }),
+      renewAt: Date.now() + windowMs / 2,
+      endsAt: Date.now() + windowMs,
+    };
     this.#batch.forEach((outgoing, position) => {
       outgoing.first = first;
       outgoing.position = position;
@@ -288,19 +363,22 @@ class Publisher {
     return this.#timeoutMs;
   }
 
-  publish(queue, message) {
+  /** owner: for a member, `{ id, hasFailed() }` of its batch. */
+  publish(queue, message, owner) {
+    const key = owner ? `${owner.id} ${queue}` : queue;
     inject(message.headers);
     return this.#track(() => {
-      if (!this.#outboxes.has(queue)) {
+      if (!this.#outboxes.has(key)) {
         const outbox = new Outbox(this.#nodes, queue, {
           timeoutMs: this.#timeoutMs,
           isIdempotent: this.#isIdempotent,
+          owner,
           onStall: (error) => this.#warnOfStall(queue, error),
-          onEnd: () => this.#outboxes.delete(queue),
+          onEnd: () => this.#outboxes.delete(key),
         });
-        this.#outboxes.set(queue, outbox);
+        this.#outboxes.set(key, outbox);
       }
-      return this.#outboxes.get(queue).add(message);
+      return this.#outboxes.get(key).add(message);
     });
   }
 

@@ -6,52 +6,58 @@ const { randomUUID } = require('node:crypto');
 const { once } = require('node:events');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { Attempt } = require('./attempt.js');
 const { Client } = require('./client.js');
 const { handle } = require('./consumer.js');
+const { warnerOf } = require('./errors.js');
 const { finished } = require('./finished.js');
 const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
+const { encode } = require('./message.js');
 const validate = require('./validate.js');
 
 const START_MS = 60_000;
 const DRAIN_MS = 60_000;
 
-/** Returns the job for a vez.v1.NewMessage, and its effects. */
-const deliver = (queue, sent, { attempts = 0, isLastAttempt = false, stopReason, counts }) => {
+const STATE = { attempts: 0, isLastAttempt: false, stopReason: undefined, counts: undefined, progress: undefined };
+
+/** Returns the job for a vez.v1.NewMessage, with its effects and its attempt. */
+const deliver = (queue, sent, { attempts, isLastAttempt, stopReason, counts, progress }) => {
   const metadata = { queue, tenant: 'default', lane: sent.lane, attempts };
   const timestamps = { publishedAt: { seconds: Date.now() / 1_000, nanos: 0 } };
-  const message = { ...sent, id: randomUUID(), metadata, timestamps };
-  const delivery = { message, name: sent.name, keepsResult: sent.keepMs > 0, lastAttempt: isLastAttempt, counts };
+  const message = { ...sent, id: randomUUID(), payload: Buffer.from(sent.payload), metadata, timestamps };
+  const uniqueKey = sent.idAsKey ? message.id : sent.uniqueKey;
+  const delivery = { message, uniqueKey, keepsResult: sent.keepMs > 0, lastAttempt: isLastAttempt, counts };
   const controller = new AbortController();
   if (stopReason) {
     controller.abort(new Stopped(stopReason));
   }
   const effects = new Effects(delivery);
-  return { job: jobOf(delivery, controller, effects), effects };
-};
-
-const prepare = (payload, { attempts, isLastAttempt, stopReason, counts, progress, ...options } = {}) => {
-  const prepared = deliver('test', validate.encode(payload, options), { attempts, isLastAttempt, stopReason, counts });
+  const attempt = new Attempt(delivery, warnerOf(console));
+  const job = jobOf(delivery, controller, effects, attempt);
   if (progress !== undefined) {
-    prepared.job.setProgress(progress);
+    job.setProgress(progress);
   }
-  return prepared;
+  return { job, effects, attempt };
 };
 
-const createJob = (payload, options) => prepare(payload, options).job;
+const prepare = (message, state = {}) =>
+  deliver(message?.queue, encode(message), validate.options('the state of the job', state, STATE));
 
-const run = async (handler, payload, options) => {
+const createJob = (message, state) => prepare(message, state).job;
+
+const run = async (handler, message, state) => {
   validate.handler(handler);
-  const { job, effects } = prepare(payload, options);
-  const { tenant } = job;
+  const { job, effects, attempt } = prepare(message, state);
+  const { tenant, lane } = job;
   let outcome;
   try {
     const { result } = await handle(handler, job, effects);
     const published = effects.publish.flatMap(({ queue, messages }) =>
-      messages.map((sent) => deliver(queue, { ...sent, tenant }, {}).job),
+      messages.map((sent) => deliver(queue, { ...sent, tenant, lane: sent.lane ?? lane }, STATE).job),
     );
     outcome = { verdict: 'ack', result, published };
   } catch (error) {
-    outcome = { verdict: 'retry', ...verdictOf(error), error, published: [] };
+    outcome = { verdict: 'retry', ...attempt.verdict(verdictOf(error)), error, published: [] };
   }
   return { ...outcome, used: job.used, progress: job.progress };
 };

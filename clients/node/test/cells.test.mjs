@@ -71,9 +71,9 @@ describe('a client of two cells', () => {
   it('sends the calls for a tenant to its cell', async (t) => {
     const { client, queue } = await setUp(t);
     const tenants = ['in-b', 'in-a', undefined];
-    const messages = tenants.map((tenant) => new Message('x', { tenant }));
+    const messages = tenants.map((tenant) => new Message(queue, 'x', { tenant, uniqueKey: 'n' }));
 
-    const published = await client.publishAll(queue, messages, { name: 'n' });
+    const published = await client.publishAll(messages);
 
     const idsAt = (at) => Promise.all(tenants.map(async (tenant) => (await at.lookup(queue, 'n', { tenant })).id));
     assert.deepEqual(
@@ -92,23 +92,23 @@ describe('a client of two cells', () => {
     logOf(t);
     const { client, queue, other } = await setUp(t);
     const misplaced = /belongs to cell a, but this message stays in cell b/;
-    const { name } = await client.batch(other, 'follow-up', { keepMs: 60_000 }, (batch) => {
-      assert.throws(() => batch.publish(queue, 'x', { idempotencyKey: 'k' }), misplaced);
+    const followUp = await client.batch(new Message(other, 'follow-up', { keepMs: 60_000 }), (batch) => {
+      assert.throws(() => batch.publish(queue, 'x', { uniqueKey: 'k' }), misplaced);
       batch.publish(queue, 'member', { keepMs: 60_000 });
     });
     assert.equal(await second.drain(queue, () => {}), 1);
     const named = await client.publish(other, 'x', { tenant: 'in-b', keepMs: 60_000 });
 
-    client.consume(other, (job) => job.then(queue, 'x', { name: 'n' }));
+    client.consume(other, (job) => job.then(new Message(queue, 'x', { uniqueKey: 'n' })));
 
-    assert.match((await client.lookup(other, name, { waitMs: 60_000 })).error, misplaced);
-    assert.equal((await client.lookup(other, named.name, { tenant: 'in-b', waitMs: 60_000 })).state, 'SUCCEEDED');
+    assert.match((await client.lookup(followUp, { waitMs: 60_000 })).error, misplaced);
+    assert.equal((await client.lookup(named, { waitMs: 60_000 })).state, 'SUCCEEDED');
   });
 
   it('runs jobs from all cells, and stops a job in any cell', async (t) => {
     logOf(t);
     const { client, queue } = await setUp(t);
-    await client.publishAll(queue, ['x', 'x', new Message('x', { tenant: 'in-b' })], { tenant: 'in-a' });
+    await client.publishAll(['in-a', 'in-a', 'in-b'].map((tenant) => new Message(queue, 'x', { tenant })));
     const jobs = [];
     let isDone = false;
 
@@ -134,8 +134,8 @@ it('serves the other tenants while a cell is down', async (t) => {
   const [client, queue] = [clientOf(t, { address: `b=127.0.0.1:1;a=${process.env.VEZ_ADDR};${PINS}` }), randomUUID()];
   await clientOf(t).declareQueue(queue);
   client.consume(queue, () => 'done');
-  const { name } = await client.publish(queue, 'x', { tenant: 'in-a', keepMs: 60_000 });
-  assert.equal((await client.lookup(queue, name, { tenant: 'in-a', waitMs: 60_000 })).result, 'done');
+  const published = await client.publish(queue, 'x', { tenant: 'in-a', keepMs: 60_000 });
+  assert.equal((await client.lookup(published, { waitMs: 60_000 })).result, 'done');
 });
 
 it('names the cells that reject a declaration, and stops a worker that one cell rejects', async (t) => {

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
-import { Pause, Permanent, RetryAfter, Snooze } from 'vez-client';
+import { Message, Pause, Permanent, RetryAfter, Snooze } from 'vez-client';
 import * as testing from 'vez-client/testing';
 import {
   call,
@@ -16,6 +16,7 @@ import {
   drained,
   inFlight,
   logOf,
+  messagesOf,
   program,
   proxyOf,
   take,
@@ -26,7 +27,7 @@ import {
 const failuresOf = async (t, handlers) => {
   const client = clientOf(t);
   const queue = await createQueue({ maxAttempts: 1 });
-  await client.publishAll(queue, Object.keys(handlers));
+  await client.publishAll(messagesOf(queue, Object.keys(handlers)));
   client.consume(queue, (job) => handlers[job.payload](job));
   await drained(queue);
   const letters = await take(`${queue}.dlq`, await depth(`${queue}.dlq`));
@@ -66,6 +67,7 @@ test('acks no job whose handler has not done it', async (t) => {
     asyncGenerator: async () => (async function* () {})(),
     error: () => new Error('returned'),
     bullMq: (job) => JSON.stringify(job.data),
+    bullMqName: (job) => job.name === 'send-mail',
     promises: () => [sleep(1), sleep(20).then(() => assert.fail())],
     nested: () => [[sleep(20).then(() => assert.fail())]],
     child: () => spawn(process.execPath, ['--version']),
@@ -95,7 +97,7 @@ test('never acks a job that ignores its timeout, and keeps its slot', async (t) 
   const log = logOf(t);
   const client = clientOf(t);
   const queue = await createQueue({ timeoutMs: 1, maxAttempts: 1 });
-  const [{ id }] = await client.publishAll(queue, ['hangs', 'next']);
+  const [{ id }] = await client.publishAll(messagesOf(queue, ['hangs', 'next']));
   let finish;
   const hanging = new Promise((resolve) => (finish = resolve));
   client.consume(queue, () => hanging);
@@ -121,7 +123,7 @@ test('fails a drain if an assertion in its handler fails', async (t) => {
   logOf(t);
   const { client, drain } = await testing.broker(t);
   await client.declareQueue('q', { maxAttempts: 1 });
-  await client.publishAll('q', ['error', 'assertion']);
+  await client.publishAll(messagesOf('q', ['error', 'assertion']));
   const handle = async (job) => (`${job.payload}` === 'error' ? job.json() : assert.fail('in the handler'));
   await assert.rejects(drain('q', handle), /in the handler/);
 });
@@ -169,7 +171,7 @@ test('settles more jobs at once than fit into one request', async (t) => {
   logOf(t);
   const client = clientOf(t);
   const queue = await createQueue({ maxAttempts: 1 });
-  await client.publishAll(queue, Array(200).fill('x'));
+  await client.publishAll(messagesOf(queue, Array(200).fill('x')));
   let started = 0;
   const together = until(() => started === 200).then(() => Promise.reject('€'.repeat(1_000)));
   client.consume(queue, () => (started++, together), { concurrency: 200 });
@@ -209,7 +211,7 @@ for (const stop of ['stop', 'close']) {
     const log = logOf(t);
     const client = clientOf(t);
     const queue = await createQueue();
-    await client.publishAll(queue, ['first', 'second']);
+    await client.publishAll(messagesOf(queue, ['first', 'second']));
     const consumer = client.consume(queue, () => (stop === 'stop' ? consumer.stop() : client.close()));
     await client.run();
     await consumer.stop();
@@ -347,7 +349,7 @@ test('acks a job over a new connection if the old one broke while the event loop
 
 test('skips a job whose lease has expired while another handler blocked the event loop', async (t) => {
   const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
-  await clientOf(t).publishAll(queue, ['blocking', 'waiting']);
+  await clientOf(t).publishAll(messagesOf(queue, ['blocking', 'waiting']));
   const worker = program(
     t,
     `import { execSync } from 'node:child_process';
@@ -384,7 +386,7 @@ for (const [request, afterwards] of [
 }
 
 test('takes a delay from the header Retry-After, or else leaves it to the backoff', async () => {
-  const outcomeOf = (header) => testing.run(() => Promise.reject(RetryAfter.fromHeader(header)), {});
+  const outcomeOf = (header) => testing.run(() => Promise.reject(RetryAfter.fromHeader(header)), new Message('q', {}));
   assert.equal((await outcomeOf('120')).durationMs, 120_000);
   const { durationMs } = await outcomeOf(new Date(Date.now() + 3_600_000).toUTCString());
   assert.ok(durationMs > 3_500_000 && durationMs <= 3_600_000);
@@ -395,7 +397,8 @@ test('takes a delay from the header Retry-After, or else leaves it to the backof
 
 test('takes the duration of any verdict with a unit, as a Date or as a header, but never as a bare number', async () => {
   for (const Verdict of [RetryAfter, Snooze, Pause]) {
-    const durationOf = async (value) => (await testing.run(() => Promise.reject(new Verdict(value)), {})).durationMs;
+    const durationOf = async (value) =>
+      (await testing.run(() => Promise.reject(new Verdict(value)), new Message('q', {}))).durationMs;
     assert.equal(await durationOf({ minutes: 1, seconds: 1.5 }), 61_500);
     assert.equal(await durationOf('120'), 120_000);
     assert.equal(await durationOf(new Date(0)), 0);

@@ -7,17 +7,19 @@ import { Message } from 'vez-client';
 import { createJob, run } from 'vez-client/testing';
 import { clientOf, createQueue, depth, drained, logOf, program, until } from './support/index.mjs';
 
+const MESSAGE = new Message('q', 'x');
+
 describe('a job', () => {
   it('is not taken for a promise', async () => {
-    const job = createJob('x');
+    const job = createJob(MESSAGE);
     assert.equal(await job, job);
     assert.deepEqual(await Promise.all([job]), [job]);
 
     const { verdict, published } = await run(async (given) => {
       const awaited = await Promise.resolve(given);
-      awaited.then('mails', { order: 7 }, { lane: 'receipts' });
+      awaited.then(new Message('mails', { order: 7 }, { lane: 'receipts' }));
       return awaited;
-    }, 'x');
+    }, MESSAGE);
 
     assert.equal(verdict, 'ack');
     assert.deepEqual(
@@ -28,21 +30,25 @@ describe('a job', () => {
 
   it('fails with a text that names the mistake of its handler', async () => {
     for (const [handler, text] of [
-      [(job) => job.then('q', 'x', { tenant: 'other' }), /tenant must be 'acme'/],
-      [(job) => job.then('q', 'x', { idempotencyKey: 'k' }), /idempotencyKey is not allowed/],
-      [(job) => job.then('q', 'x', { name: 'n', everyMs: 60 }), /everyMs must be at least 1000/],
-      [(job) => job.then('q', 'x', { name: 'n', repeat: { every: 1_000 } }), /Unknown property 'repeat'/],
-      [(job) => job.then('q', 'x', { cron: '* * * * *' }), /name is required for a schedule/],
-      [(job) => Array.from({ length: 1_025 }, () => job.then('q', 'x')), /at most 1024 messages/],
+      [(job) => job.then(new Message('q', 'x', { tenant: 'other' })), /tenant must be 'acme'/],
+      [(job) => job.then(new Message('q', 'x', { idempotencyKey: 'k' })), /idempotencyKey is not allowed/],
+      [(job) => job.then(new Message('q', 'x', { uniqueKey: 'n', everyMs: 60 })), /everyMs must be at least 1000/],
+      [
+        (job) => job.then(new Message('q', 'x', { uniqueKey: 'n', repeat: { every: 1_000 } })),
+        /Unknown property 'repeat'/,
+      ],
+      [(job) => job.then(new Message('q', 'x', { cron: '* * * * *' })), /uniqueKey is required for a schedule/],
+      [(job) => Array.from({ length: 1_025 }, () => job.then(MESSAGE)), /at most 1024 messages/],
       [(job) => job.then(() => assert.fail()), /not a callback/],
-      [(job) => job.batch('q', 'x'), /fourth argument/],
-      [(job) => void job.batch('q', 'x', {}, () => sleep(1).then(() => assert.fail('not awaited'))), /not awaited/],
-      [(job) => job.then('q', 'x', { keepMs: 60 }), /keepMs must be 0, or at least 1000 milliseconds/],
+      [(job) => job.batch(MESSAGE), /second argument/],
+      [(job) => void job.batch(MESSAGE, () => sleep(1).then(() => assert.fail('not awaited'))), /not awaited/],
+      [(job) => job.then(new Message('q', 'x', { keepMs: 60 })), /keepMs must be 0, or at least 1000 milliseconds/],
+      [(job) => job.then('q', 'x'), /Message is required/],
       [(job) => (job.result = 1), /returned by the handler/],
       [(job) => job.setProgress('x'.repeat(1_024)), /progress must be at most 1024 bytes/],
       [(job) => (job.progress = 1), /setProgress/],
     ]) {
-      const { verdict, error, published } = await run(handler, 'x', { tenant: 'acme' });
+      const { verdict, error, published } = await run(handler, new Message('q', 'x', { tenant: 'acme' }));
       assert.deepEqual([verdict, published], ['retry', []]);
       assert.match(error.message, text);
     }
@@ -57,40 +63,83 @@ describe('a job', () => {
     };
 
     const { verdict, published } = await run(async (job) => {
-      job.then('before', 'x');
-      await assert.rejects(job.batch('mails', 'x', {}, fill), /incomplete/);
+      job.then(new Message('before', 'x'));
+      await assert.rejects(job.batch(new Message('mails', 'x'), fill), /incomplete/);
       assert.throws(() => kept.publish('rows', 'late'), /not open/);
-      job.batch('summaries', 'x', {}, (batch) => sleep(1).then(() => batch.publish('pages', 'x'))); // Without await.
-    }, 'x');
+      job.batch(new Message('summaries', 'x'), (batch) => sleep(1).then(() => batch.publish('pages', 'x'))); // Without await.
+    }, MESSAGE);
 
     assert.deepEqual([verdict, published.map(({ queue }) => queue)], ['ack', ['before', 'summaries', 'pages']]);
   });
 
+  it('passes its lane on, unless a message sets a lane or none', async () => {
+    const handler = (job) => [undefined, 'own', ''].forEach((lane) => job.then(new Message('q', 'x', { lane })));
+    const { published } = await run(handler, new Message('q', 'x', { lane: 'import' }));
+    assert.deepEqual(
+      published.map(({ lane }) => lane),
+      ['import', 'own', undefined],
+    );
+  });
+
+  it('logs only that its messages were not published if it is cancelled', async (t) => {
+    const [log, client, queue] = [logOf(t), clientOf(t), await createQueue()];
+    const published = await client.publish(queue, 'x');
+    client.consume(queue, async (job) => {
+      job.then(new Message(queue, 'next'));
+      await client.cancel(published);
+      await until(() => job.stopReason);
+    });
+    await until(log);
+    assert.match(log(), new RegExp(`^.*${published.id} was cancelled.*not published$`));
+    assert.equal(await depth(queue), 0);
+  });
+
+  it('becomes a dead letter if its message conflicts, even during a shutdown', async (t) => {
+    logOf(t);
+    const [client, queue] = [clientOf(t, { shutdownTimeoutMs: 0 }), await createQueue()];
+    const held = new Message(await createQueue(), 'x', { uniqueKey: 'k' });
+    await client.publishAll([held, new Message(queue, 'x')]);
+    const consumer = client.consume(queue, async (job) => {
+      job.then(held);
+      consumer.stop();
+      await until(() => job.stopReason);
+    });
+    await consumer.ended;
+    assert.equal(await depth(queue), 0);
+    await until(async () => (await depth(`${queue}.dlq`)) === 1);
+  });
+
   it('rejects a message after its handler has ended', async () => {
     let late;
-    await run((job) => void (late = sleep(1).then(() => job.then('q', 'x'))), 'x');
+    await run((job) => void (late = sleep(1).then(() => job.then(MESSAGE))), MESSAGE);
     await assert.rejects(late, /Is an await missing/);
   });
 
   it('has a result that is only checked if it is kept', async () => {
-    assert.equal((await run(() => new Map(), 'x')).verdict, 'ack');
-    assert.equal((await run(() => Buffer.from('x'), 'x', { keepMs: 1_000 })).verdict, 'permanent');
-    assert.deepEqual((await run(() => [1, 2].map(async (each) => -each), 'x', { keepMs: 1_000 })).result, [-1, -2]);
+    assert.equal((await run(() => new Map(), MESSAGE)).verdict, 'ack');
+    assert.equal((await run(() => Buffer.from('x'), new Message('q', 'x', { keepMs: 1_000 }))).verdict, 'permanent');
+    assert.deepEqual(
+      (await run(() => [1, 2].map(async (each) => -each), new Message('q', 'x', { keepMs: 1_000 }))).result,
+      [-1, -2],
+    );
   });
 
   it('continues at its checkpoint, and reads its counts', async () => {
     const state = { progress: { page: 2 }, counts: { failed: 1 } };
-    assert.equal((await run((job) => job.setProgress(job.progress.page + job.counts.failed), 'x', state)).progress, 3);
+    assert.equal(
+      (await run((job) => job.setProgress(job.progress.page + job.counts.failed), MESSAGE, state)).progress,
+      3,
+    );
   });
 
   it('publishes its messages once if its ack comes too late', async (t) => {
     logOf(t);
     const [queue, next] = [await createQueue({ visibilityTimeoutMs: 1_000, maxRetryDelayMs: 0 }), await createQueue()];
     const client = clientOf(t);
-    const { name } = await client.publish(queue, 'x', { keepMs: 60_000 });
+    const published = await client.publish(queue, 'x', { keepMs: 60_000 });
     let runs = 0;
     const handler = async (job) => {
-      job.then(next, 'x');
+      job.then(new Message(next, 'x'));
       // Only the first lease may expire. After a second expiry, the broker refuses both acks, and the job runs again.
       await client.declareQueue(queue, { visibilityTimeoutMs: 300_000, maxRetryDelayMs: 0 });
       await sleep(50); // Lets the worker ask for a second message, so that the broker can deliver this one again.
@@ -100,7 +149,7 @@ describe('a job', () => {
 
     client.consume(queue, handler, { concurrency: 2 });
 
-    assert.equal((await client.lookup(queue, name, { waitMs: 60_000 })).result, 'done');
+    assert.equal((await client.lookup(published, { waitMs: 60_000 })).result, 'done');
     await drained(queue);
     assert.deepEqual({ runs, published: await depth(next) }, { runs: 1, published: 1 });
   });
@@ -111,33 +160,69 @@ describe('a batch', () => {
     const [client, queue] = [clientOf(t), await createQueue()];
     let kept;
 
-    const { name } = await client.batch(queue, 'follow-up', {}, (batch) => {
+    const published = await client.batch(new Message(queue, 'follow-up'), (batch) => {
       kept = batch;
       return Array.from({ length: 3_000 }, () => sleep(1).then(() => batch.publish(queue, 'member')));
     });
 
-    const { isClosed, counts } = await client.lookup(queue, name);
+    const { isClosed, counts } = await client.lookup(published);
     assert.deepEqual([isClosed, counts.unfinished], [true, 3_000]);
     assert.throws(() => kept.publish(queue, 'late'), /not open/);
   });
 
+  it('waits for room in the backlog for longer than the timeout, and keeps its order', async (t) => {
+    logOf(t);
+    const [client, queue] = [
+      clientOf(t, { timeoutMs: 3_000 }),
+      await createQueue({ perTenant: { backlog: 10, rate: 25, burst: 5 } }),
+    ];
+    const [rows, seen] = [[...Array(110).keys()], []];
+    client.consume(queue, (job) => seen.push(job.counts?.allSucceeded ?? job.json()));
+
+    await client.batch(new Message(queue, 'x', { tenant: 'acme' }), (batch) =>
+      rows.map((row) => batch.publish(queue, row)),
+    );
+
+    await until(() => seen.length > rows.length);
+    assert.deepEqual(seen, [...rows, true]);
+  });
+
+  it('is cancelled if the backlog stays full, and delays no other tenant', async (t) => {
+    const log = logOf(t);
+    const [client, queue] = [clientOf(t, { timeoutMs: 3_000 }), await createQueue({ perTenant: { backlog: 2 } })];
+    const followUp = new Message(queue, 'x', { tenant: 'acme', uniqueKey: 'k' });
+    const ended = client.batch(followUp, (batch) => [1, 2, 3].map((row) => batch.publish(queue, row)));
+    const state = async () => (await client.lookup(queue, 'k', { tenant: 'acme' })).state;
+
+    await until(() => log().includes('stalled'));
+    await client.publish(queue, 'x', { tenant: 'zenith' });
+    assert.equal(await state(), 'WAITING_FOR_BATCH');
+
+    await assert.rejects(ended, { reason: 'TENANT_BACKLOG_FULL' });
+    assert.equal(await state(), 'CANCELLING');
+  });
+
+  it('leaves the existing batch alone if it is skipped, and fails if it is cancelled', async (t) => {
+    const [client, queue] = [clientOf(t), await createQueue()];
+    const followUp = new Message(queue, 'x', { uniqueKey: 'k', onConflict: 'skip' });
+    const ended = client.batch(followUp, async (first) => {
+      assert.equal((await client.batch(followUp, (batch) => batch.publish(queue, 'x'))).status, 'skipped');
+      await assert.rejects(
+        client.batch(followUp, () => assert.fail('broken')),
+        /broken/,
+      );
+      const { state, isClosed, counts } = await client.lookup(first);
+      assert.deepEqual([state, isClosed, counts.unfinished], ['WAITING_FOR_BATCH', false, 0]);
+      await client.cancel(first);
+    });
+    await assert.rejects(ended, { reason: 'BATCH_CLOSED' });
+  });
+
   it('publishes nothing without its function', async (t) => {
     const [client, queue] = [clientOf(t), await createQueue()];
-    await assert.rejects(client.batch(queue, 'follow-up', { name: 'n' }), /fourth argument/);
+    await assert.rejects(client.batch(new Message(queue, 'follow-up', { uniqueKey: 'n' })), /second argument/);
     assert.equal((await client.lookup(queue, 'n')).state, 'UNKNOWN');
   });
-});
-
-it('shares a name or an idempotency key only among different tenants', async (t) => {
-  const [client, queue] = [clientOf(t), await createQueue()];
-  for (const field of ['name', 'idempotencyKey']) {
-    await assert.rejects(
-      client.publishAll(queue, [1, 2], { [field]: 'row' }),
-      new RegExp(`${field} must be unique within a tenant`),
-    );
-  }
-  await client.publishAll(queue, [new Message(1, { tenant: 'acme' }), 2], { name: 'row' });
-  assert.equal(await depth(queue), 2);
 });
 
 it('warns if run() has no consumer', async (t) => {

@@ -44,7 +44,7 @@ describe('the installed package', () => {
 
   it('runs the examples of the README', async (t) => {
     const samples = [...readme.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
-    const names = ['render.mjs', 'main.mjs', 'render.test.mjs', 'producer.mjs'];
+    const names = ['render.mjs', 'main.mjs', 'render.test.mjs', 'mail.mjs', 'producer.mjs'];
     assert.equal(samples.length, names.length);
     names.forEach((name, index) => write(name, samples[index]));
 
@@ -53,6 +53,7 @@ describe('the installed package', () => {
     worker.kill('SIGTERM');
     await Promise.all([run(t, 'render.test.mjs'), run(t, 'producer.mjs')]);
 
+    assert.match((await run(t, 'mail.mjs')).out, /^ann@example.com ordered in \d{4}\n$/);
     assert.equal(await worker.status, 0);
     assert.match(worker.out, /^(acme \d+\n){0,3}zenith 0\n/);
     assert.deepEqual([await depth('reports'), await depth('llm')], [0, 1]);
@@ -92,26 +93,50 @@ describe('the installed package', () => {
   });
 
   it('has types for every module resolution of TypeScript', async (t) => {
-    const source = `import { Client, VezError, type Job, type Published } from 'vez-client';
+    const source = `import { Client, Message, VezError, jobType, route, type Job, type Published } from 'vez-client';
       import { run } from 'vez-client/testing';
       const client = new Client({ shutdownTimeoutMs: 1 });
       const published: Promise<Published> = client.publish('q', { doc: 42 }, { tenant: 'acme' });
       published.catch((error) => error instanceof VezError && error.reason);
       const handle = (job: Job<{ doc: number }>) => job.json().doc.toFixed();
       client.consume('q', handle).stop();
-      run(handle, { doc: 42 }, { attempts: 1 });
+      run(handle, new Message('q', { doc: 42 }), { attempts: 1 });
       client.consume('q', async (job: Job<number>) => {
-        job.then('next', job.counts?.failed);
+        job.then(new Message('next', job.counts?.failed));
         return (await Promise.resolve(job)).json().toFixed();
       });
       client
-        .batch('q', 'x', { timeoutMs: 1_000 }, (batch) => batch.publish('q', 'x'))
-        .then(({ name }) => client.lookup<number>('q', name))
+        .batch(new Message('q', 'x'), (batch) => batch.publish('q', 'x'), { timeoutMs: 1_000 })
+        .then((followUp) => client.lookup<number>(followUp))
         .then(({ result }) => result?.toFixed());
       // @ts-expect-error
       client.declareQueue('q', { concurrency: 3 });
       // @ts-expect-error
-      client.publish('q', 'x', { delay: 1 });`;
+      client.publish('q', 'x', { delay: 1 });
+      const sms = jobType<{ phone: string }>('sms', { queue: 'q' });
+      client.publish(sms.message({ phone: '1' })).then((each) => client.cancel(each));
+      client.consume('q', route(sms.handler((job, { phone }) => phone.trim()), handle));
+      // @ts-expect-error
+      sms.message({ phone: 1 });
+      // @ts-expect-error
+      sms.handler((job, payload: { phone: string; more: string }) => payload);
+      // @ts-expect-error
+      client.publish(sms);`;
+    const withSchema = `import { jobType } from 'vez-client';
+      import { z } from 'zod';
+      const schema = z.object({ to: z.string(), at: z.coerce.date<Date>(), copies: z.number().default(1) });
+      const mail = jobType('mail', { queue: 'q', schema });
+      mail.message({ to: 'ann', at: new Date() });
+      mail.handler((job, { at, copies }) => at.getTime() + copies);
+      // @ts-expect-error
+      mail.message({ to: 'ann', at: 'today' });
+      // @ts-expect-error
+      mail.message({ at: new Date() });
+      // @ts-expect-error
+      mail.handler((job, payload) => payload.phone);
+      // @ts-expect-error
+      jobType<{ phone: string }>('sms', { queue: 'q', schema });`;
+    write('schema.ts', withSchema);
     ['types.ts', 'types.mts'].forEach((name) => write(name, source));
     const tsc = [
       join(PACKAGE, 'node_modules/typescript/bin/tsc'),
@@ -129,7 +154,8 @@ describe('the installed package', () => {
       ['esnext', 'bundler'],
       ['commonjs', 'node10'],
     ]) {
-      await run(t, ...tsc, '--skipLibCheck', '--module', module, '--moduleResolution', resolution, 'types.ts');
+      const files = resolution === 'bundler' ? ['types.ts', 'schema.ts'] : ['types.ts'];
+      await run(t, ...tsc, '--skipLibCheck', '--module', module, '--moduleResolution', resolution, ...files);
     }
   });
 });

@@ -24,7 +24,7 @@ const messages = fc.record(
     headers: mostly(fc.array(fc.tuple(text, mostly(text)), { maxLength: 3 }).map(Object.fromEntries)),
     delayMs: mostly(fc.double({ min: -1e6, max: 2 }), fc.constantFrom(NaN, Infinity, 1e15, '1', null, 1n)),
     ttlMs: mostly(fc.double({ min: 1e6, max: 1e9 }), fc.constantFrom(-1, '1', new Date())),
-    name: mostly(fc.uuid(), fc.constantFrom('', 1, '\ud83d')),
+    uniqueKey: mostly(fc.uuid(), fc.constantFrom('', 1, '\ud83d')),
     idempotencyKey: mostly(fc.uuid(), fc.constantFrom('', 1, '\ud83d')),
   },
   { requiredKeys: ['payload'] },
@@ -54,11 +54,13 @@ test('delivers any message unchanged or rejects it, and the worker survives any 
   const property = fc.asyncProperty(messages, outcomes, async (message, next) => {
     outcome = next;
     const { payload, ...options } = message;
-    const { id, duplicate } = await client.publish(queue, payload, options).catch((error) => {
-      assert.match(`${error}`, /^(Type|Range)Error: (.+ must be |name is required|Unknown property)/s);
-      return {};
-    });
-    if (!id || duplicate) {
+    const { id, status } = await client
+      .publish(queue, payload, { ...options, onConflict: options.uniqueKey ? 'replace' : 'fail' })
+      .catch((error) => {
+        assert.match(`${error}`, /^(Type|Range)Error: (.+ must be |uniqueKey is required|Unknown property)/s);
+        return {};
+      });
+    if (!id || status === 'duplicate') {
       return;
     }
     accepted++;

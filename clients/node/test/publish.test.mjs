@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { Client, Message } from 'vez-client';
-import { encode } from '../lib/validate.js';
 import {
   call,
   clientOf,
@@ -14,6 +13,7 @@ import {
   depth,
   freePort,
   logOf,
+  messagesOf,
   program,
   proxyOf,
   take,
@@ -27,10 +27,10 @@ test('rejects invalid messages, names the field, and sends nothing', async (t) =
   const queue = await createQueue();
   const circular = {};
   circular.self = circular;
-  const invalid = (field, values) => values.map((value) => [new Message('x', { [field]: value }), field]);
+  const invalid = (field, values) => values.map((value) => ['x', field, { [field]: value }]);
   const cases = [
     ...[undefined, 1n, NaN, new Date(NaN), new Map(), new Set(), Promise.resolve('x'), () => {}].flatMap((value) => [
-      [new Message(value), 'payload'],
+      [value, 'payload'],
       [{ nested: [value ?? Symbol()] }, 'payload'],
     ]),
     ['\ud83d', 'payload'],
@@ -56,16 +56,25 @@ test('rejects invalid messages, names the field, and sends nothing', async (t) =
     ]),
     ...invalid('delayMs', [null, '5', 5n, NaN, Infinity, -Infinity, new Date(), Date.now()]),
     ...invalid('ttlMs', [-1, -0.5, '5', 1e20]),
-    ...invalid('maxDelayMs', [-1, NaN]),
-    ...invalid('name', [7, '', '\ud83d', 'é'.repeat(65)]),
+    ...invalid('maxDelayMs', [-1, NaN, 1_000]),
+    [new Message(queue, 'x'), 'cannot be a payload'],
+    ['x', 'job type.*uniqueKey', { name: 'send-email' }],
+    ['x', 'Use uniqueKey', { jobId: '7' }],
+    ['x', 'uniqueKey is required', { idempotencyKey: 'k', handle: true }],
+    ['x', 'uniqueKey is required', { idempotencyKey: 'k', keepMs: 1_000 }],
+    ...invalid('type', [7, '', 'a b', 'a]', 'a\0', 'é'.repeat(65)]),
+    ...invalid('onConflict', ['ignore', null, 'skip', 'replace']),
+    ...invalid('handle', ['false']),
+    ...invalid('uniqueKey', [7, '', '\ud83d', 'é'.repeat(65)]),
     ...invalid('idempotencyKey', [7, 0, null, '', '\ud83d', 'x'.repeat(129)]),
   ];
-  for (const [message, field] of cases) {
+  for (const [payload, field, options] of cases) {
     const expected = { name: /^(Type|Range)Error$/, message: new RegExp(field) };
-    await assert.rejects(client.publish(queue, message), expected);
-    await assert.rejects(client.publishAll(queue, ['valid', message]), expected);
-    await assert.rejects(finished(client.writable(queue).end(message)), expected);
+    await assert.rejects(client.publish(queue, payload, options), expected);
+    assert.throws(() => new Message(queue, payload, options), expected);
   }
+  await assert.rejects(client.publishAll([new Message(queue, 'valid'), { queue }]), /Message is required/);
+  await assert.rejects(finished(client.writable().end('payload')), /Message is required/);
   await client.close();
   assert.equal(await depth(queue), 0);
 });
@@ -92,12 +101,14 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => client.publish('\ud83d', 'x'), /queue/],
     [() => client.publish('q', 'x', { delay: 5 }), /'delay'/],
     [() => client.publish('q', 'x', 'acme'), /options/],
-    [() => client.publish('q', new Message('x', 'acme')), /options/],
+    [() => client.publish(new Message('q', 'x'), { tenant: 'acme' }), /options/],
     [() => client.publish('q', 'job name', {}, {}), /extra argument/],
     [() => client.publishAll('q', 'abc'), /array/],
-    [() => client.publishAll('q', Array(2)), /payload/],
-    [() => client.publishAll('q', ['x'], { delay: 5 }), /'delay'/],
-    [() => client.cancel('q', 7), /name/],
+    [() => client.publishAll(Array(2)), /Message is required/],
+    [() => client.publishAll([], { tenant: 'acme' }), /extra argument/],
+    [() => client.cancel('q', 7), /uniqueKey/],
+    [() => client.cancel({ queue: 'q', uniqueKey: 'k' }, { tenant: 'acme' }), /extra argument/],
+    [() => client.lookup({ queue: 'q', uniqueKey: 'k', tennant: 'acme' }), /'tennant'/],
     [() => client.cancel('q', 'acme', 'name'), /options/],
     [() => client.cancelAll('q'), /tenant/],
     [() => client.stopJob('q', 'id', { drop: 'false' }), /drop/],
@@ -111,7 +122,7 @@ test('rejects invalid arguments of every call', async (t) => {
     [() => client.declareTenant('q', { weight: 5 }), /tenant/],
     [() => client.declareLimit('api', { rate: '10/s' }), /rate/],
     [() => new Client({ logger: console.warn }), /logger/],
-    [() => client.writable('q', { header: {} }), /'header'/],
+    [() => client.writable('q'), /extra argument/],
     [() => client.consume('', handler), /queue/],
     [() => client.consume('q', { concurrency: 2 }, handler), /handler/],
     [() => client.consume('q', function* () {}), /generator/],
@@ -134,8 +145,12 @@ test('rejects invalid arguments of every call', async (t) => {
 test('publishes every kind of binary data, also from another context', async (t) => {
   const queue = await createQueue();
   const { buffer } = new TextEncoder().encode('abcdef');
-  const foreign = new Message(...runInNewContext('[new Uint8Array([120]), { headers: { a: "b" } }]'));
-  await clientOf(t).publishAll(queue, [buffer, new DataView(buffer, 1, 2), new Uint16Array(buffer, 2, 2), foreign, '']);
+  const foreign = new Message(queue, ...runInNewContext('[new Uint8Array([120]), { headers: { a: "b" } }]'));
+  await clientOf(t).publishAll([
+    ...messagesOf(queue, [buffer, new DataView(buffer, 1, 2), new Uint16Array(buffer, 2, 2)]),
+    foreign,
+    new Message(queue, ''),
+  ]);
   const jobs = await take(queue, 5);
   assert.deepEqual(texts(jobs), ['abcdef', 'bc', 'cdef', 'x', '']);
   assert.ok(jobs.every(({ payload }) => Buffer.isBuffer(payload)));
@@ -144,7 +159,7 @@ test('publishes every kind of binary data, also from another context', async (t)
 test('encodes other payloads as JSON', async (t) => {
   const queue = await createQueue();
   const payloads = [{ a: [1], b: undefined, at: new Date(0) }, 42, null, '"text"'];
-  await clientOf(t).publishAll(queue, payloads, { tenant: 'acme', at: new Date(0) });
+  await clientOf(t).publishAll(messagesOf(queue, payloads, { tenant: 'acme', at: new Date(0) }));
   assert.deepEqual(
     (await take(queue, 4)).map(({ json, headers }) => [json(), headers['content-type']]),
     [
@@ -190,16 +205,16 @@ test('declares every setting', async (t) => {
 test('lets the caller reuse buffers and headers', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
-  const stream = client.writable(queue);
-  const message = new Message(Buffer.alloc(2), { headers: {} });
-  const sends = [(each) => client.publish(queue, each), (each) => client.publishAll(queue, [each])];
+  const stream = client.writable();
+  const [buffer, shared] = [Buffer.alloc(2), {}];
+  const sends = [(each) => client.publish(each), (each) => client.publishAll([each])];
   sends.push(...Array(1_500).fill((each) => stream.write(each)), (each) => stream.end(each));
   for (const [index, send] of sends.entries()) {
-    message.payload.writeUInt16BE(index);
-    message.options.headers.index = String(index);
-    send(message);
+    buffer.writeUInt16BE(index);
+    shared.index = String(index);
+    send(new Message(queue, buffer, { headers: shared }));
   }
-  message.payload.fill(255);
+  buffer.fill(255);
   await client.close();
   const jobs = await take(queue, sends.length);
   assert.deepEqual(
@@ -209,15 +224,14 @@ test('lets the caller reuse buffers and headers', async (t) => {
 });
 
 test('fails a pipeline whose messages are rejected', async (t) => {
-  await assert.rejects(pipeline(Readable.from(['a']), clientOf(t).writable('missing')), { reason: 'QUEUE_NOT_FOUND' });
+  await assert.rejects(pipeline(Readable.from([new Message('missing', 'a')]), clientOf(t).writable()), {
+    reason: 'QUEUE_NOT_FOUND',
+  });
 });
 
 test('treats a negative delay as due now', async (t) => {
   const queue = await createQueue();
-  await clientOf(t).publishAll(
-    queue,
-    [-1, -0.5, -1e30].map((delayMs) => new Message('x', { delayMs })),
-  );
+  await clientOf(t).publishAll([-1, -0.5, -1e30].map((delayMs) => new Message(queue, 'x', { delayMs })));
   assert.equal((await take(queue, 3)).length, 3);
 });
 
@@ -225,11 +239,44 @@ test('reports duplicates', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue();
   const first = await client.publish(queue, 'x', { idempotencyKey: 'k' });
-  assert.equal(first.duplicate, false);
+  assert.equal(first.status, 'created');
   assert.deepEqual(await client.publish(queue, 'x', { idempotencyKey: 'k' }), {
-    id: first.id,
-    duplicate: true,
+    ...first,
+    status: 'duplicate',
   });
+});
+
+test('replaces or skips a job only on request', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue()];
+  const publish = (onConflict) => client.publish(queue, `${onConflict}`, { uniqueKey: 'k', onConflict });
+  const first = await publish();
+  await assert.rejects(publish(), { reason: 'UNIQUE_KEY_CONFLICT' });
+  assert.deepEqual(await publish('skip'), { ...first, status: 'skipped' });
+  assert.equal((await publish('replace')).status, 'replaced');
+  assert.deepEqual(texts(await take(queue, 1)), ['replace']);
+});
+
+test('returns a handle for each publish of a message, and in bulk only on request', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue()];
+  const [plain, ...asking] = [{}, { handle: true }, { keepMs: 1_000 }].map(
+    (options) => new Message(queue, 'x', { tenant: 'acme', ...options }),
+  );
+  const single = [await client.publish(plain), await client.publish(plain)];
+  const [keyless, ...bulk] = await client.publishAll([plain, ...asking]);
+  for (const handle of [...single, ...bulk]) {
+    assert.equal((await client.lookup(handle)).id, handle.id);
+    assert.equal(await client.cancel(JSON.parse(JSON.stringify(handle))), 'CANCELLED');
+  }
+  await assert.rejects(client.cancel(keyless), /handle: true/);
+  await assert.rejects(client.lookup(await client.publish(queue, 'x', { handle: false })), /handle: true/);
+});
+
+test('keeps the time of a message that is published later', async (t) => {
+  const [client, queue] = [clientOf(t), await createQueue()];
+  const at = new Date(Date.now() + 3_600_000);
+  const message = new Message(queue, 'x', { at });
+  t.mock.method(Date, 'now', () => at.getTime());
+  assert.equal((await client.lookup(await client.publish(message))).state, 'PENDING');
 });
 
 test('rejects only the message that is too large', async (t) => {
@@ -284,7 +331,7 @@ const loseAnswer = async (t, queue, meanwhile) => {
 test('stores a message once if its answer was lost', async (t) => {
   const queue = await createQueue();
   const [lost, later] = await loseAnswer(t, queue, (client) => client.publish(queue, 'later'));
-  assert.equal(lost.duplicate, false);
+  assert.equal(lost.status, 'created');
   assert.notEqual(lost.id, later.id);
   assert.equal(await depth(queue), 4);
 });
@@ -363,7 +410,7 @@ test('leaves a failure that nobody awaits to Node.js, which reports it', async (
 });
 
 test('warns if the process exits with unconfirmed messages', async (t) => {
-  const child = program(t, `new Client().publishAll('q', ['a', 'b']); process.exit();`);
+  const child = program(t, `new Client().publishAll(Array(2).fill(new Message('q', 'x'))); process.exit();`);
   await child.status;
   assert.match(child.log, /2 published .* may be lost/);
 });
@@ -405,10 +452,4 @@ test('says why a call waits', async (t) => {
   await Promise.all([assert.rejects(client.declareQueue('orders')), assert.rejects(client.publish('orders', ''))]);
   assert.equal(warnings.length, 2);
   assert.match(warnings[0], new RegExp(`No broker is available.*:${port}\\D{0,2}$`));
-});
-
-test('adds the options, headers and limits of a Message to the shared ones', () => {
-  const own = new Message('', { tenant: undefined, headers: { b: '2' }, limits: { b: 2 } });
-  const { tenant, headers, limits } = encode(own, { tenant: 't', headers: { a: '1', b: '1' }, limits: { a: 1 } });
-  assert.deepEqual([tenant, headers, limits], ['t', { a: '1', b: '2' }, { a: 1, b: 2 }]);
 });

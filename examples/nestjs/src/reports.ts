@@ -1,6 +1,8 @@
 import { Controller, Injectable, Logger, Module, Param, ParseIntPipe, Post } from '@nestjs/common';
 import { setTimeout } from 'node:timers/promises';
-import { Client, VezError, type Consumer, type Job } from 'vez-client';
+import { Client, VezError, jobType, type Consumer } from 'vez-client';
+
+const renderReport = jobType<{ number: number }>('render-report', { queue: 'reports' });
 
 /** The slow service that renders reports. */
 @Injectable()
@@ -20,7 +22,7 @@ export class ReportsController {
 
   @Post(':tenant/:number')
   order(@Param('tenant') tenant: string, @Param('number', ParseIntPipe) number: number) {
-    return this.vez.publish('reports', { number }, { tenant });
+    return this.vez.publish(renderReport.message({ number }, { tenant }));
   }
 }
 
@@ -36,7 +38,7 @@ class ReportsWorker {
   async onApplicationBootstrap() {
     // The application also starts while the broker is down.
     await Promise.race([this.declare(), setTimeout(5_000, undefined, { ref: false })]);
-    const render = (job: Job<{ number: number }>) => this.renderer.render(job.tenant, job.json().number, job.stop);
+    const render = renderReport.handler((job, { number }) => this.renderer.render(job.tenant, number, job.stop));
     this.consumer = this.vez.consume('reports', render, { concurrency: 10 });
   }
 

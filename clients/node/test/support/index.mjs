@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Client } from 'vez-client';
+import { Client, Message } from 'vez-client';
 
 export const PACKAGE = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -61,6 +61,8 @@ export const clientOf = (t, options) => {
   return client;
 };
 
+export const messagesOf = (queue, payloads, options) => payloads.map((each) => new Message(queue, each, options));
+
 /** Consumes a number of messages, and returns their jobs. */
 export const take = async (queue, count) => {
   const client = new Client();
@@ -86,9 +88,9 @@ export const node = (t, args, { env, cwd = PACKAGE } = {}) => {
   return child;
 };
 
-/** Starts a program in which `Client` is imported. */
+/** Starts a program in which `Client` and `Message` are imported. */
 export const program = (t, source, env) =>
-  node(t, ['--input-type=module', '--eval', `import { Client } from 'vez-client'; ${source}`], { env });
+  node(t, ['--input-type=module', '--eval', `import { Client, Message } from 'vez-client'; ${source}`], { env });
 
 /** If a socket is reset while it is shutting down, Node.js never closes it, and the process hangs at its exit. */
 const reset = (socket) => (socket.writableEnded ? socket.destroy() : socket.resetAndDestroy());

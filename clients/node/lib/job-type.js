@@ -1,0 +1,105 @@
+// Job types, which build messages and handlers with a checked payload.
+'use strict';
+
+const { ATTEMPT } = require('./attempt.js');
+const { Permanent } = require('./job.js');
+const { Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
+const { dispatcher } = require('./route.js');
+const validate = require('./validate.js');
+
+const ISSUES_SHOWN = 5;
+
+const DEFINITION = { queue: undefined, schema: undefined, maxAttempts: undefined, timeoutMs: undefined, ...OPTIONS };
+
+/** Omits the issue's message, in which some libraries quote the payload. */
+const describeIssue = ({ path = [], expected, code }) => {
+  const field = ['payload', ...Array.from(path, (segment) => String(segment?.key ?? segment))].join('.');
+  const rule = typeof expected === 'string' ? `expected ${expected}` : code;
+  return typeof rule === 'string' ? `${field} (${rule})` : field;
+};
+
+/** Returns the schema's output for a decoded payload, or throws an `Invalid` error. */
+const parse = (name, schema, value, Invalid) => {
+  let result;
+  try {
+    result = schema['~standard'].validate(value);
+  } catch {
+    result = { issues: [{ code: 'the schema threw an error' }] }; // That error may quote the payload.
+  }
+  if (typeof result.then === 'function') {
+    result.then(undefined, () => {});
+    throw new TypeError(`The schema of job type ${name} must be synchronous, and must not throw`);
+  }
+  if (result.issues) {
+    const issues = Array.from(result.issues).slice(0, ISSUES_SHOWN).map(describeIssue).join(', ');
+    const error = new Invalid(`invalid payload for job type ${name}, as decoded from JSON: ${issues}`);
+    throw Object.defineProperty(error, 'issues', { value: result.issues }); // Not enumerable, so it is not logged.
+  }
+  return result.value;
+};
+
+/** Returns a message's options on top of its type's defaults. */
+const merge = (defaults, own) => {
+  const given = checkOptions('message options', own, defaults);
+  if (given.type !== defaults.type) {
+    validate.fail('type', 'omitted, because the job type sets it', given.type);
+  }
+  for (const field of ['headers', 'limits']) {
+    given[field] = { ...defaults[field], ...validate.record(field, given[field], Infinity, (_, value) => value) };
+  }
+  if (own.at !== undefined) {
+    given.delayMs = own.delayMs;
+  }
+  labelAsJson(given.headers);
+  return given;
+};
+
+const jobType = (name, definition, ...rest) => {
+  validate.noMore('jobType(name, options)', rest);
+  validate.type(name);
+  const { queue, schema, maxAttempts, timeoutMs, ...given } = checkOptions('job type options', definition, DEFINITION);
+  const misplaced = ['uniqueKey', 'idempotencyKey', 'at', 'type'].find((field) => given[field] !== undefined);
+  if (misplaced) {
+    throw new TypeError(`${misplaced} is an option of a single message, and cannot be a default of a job type`);
+  }
+  if (schema !== undefined && typeof schema?.['~standard']?.validate !== 'function') {
+    validate.fail('schema', 'a Standard Schema, such as one from Zod or Valibot', schema);
+  }
+  new Message(queue, '', { ...given, uniqueKey: name }); // Validates the queue and the defaults.
+  const defaults = { ...given, type: name, headers: { ...given.headers }, limits: { ...given.limits } };
+  const limits = {
+    name,
+    maxAttempts: maxAttempts === undefined ? undefined : validate.integer('maxAttempts', maxAttempts, 1, 2 ** 32 - 1),
+    timeoutMs:
+      timeoutMs === undefined ? undefined : validate.number('timeoutMs', timeoutMs, 1, validate.DURATION_MS_MAX),
+    warned: new Set(),
+  };
+
+  const message = (payload, options = {}, ...extra) => {
+    validate.noMore('message(payload, options)', extra);
+    const encoded = validate.json('payload', payload, Infinity, !schema);
+    if (schema) {
+      parse(name, schema, JSON.parse(encoded), TypeError);
+    }
+    return new Message(queue, encoded, merge(defaults, options));
+  };
+
+  const handler = (work, ...extra) => {
+    validate.noMore('handler((job, payload) => ...)', extra);
+    validate.handler(work, ['job', 'payload']);
+    const typed = (job) => {
+      const attempt = job[ATTEMPT];
+      attempt.restrict(limits);
+      if (attempt.remaining <= 0) {
+        throw new Permanent(`the job has used all ${maxAttempts} attempts of its type`);
+      }
+      job.isLastAttempt ||= attempt.remaining === 1;
+      return work(job, schema ? parse(name, schema, job.json(), Permanent) : job.json());
+    };
+    return dispatcher([{ name, queue, handler: typed }]);
+  };
+
+  return Object.freeze({ name, queue, message, handler });
+};
+
+module.exports = { jobType };

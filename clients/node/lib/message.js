@@ -1,0 +1,223 @@
+// Messages, and their conversion to vez.v1.NewMessage.
+'use strict';
+
+const { randomUUID } = require('node:crypto');
+const { types } = require('node:util');
+const validate = require('./validate.js');
+
+const { DURATION_MS_MAX, USED_MAX, fail, identifier, isBinary, json, number, optional, record, unicode } = validate;
+
+// Limits of the broker.
+const WEEK_MS = 604_800_000;
+const HEADERS_MAX = 128;
+const LIMITS_MAX = 16;
+
+// In the order of vez.v1.OnConflict.
+const ON_CONFLICT = ['fail', 'skip', 'replace'];
+
+// Unlike instanceof, this also recognizes a message from another copy of the package.
+const ENCODE = Symbol.for('vez-client.encode');
+
+// Options of other job queues, and what to use instead.
+const HABITS = Object.entries({
+  name: 'Use a job type (jobType) to choose the handler, or uniqueKey to identify a single job',
+  jobId: "Use uniqueKey, with onConflict: 'skip' to ignore a job that already exists",
+  attempts: 'Set maxAttempts on the job type or the queue',
+});
+
+const checkOptions = (field, value, defaults) => {
+  for (const [habit, advice] of HABITS) {
+    if (value?.[habit] !== undefined && validate.isObject(value)) {
+      throw new TypeError(`Unknown property '${habit}' in ${field}. ${advice}`);
+    }
+  }
+  return validate.options(field, value, defaults);
+};
+
+const labelAsJson = (headers) => {
+  if (!Object.keys(headers).some((name) => name.toLowerCase() === 'content-type')) {
+    headers['content-type'] = 'application/json';
+  }
+};
+
+const bytes = (value) => {
+  const isView = ArrayBuffer.isView(value);
+  return Buffer.from(isView ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : new Uint8Array(value));
+};
+
+/** Returns undefined if the queue decides. */
+const delay = ({ delayMs, at }) => {
+  if (at !== undefined && (!types.isDate(at) || Number.isNaN(at.getTime()) || delayMs !== undefined)) {
+    fail('at', 'a valid Date, without delayMs', at);
+  }
+  const ms = at === undefined ? delayMs : at.getTime() - Date.now();
+  return ms === undefined
+    ? ms
+    : Math.max(0, number(at ? 'the time until at' : 'delayMs', ms, -Infinity, DURATION_MS_MAX));
+};
+
+const OPTIONS = {
+  tenant: undefined,
+  limits: {},
+  headers: {},
+  idempotencyKey: undefined,
+  delayMs: undefined,
+  at: undefined,
+  ttlMs: undefined,
+  type: undefined,
+  uniqueKey: undefined,
+  onConflict: 'fail',
+  handle: undefined,
+  maxDelayMs: 0,
+  lane: undefined,
+  keepMs: 0,
+  everyMs: undefined,
+  cron: undefined,
+  zone: undefined,
+};
+
+/** Returns undefined unless the message is a schedule. */
+const repeat = ({ everyMs, cron, zone }) => {
+  if (cron === undefined && zone === undefined) {
+    return everyMs === undefined ? undefined : { everyMs: number('everyMs', everyMs, 1_000, DURATION_MS_MAX) };
+  }
+  if (cron === undefined || everyMs !== undefined) {
+    fail('a schedule', 'either everyMs, or cron with an optional zone', { everyMs, cron, zone });
+  }
+  return { cron: identifier('cron', cron, 1_024), zone: optional('zone', zone) };
+};
+
+/** The broker checks these too, but for `job.then` only after the work is done, and never in a unit test. */
+const checkCombination = ({ uniqueKey, idempotencyKey, keepMs, maxDelayMs, repeat }, { onConflict, handle }) => {
+  if (!uniqueKey && (repeat || onConflict !== 'fail')) {
+    throw new TypeError(`uniqueKey is required for ${repeat ? 'a schedule' : `onConflict: '${onConflict}'`}`);
+  }
+  if (!uniqueKey && idempotencyKey && (keepMs || handle)) {
+    throw new TypeError('uniqueKey is required to combine idempotencyKey with keepMs or handle');
+  }
+  if (maxDelayMs && onConflict !== 'replace') {
+    throw new TypeError("maxDelayMs requires a uniqueKey and onConflict: 'replace'");
+  }
+  if (repeat && (keepMs || onConflict === 'skip')) {
+    throw new TypeError("A schedule cannot have keepMs or onConflict: 'skip'");
+  }
+};
+
+/** Returns a vez.v1.NewMessage that shares nothing with the arguments. */
+const fieldsOf = (payload, given) => {
+  const isJson = typeof payload !== 'string' && !isBinary(payload);
+  const headers = record('headers', given.headers, HEADERS_MAX, unicode);
+  if (isJson) {
+    labelAsJson(headers);
+  }
+  const fields = {
+    payload: isJson
+      ? json('payload', payload)
+      : isBinary(payload)
+        ? bytes(payload)
+        : Buffer.from(unicode('payload', payload)),
+    headers,
+    type: given.type === undefined ? undefined : validate.type(given.type),
+    tenant: optional('tenant', given.tenant),
+    limits: record('limits', given.limits, LIMITS_MAX, (field, amount) =>
+      number(field, Number.isFinite(amount) ? Math.ceil(amount) : amount, 1, USED_MAX),
+    ),
+    idempotencyKey: optional('idempotencyKey', given.idempotencyKey),
+    delayMs: delay(given),
+    ttlMs: given.ttlMs === undefined ? undefined : number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
+    uniqueKey: optional('uniqueKey', given.uniqueKey),
+    onConflict: ON_CONFLICT.indexOf(given.onConflict) || undefined,
+    idAsKey: given.handle === undefined ? undefined : validate.boolean('handle', given.handle),
+    maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
+    lane: given.lane === undefined || given.lane === '' ? given.lane : identifier('lane', given.lane),
+    keepMs: number('keepMs', given.keepMs, 0, WEEK_MS) || undefined,
+    repeat: repeat(given),
+  };
+  if (fields.onConflict < 0) {
+    fail('onConflict', "'fail', 'skip' or 'replace'", given.onConflict);
+  }
+  if (fields.keepMs < 1_000) {
+    fail('keepMs', '0, or at least 1000 milliseconds', given.keepMs, RangeError); // Seconds were probably meant.
+  }
+  checkCombination(fields, given);
+  return fields;
+};
+
+class Message {
+  #fields;
+  #atMs;
+
+  constructor(queue, payload, options = {}, ...rest) {
+    validate.noMore('new Message(queue, payload, options)', rest);
+    this.queue = validate.queue(queue);
+    const given = checkOptions('message options', options, OPTIONS);
+    this.#fields = fieldsOf(payload, given);
+    this.#atMs = given.at?.getTime();
+    this.type = given.type;
+    Object.freeze(this);
+  }
+
+  /** Otherwise, `publish(queue, message)` would silently lose the payload. */
+  toJSON() {
+    throw new TypeError('A Message cannot be a payload. It contains its queue, so call publish(message)');
+  }
+
+  [ENCODE](handleByDefault) {
+    const encoded = { ...this.#fields };
+    const wantsKey = encoded.keepMs > 0 || (encoded.idAsKey ?? handleByDefault);
+    encoded.idAsKey = (wantsKey && !encoded.uniqueKey && !encoded.idempotencyKey) || undefined;
+    encoded.headers = { ...encoded.headers }; // Each publish adds its own trace.
+    if (this.#atMs !== undefined) {
+      encoded.delayMs = Math.max(0, this.#atMs - Date.now());
+    }
+    return encoded;
+  }
+}
+
+/** Returns the vez.v1.NewMessage for one publish of a Message. */
+const encode = (message, handleByDefault = false) => {
+  if (!message?.[ENCODE]) {
+    throw new TypeError("A Message is required. Use a job type's message(payload), or new Message(queue, payload)");
+  }
+  return message[ENCODE](handleByDefault);
+};
+
+/** Returns the Message for the arguments of `publish`: a message, or a queue, a payload and options. */
+const messageOf = (first, ...rest) => {
+  if (!first?.[ENCODE]) {
+    validate.noMore('publish(queue, payload, options)', rest.slice(2));
+    return new Message(first, ...rest);
+  }
+  validate.noMore('publish(message); set options when you create the message', rest);
+  return first;
+};
+
+/** Returns the vez.v1.NewMessage that opens a batch. */
+const encodeFollowUp = (message, options = {}) => {
+  const encoded = encode(message);
+  const { timeoutMs } = validate.options('batch options', options, { timeoutMs: WEEK_MS });
+  if (encoded.idempotencyKey || ON_CONFLICT[encoded.onConflict] === 'replace') {
+    throw new TypeError(
+      "A batch cannot have idempotencyKey or onConflict: 'replace'. Use uniqueKey with onConflict: 'skip'",
+    );
+  }
+  return {
+    ...encoded,
+    uniqueKey: encoded.uniqueKey || randomUUID({ disableEntropyCache: true }),
+    isKeyRandom: !encoded.uniqueKey,
+    idAsKey: undefined,
+    batchTimeoutMs: number('timeoutMs', timeoutMs, 1_000, DURATION_MS_MAX),
+  };
+};
+
+/** Gives a message the tenant of its job or batch, and makes it a member. */
+const within = (tenant, encoded, batch) => {
+  if (encoded.idempotencyKey) {
+    throw new TypeError('idempotencyKey is not allowed in a chain or batch, which already publishes each message once');
+  }
+  return ['', tenant].includes(encoded.tenant)
+    ? { ...encoded, tenant, batch }
+    : fail('tenant', `${validate.show(tenant)}, the tenant of the job or batch`, encoded.tenant, RangeError);
+};
+
+module.exports = { Message, OPTIONS, checkOptions, encode, encodeFollowUp, labelAsJson, messageOf, within };

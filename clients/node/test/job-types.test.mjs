@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { inspect } from 'node:util';
+import { Message, Pause, RetryAfter, Snooze, jobType, route } from 'vez-client';
+import { createJob, run } from 'vez-client/testing';
+import { z } from 'zod';
+import { clientOf, createQueue, drained, logOf, until } from './support/index.mjs';
+
+const schema = z.object({ to: z.email({ error: ({ input }) => `${input} is invalid` }), at: z.coerce.date() });
+const mail = jobType('mail', { queue: 'q', schema, maxAttempts: 2 });
+const sms = jobType('sms', { queue: 'q' });
+const MAIL = { to: 'ann@example.com', at: new Date(0) };
+const echo = (job, payload) => payload;
+
+describe('a job type', () => {
+  it('restores its payload, and ignores unknown fields', async () => {
+    assert.deepEqual((await run(mail.handler(echo), mail.message({ ...MAIL, newer: 1 }))).result, MAIL);
+    assert.equal((await run(sms.handler(echo), sms.message('text'))).result, 'text');
+  });
+
+  it('rejects mistakes at the call', () => {
+    const define = (options) => jobType('t', { queue: 'q', ...options });
+    for (const [mistake, text] of [
+      [() => jobType('send mail', { queue: 'q' }), /without whitespace/],
+      [() => define({ queue: undefined }), /queue must be/],
+      [() => define({ uniqueKey: 'k' }), /cannot be a default/],
+      [() => define({ maxAttempts: 0 }), /at least 1/],
+      [() => define({ keepMs: 60 }), /keepMs/],
+      [() => define({ schema: { to: z.string() } }), /Standard Schema/],
+      [() => define({ schema: z.string().refine(async () => true) }).message('x'), /synchronous/],
+      [() => define({ schema: z.date() }).message(new Date()), /decoded from JSON.*expected date/],
+      [() => sms.message(MAIL), /at is a Date.*schema/],
+      [() => mail.message({ at: new Date() }), /payload.to \(expected string/],
+      [() => mail.message(MAIL, { type: 'sms' }), /type must be omitted/],
+      [() => mail.message(MAIL, { headers: new Map() }), /headers/],
+      [() => mail.handler((job, payload, done) => done()), /callback/],
+      [() => route(), /at least one/],
+      [() => route(mail), /handler must be a function/],
+      [() => route(mail.handler(echo), route(mail.handler(echo))), /one handler for job type mail/],
+      [() => route(String, Number), /one untyped handler/],
+    ]) {
+      assert.throws(mistake, text, String(mistake));
+    }
+  });
+
+  it('adds the options of a message to its defaults', () => {
+    const type = jobType('t', { queue: 'q', tenant: 'acme', lane: 'a', delayMs: 1, headers: { a: '1', b: '1' } });
+    const job = createJob(type.message(1, { tenant: undefined, lane: 'b', at: new Date(), headers: { b: '2' } }));
+    assert.deepEqual([job.type, job.tenant, job.lane], ['t', 'acme', 'b']);
+    assert.deepEqual(job.headers, { a: '1', b: '2', 'content-type': 'application/json' });
+  });
+
+  it('dead-letters an invalid payload without quoting it', async () => {
+    for (const payload of ['s3cret', { ...MAIL, to: 's3cret' }]) {
+      const { verdict, error } = await run(mail.handler(echo), new Message('q', payload, { type: 'mail' }));
+      assert.equal(verdict, 'permanent');
+      assert.doesNotMatch(inspect(error, { depth: null }), /s3cret/);
+    }
+  });
+
+  it('makes only a counted failure of its last attempt permanent', async () => {
+    for (const [error, first, last] of [
+      [new Error(), 'retry', 'permanent'],
+      [new RetryAfter('1'), 'retry_after', 'permanent'],
+      [new Pause('1'), 'pause', 'permanent'],
+      [new Pause('1', 'api'), 'pause', 'pause'],
+      [new Snooze('1'), 'snooze', 'snooze'],
+    ]) {
+      const handler = mail.handler(() => Promise.reject(error));
+      const verdictAt = async (attempts) => (await run(handler, mail.message(MAIL), { attempts })).verdict;
+      assert.deepEqual(await Promise.all([0, 1, 2].map(verdictAt)), [first, last, 'permanent']);
+    }
+  });
+
+  it('applies its limits through a wrapper, and still handles the dead letter', async (t) => {
+    const [log, client, queue] = [logOf(t), clientOf(t), await createQueue({ maxRetryDelayMs: 0 })];
+    const slow = jobType('slow', { queue, maxAttempts: 2, timeoutMs: 1 });
+    const runs = [];
+    const handler = slow.handler(async (job) => {
+      runs.push(job.isLastAttempt);
+      await until(job.checkStop);
+    });
+    const { id } = await client.publish(slow.message(1));
+
+    client.consume(queue, (job) => handler({ ...job }));
+
+    const letter = await new Promise((resolve) => client.consume(`${queue}.dlq`, slow.handler(resolve)));
+    assert.deepEqual(runs, [false, true]);
+    assert.match(letter.headers['vez-failure'], /^\[slow\] stopped \(timeout/);
+    assert.ok(log().includes(`${id} [slow]`));
+    assert.doesNotMatch(log(), /belongs to/);
+  });
+
+  it('warns once about each limit that it cannot raise, and about the wrong queue', async (t) => {
+    const [log, client, queue] = [logOf(t), clientOf(t), await createQueue({ maxAttempts: 1, timeoutMs: 60_000 })];
+    const type = jobType('t', { queue, maxAttempts: 2, timeoutMs: 60_001 });
+    await client.publishAll([type.message(1), type.message(2)]);
+    client.consume(queue, route(type.handler(echo), sms.handler(echo)));
+    await drained(queue);
+    assert.deepEqual(log().match(/(?<=cannot raise )\w+/g), ['timeoutMs', 'maxAttempts']);
+    assert.match(log(), /sms belongs to queue q/);
+  });
+});
+
+describe('a route', () => {
+  const ofType = (type) => new Message('q', 1, { type });
+
+  it('passes other jobs to its fallback', async () => {
+    const handler = route(mail.handler(echo), () => 'fallback', sms.handler(echo));
+    const resultOf = async (type) => (await run(handler, ofType(type))).result;
+    assert.deepEqual(await Promise.all(['sms', 'new', undefined].map(resultOf)), [1, 'fallback', 'fallback']);
+    assert.equal((await run(sms.handler(echo), ofType(undefined))).verdict, 'retry');
+  });
+
+  it('snoozes each unknown type for 15 minutes, even after a flood of types', async (t) => {
+    const log = logOf(t);
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    const handler = sms.handler(echo);
+    const verdictOf = async (type) => (await run(handler, ofType(type))).verdict;
+    await Promise.all(Array.from({ length: 1_100 }, (_, index) => verdictOf(`flood-${index}`)));
+
+    now = 900_000;
+    assert.deepEqual([await verdictOf('new'), await verdictOf('new')], ['snooze', 'snooze']);
+    assert.equal(log().match(/unknown job type new/g).length, 1);
+    now += 899_999;
+    assert.equal(await verdictOf('new'), 'snooze');
+    now++;
+    assert.deepEqual([await verdictOf('new'), await verdictOf('newer')], ['retry', 'snooze']);
+  });
+});
