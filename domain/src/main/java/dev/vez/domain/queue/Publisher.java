@@ -86,8 +86,10 @@ final class Publisher {
           accepted.add(i, messages.get(i).id());
         }
       } else if (outcome instanceof MessageOutcome.Skipped(var holder)
+          && messages.get(i).publication() instanceof Publication.Message
           && !messages.get(i).idempotencyKey().isEmpty()) {
-        // A repeat of this request must not create the job once the holder has ended.
+        // A repeat of this request must not create the job once the holder has ended. Follow-ups
+        // are exempt: the producer of a duplicate would take the holder for its own batch.
         idempotencyKeys.add(
             queue, messages.get(i).idempotencyKey(), holder, group.entry.nextPosition());
       }

@@ -7,7 +7,6 @@ import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.KeyClaim;
 import dev.vez.domain.message.NewMessage;
-import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.queue.lifecycle.BatchMembers;
 import dev.vez.domain.queue.lifecycle.KeyClaims;
@@ -140,7 +139,6 @@ final class PublishingAcks {
         && command.publish().stream()
             .filter(each -> each.queue().equals(command.queue()))
             .flatMap(each -> each.messages().stream())
-            .filter(each -> each.publication().onConflict() != OnConflict.SKIP)
             .anyMatch(
                 each -> each.publication().uniqueKey().equals(lease.message.traits().uniqueKey()));
   }

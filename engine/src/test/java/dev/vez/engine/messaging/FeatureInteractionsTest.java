@@ -169,6 +169,27 @@ class FeatureInteractionsTest {
   }
 
   @Test
+  void shouldNotReportAnotherProducersBatchAsADuplicate() {
+    open();
+    PublishInput request = request(JOBS, CONTENT, "once", followUp("k", SKIP));
+    node.accepted(send(request));
+
+    assertThat(node.accepted(send(request)).status()).isEqualTo(Status.SKIPPED);
+  }
+
+  @Test
+  void shouldNotLetAReplacedJobReviveItsCancelledKey() {
+    publish(JOBS, key(FAIL));
+    Delivery job = take(JOBS);
+    publish(JOBS, key(REPLACE));
+    cancel("k");
+
+    then(job, next(JOBS, key(SKIP)));
+
+    assertThat(drain(JOBS)).isEmpty();
+  }
+
+  @Test
   void shouldGiveASafeRetryTheSameHandleAndNoConflict() {
     for (PublishOptions options : List.of(HANDLE, key(FAIL))) {
       PublishInput request =
@@ -303,6 +324,17 @@ class FeatureInteractionsTest {
     cancel("k");
 
     assertThat(drain(ROWS)).hasSize(1);
+    assertThat(status("k").state()).isEqualTo(State.CANCELLED);
+  }
+
+  @Test
+  void shouldDropTheFollowUpOfABatchThatTimesOutInACancelledOne() {
+    publish(ROWS, followUp("inner", FAIL).withBatch(open(), 1_000));
+    cancel("k");
+
+    node.scheduler.advanceMillis(1_100);
+
+    assertThat(drain(ROWS + ".dlq")).isEmpty();
     assertThat(status("k").state()).isEqualTo(State.CANCELLED);
   }
 

@@ -82,7 +82,7 @@ public final class FollowUps {
     MessageQueue queue = row.flow().queue;
     KeyState.Batch batch = Objects.requireNonNull(members.find(BatchMembers.batchOf(row)));
     MessageQueue target = queue.deadLetterQueue();
-    if (batch.isCancelled()) {
+    if (batch.isCancelled() || members.isCancelled(row.message().traits().batch())) {
       ended.end(queue, withCounts(row, batch), Ending.CANCELLED);
     } else if (batch.isComplete()) {
       release(row, batch); // This entry has removed the last members.
