@@ -2,128 +2,135 @@ package vez
 
 import (
 	"context"
-	"fmt"
 	"sync"
-
-	"google.golang.org/grpc/codes"
 
 	"example.com/vez/internal/proto"
 )
 
-// Batch is an open batch of jobs. Goroutines may share it until the fill function returns.
-type Batch struct {
-	// Name of the follow-up, for Client.Lookup and Client.Cancel.
-	Name string
+// A batch that waits for room in a backlog must leave most of the publisher's buffer to other messages.
+const membersBytes = unansweredBytes / 16
 
-	publish func(queue string, member Message) error
+// Batch is an open batch of jobs, and its Handle. Goroutines may share it until the fill function returns.
+type Batch struct {
+	// Published is the follow-up. In Job.Batch, it has no ID or Status, because only the ack publishes it.
+	Published
+
+	publish func(member Message) error
 }
 
-// Publish adds a member, which gets the batch's tenant. Like Client.Send, it does not wait for the answer, so it may return
-// the error of an earlier member. After any error, the batch fails.
-func (b *Batch) Publish(queue string, payload any, options ...Option) error {
-	return b.publish(queue, Message{payload, options})
+// Publish adds a member, which gets the batch's tenant and takes no IdempotencyKey. Like Client.Send, it blocks only while its
+// buffer is full, so it may return the error of an earlier member. After any error, the batch fails.
+func (b *Batch) Publish(member Message) error {
+	return b.publish(member)
 }
 
 // Batch runs a batch of jobs. The function fill publishes the members, which start at once. When it has returned and all
 // members are durable, Batch closes the batch, and returns its follow-up. The follow-up is delivered when all members have
-// ended, and has their Job.Counts. By default, it has a random Name, and a BatchTimeout of 7 days.
+// ended, and has their Job.Counts. By default, it has a random UniqueKey, and a BatchTimeout of 7 days. If it is Skipped, fill
+// still runs, but its members are discarded. While the tenant's backlog is full, each member waits up to Options.Timeout.
 //
-// If fill returns an error or panics, or a member is not accepted, the follow-up is cancelled. The members that were accepted
-// still run.
-func (c *Client) Batch(ctx context.Context, queue string, followUp Message, fill func(batch *Batch) error) (Published, error) {
+// If fill returns an error or panics, or a member is not accepted, the batch is cancelled: members that have not started are
+// dropped, and the key is held until the last member has ended. Batch returns the follow-up along with the error, so that Lookup
+// can wait for that. If the batch times out, or is cancelled or purged while it is open, the error matches ErrBatchClosed.
+func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *Batch) error) (Published, error) {
 	message, err := followUp.encodeFollowUp(c.injector(ctx))
-	if err = firstError(err, checkText("queue", queue)); err != nil {
+	if err != nil {
 		return Published{}, err
 	}
 	if fill == nil {
 		return Published{}, invalid("fill must not be nil")
 	}
 	message.IdempotencyKey = randomText()
-	published, err := c.publish(ctx, queue, message)
+	published, err := c.publish(ctx, followUp.queue, message)
 	if err != nil {
 		return Published{}, err
 	}
-	reference := &proto.BatchRef{Queue: queue, Name: published.Name, MessageId: published.ID}
-	cell := c.cells.of(queue, message.Tenant)
-	open := &members{ctx: ctx, client: c, cell: cell, tenant: message.Tenant, reference: reference, keys: map[[2]string]bool{}}
+	if published.Status == Duplicate { // The client's own retry.
+		published.Status = Created
+	}
+	open := &members{client: c, cell: c.cells.of(published.Queue, published.Tenant), followUp: published, backlogs: map[string]*backlog{}}
+	open.reference = &proto.BatchRef{Queue: published.Queue, UniqueKey: published.UniqueKey, MessageId: published.ID}
+	open.ctx, open.giveUp = context.WithCancel(ctx)
 	isComplete := false
 	defer func() {
-		if !isComplete {
+		if open.giveUp(); !isComplete {
 			open.cancel()
 		}
 	}()
-	if err := firstError(fill(&Batch{Name: published.Name, publish: open.publish}), open.finish(), ctx.Err()); err != nil {
-		return Published{}, err
+	if err := fill(&Batch{published, open.publish}); err != nil {
+		return published, err
+	}
+	if err := firstError(open.finish(), ctx.Err()); err != nil {
+		return published, err
 	}
 	isComplete = true
-	request := &proto.CloseBatchRequest{Batch: reference, Tenant: open.tenant}
-	return published, c.call(ctx, cell, "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isHarmless)
+	return published, open.close(false)
 }
 
 // members tracks the members of a batch that a producer has opened.
 type members struct {
 	ctx       context.Context
+	giveUp    context.CancelFunc // Stops sending members.
 	client    *Client
 	cell      *cell
-	tenant    string
+	followUp  Published
 	reference *proto.BatchRef
 
 	mutex      sync.Mutex
-	unanswered []member
-	keys       map[[2]string]bool // Queues and idempotency keys.
+	unanswered []*Result
+	bytes      int                 // Of the unanswered members.
+	backlogs   map[string]*backlog // By queue.
 	err        error
 	isFinished bool
 }
 
-type member struct {
-	result *Result
-	newKey string // The program's idempotency key, unless an earlier member has the same.
-}
-
-func (m *members) publish(queue string, message Message) error {
+func (m *members) publish(message Message) error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if m.isFinished {
 		return invalid("the batch is not open. Its function must wait for all goroutines that publish members")
 	}
-	for len(m.unanswered) > 0 && isClosed(m.unanswered[0].result.done) {
+	for len(m.unanswered) > 0 && (m.bytes >= membersBytes || isClosed(m.unanswered[0].done)) {
 		m.awaitFirst()
 	}
 	if m.err == nil {
-		m.err = m.send(queue, message)
+		m.err = m.send(message)
 	}
 	return m.err
 }
 
-func (m *members) send(queue string, message Message) error {
-	encoded, err := m.client.encode(m.ctx, queue, message)
+func (m *members) send(message Message) error {
+	encoded, err := message.encodeOrdinary(m.client.injector(m.ctx))
+	if encoded.GetIdempotencyKey() != "" {
+		return invalid("IdempotencyKey is not allowed for a member, because the batch would not wait for a duplicate. " +
+			"Give the follow-up a UniqueKey instead")
+	}
 	if err == nil {
-		err = within(m.tenant, encoded, m.reference)
+		err = within(m.followUp.Tenant, encoded, m.reference)
 	}
-	if err == nil && m.tenant == "" {
-		err = m.cell.checkStays(queue, message)
+	if err == nil && m.followUp.Tenant == "" {
+		err = m.cell.checkStays(message)
 	}
-	if err != nil {
+	if err != nil || m.followUp.Status == Skipped {
 		return err
 	}
-	var added member
-	if key := [2]string{queue, encoded.IdempotencyKey}; key[1] != "" && !m.keys[key] {
-		m.keys[key], added.newKey = true, key[1]
+	if m.backlogs[message.queue] == nil {
+		m.backlogs[message.queue] = &backlog{}
 	}
-	if added.result, err = m.cell.publisher.send(m.ctx, queue, encoded, true); err == nil {
-		m.unanswered = append(m.unanswered, added)
+	result, err := m.cell.publisher.send(m.ctx, message.queue, encoded, true, m.backlogs[message.queue])
+	if err == nil {
+		m.unanswered, m.bytes = append(m.unanswered, result), m.bytes+result.size+messageBytes
 	}
 	return err
 }
 
 func (m *members) awaitFirst() {
-	oldest := m.unanswered[0]
-	m.unanswered = m.unanswered[1:]
-	published, err := m.cell.publisher.await(m.ctx, oldest.result)
-	if published.Duplicate && oldest.newKey != "" {
-		err = &Error{Code: codes.AlreadyExists, message: fmt.Sprintf("the member with the idempotency key %q was published "+
-			"before this batch, so the follow-up would not wait for it. Use keys that are unique to the batch", oldest.newKey)}
+	if m.err != nil {
+		m.giveUp()
 	}
+	oldest := m.unanswered[0]
+	m.unanswered, m.bytes = m.unanswered[1:], m.bytes-oldest.size-messageBytes
+	_, err := m.cell.publisher.await(m.ctx, oldest)
 	m.err = firstError(m.err, err)
 }
 
@@ -137,15 +144,18 @@ func (m *members) finish() error {
 	return m.err
 }
 
-// cancel cancels the follow-up, even if the context has ended, unless a newer batch has taken its name.
+// close closes or cancels the batch. It ignores the context, because an open batch would hold its key until its timeout.
+func (m *members) close(cancel bool) error {
+	if m.followUp.Status == Skipped { // The batch belongs to another producer.
+		return nil
+	}
+	request := &proto.CloseBatchRequest{Batch: m.reference, Tenant: m.followUp.Tenant, Cancel: cancel}
+	return m.client.call(context.Background(), m.cell, "VezService/CloseBatch", request, &proto.CloseBatchResponse{}, isHarmless)
+}
+
 func (m *members) cancel() {
 	m.finish()
-	queue, name := m.reference.Queue, m.reference.Name
-	status, err := m.client.Lookup(context.Background(), queue, m.tenant, name, 0)
-	if err == nil && status.ID == m.reference.MessageId {
-		_, err = m.client.Cancel(context.Background(), queue, m.tenant, name)
-	}
-	if err != nil {
-		m.cell.warn("Queue %s: cannot cancel batch %s, so it will time out: %v", queue, name, err)
+	if err := m.close(true); err != nil {
+		m.cell.warn("Queue %s: cannot cancel batch %s, so it will time out: %v", m.followUp.Queue, m.followUp.ID, err)
 	}
 }

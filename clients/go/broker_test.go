@@ -164,13 +164,13 @@ func newClient(t testing.TB, options vez.Options) *vez.Client {
 
 func publish(t testing.TB, client *vez.Client, queue, payload string) string {
 	t.Helper()
-	published, err := client.Publish(background, queue, payload)
+	published, err := client.Publish(background, vez.NewMessage(queue, payload))
 	must(t, err)
 	return published.ID
 }
 
 // consume starts a worker. It returns how to stop it, and what Consume returns.
-func consume(t testing.TB, client *vez.Client, queue string, concurrency int, handle vez.Handler) (func(), <-chan error) {
+func consume(t testing.TB, client *vez.Client, queue string, concurrency int, handle vez.HandlerFunc) (func(), <-chan error) {
 	ctx, stop := context.WithCancel(background)
 	t.Cleanup(stop)
 	ended := make(chan error, 1)

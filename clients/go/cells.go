@@ -10,8 +10,6 @@ import (
 	"strings"
 	"sync"
 	"unicode/utf8"
-
-	"example.com/vez/internal/proto"
 )
 
 var (
@@ -170,17 +168,16 @@ func (c *cell) warn(format string, values ...any) {
 }
 
 // checkStays checks a valid message without a tenant that must be published in this cell, with its job or batch.
-func (c *cell) checkStays(queue string, message Message) error {
-	home := c.cells.of(queue, "")
+func (c *cell) checkStays(message Message) error {
+	home := c.cells.of(message.queue, "")
 	if home == c {
 		return nil
 	}
-	given := &proto.NewMessage{Headers: map[string]string{}} // Without the random name that encoding may add.
-	if err := message.flattened().apply(given); err != nil || given.Name == "" && given.IdempotencyKey == "" {
+	if given, err := message.draft(); err != nil || given.UniqueKey == "" { // Ignores the random key of a follow-up.
 		return err
 	}
-	return invalid("queue %s belongs to cell %s, but this message stays in cell %s with its job or batch, where its name or "+
-		"key would not be found. Pin both queues to one cell, or use a tenant", queue, home.name, c.name)
+	return invalid("queue %s belongs to cell %s, but this message stays in cell %s with its job or batch, where its unique "+
+		"key would not be found. Pin both queues to one cell, or use a tenant", message.queue, home.name, c.name)
 }
 
 // divide returns the part of a concurrency for each of the consumed cells.

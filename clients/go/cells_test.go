@@ -38,21 +38,21 @@ func TestTwoCells(t *testing.T) {
 		tenants := []string{"in-b", "in-a", ""}
 		var messages []vez.Message
 		for _, tenant := range tenants {
-			messages = append(messages, vez.NewMessage("x", vez.Tenant(tenant)))
+			messages = append(messages, vez.NewMessage(queue, "x", vez.Tenant(tenant)))
 		}
-		published, err := client.PublishAll(background, queue, messages, vez.Name("n"))
+		published, err := client.PublishAll(background, messages, vez.UniqueKey("n"))
 		must(t, err)
 		for i, tenant := range tenants {
-			routed, _ := client.Lookup(background, queue, tenant, "n", 0)
-			direct, err := second.Client.Lookup(background, queue, tenant, "n", 0)
+			routed, _ := client.Lookup(background, vez.Key{Queue: queue, Tenant: tenant, UniqueKey: "n"}, 0)
+			direct, err := second.Client.Lookup(background, vez.Key{Queue: queue, Tenant: tenant, UniqueKey: "n"}, 0)
 			if must(t, err); routed.ID != published[i].ID || (direct.ID == routed.ID) != (tenant == "in-b") {
 				t.Errorf("Got %+v and %+v for %q", routed, direct, tenant)
 			}
 		}
-		_, err = client.Publish(background, queue, "x", vez.Tenant("in-b"))
+		_, err = client.Publish(background, vez.NewMessage(queue, "x", vez.Tenant("in-b")))
 		must(t, err)
 		publish(t, second.Client, queue, "x")
-		result, _ := client.Cancel(background, queue, "in-b", "n")
+		result, _ := client.Cancel(background, vez.Key{Queue: queue, Tenant: "in-b", UniqueKey: "n"})
 		ofTenant, _ := client.CancelAll(background, queue, "in-b")
 		withoutTenant, _ := client.CancelAll(background, queue, "default")
 		if result != vez.Cancelled || ofTenant != 1 || withoutTenant != 2 {
@@ -64,32 +64,34 @@ func TestTwoCells(t *testing.T) {
 		const misplaced = "belongs to cell a, but this message stays in cell b"
 		keep := vez.Keep(time.Hour)
 		runBatch := func(option vez.Option) (vez.Published, error) {
-			return client.Batch(background, other, vez.NewMessage("follow-up", keep), func(batch *vez.Batch) error {
-				return batch.Publish(queue, "member", option)
+			return client.Batch(background, vez.NewMessage(other, "follow-up", keep), func(batch *vez.Batch) error {
+				return batch.Publish(vez.NewMessage(queue, "member", option))
 			})
 		}
-		if _, err := runBatch(vez.IdempotencyKey("k")); !strings.Contains(fmt.Sprint(err), misplaced) {
+		if _, err := runBatch(vez.UniqueKey("k")); !strings.Contains(fmt.Sprint(err), misplaced) {
 			t.Errorf("Got %v", err)
 		}
 		followUp, err := runBatch(keep)
 		must(t, err)
-		if jobs := second.Drain(t, queue, func(context.Context, *vez.Job) error { return nil }); jobs != 1 {
+		if jobs := second.Drain(t, queue, vez.HandlerFunc(func(context.Context, *vez.Job) error { return nil })); jobs != 1 {
 			t.Fatalf("Got %d members", jobs)
 		}
-		ofTenant, err := client.Publish(background, other, "x", vez.Tenant("in-b"), keep)
+		ofTenant, err := client.Publish(background, vez.NewMessage(other, "x", vez.Tenant("in-b"), keep))
 		must(t, err)
-		consume(t, client, other, 2, func(_ context.Context, job *vez.Job) error { return job.Then(queue, "x", vez.Name("n")) })
-		if status, _ := client.Lookup(background, other, "", followUp.Name, patience); !strings.Contains(status.Error, misplaced) {
+		consume(t, client, other, 2, func(_ context.Context, job *vez.Job) error {
+			return job.Then(vez.NewMessage(queue, "x", vez.UniqueKey("n")))
+		})
+		if status, _ := client.Lookup(background, followUp, patience); !strings.Contains(status.Error, misplaced) {
 			t.Errorf("Got %+v", status)
 		}
-		if status, _ := client.Lookup(background, other, "in-b", ofTenant.Name, patience); status.State != vez.StateSucceeded {
+		if status, _ := client.Lookup(background, ofTenant, patience); status.State != vez.StateSucceeded {
 			t.Errorf("Got %+v", status)
 		}
 	})
 
 	run("a worker runs jobs from all cells", func(t *testing.T, client *vez.Client, queue, _ string) {
-		inA := vez.NewMessage("x", vez.Tenant("in-a"))
-		published, err := client.PublishAll(background, queue, []vez.Message{inA, inA, vez.NewMessage("x", vez.Tenant("in-b"))})
+		inA := vez.NewMessage(queue, "x", vez.Tenant("in-a"))
+		published, err := client.PublishAll(background, []vez.Message{inA, inA, vez.NewMessage(queue, "x", vez.Tenant("in-b"))})
 		must(t, err)
 		started, finish := make(chan string, 3), make(chan struct{})
 		stop, ended := consume(t, client, queue, 2, func(_ context.Context, job *vez.Job) error {
@@ -118,7 +120,7 @@ func TestOtherTenantsAreServedWhileACellIsDown(t *testing.T) {
 		started <- job.ID
 		return nil
 	})
-	published, err := client.Publish(background, queue, "x", vez.Tenant("in-a"))
+	published, err := client.Publish(background, vez.NewMessage(queue, "x", vez.Tenant("in-a")))
 	if must(t, err); next(t, started) != published.ID {
 		t.Error("Expected the job of the cell a")
 	}
@@ -137,8 +139,8 @@ func TestCellsThatRejectADeclarationAreNamedAndStopTheWorker(t *testing.T) {
 		t.Errorf("Got %v", err)
 	}
 	pinned := newClient(t, vez.Options{Address: fmt.Sprintf("a=%s;b=%s;pin:bob=b", broker.Address, listener.Addr())})
-	_, ofLookup := pinned.Lookup(background, queue, "bob", "name", 0)
-	_, ofCancel := pinned.Cancel(background, queue, "bob", "name")
+	_, ofLookup := pinned.Lookup(background, vez.Key{Queue: queue, Tenant: "bob", UniqueKey: "name"}, 0)
+	_, ofCancel := pinned.Cancel(background, vez.Key{Queue: queue, Tenant: "bob", UniqueKey: "name"})
 	for _, err := range []error{ofLookup, ofCancel} {
 		if !strings.HasPrefix(fmt.Sprint(err), "Cell b: ") {
 			t.Errorf("Got %v", err)

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -133,21 +134,20 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 	return config, nil
 }
 
-// Publish publishes a message and waits until it is durable. A payload of type []byte or string is sent unchanged, and nil is
-// an empty payload. Anything else is encoded with encoding/json, and gets the header content-type.
+// Publish publishes a message and waits until it is durable. Its result is a Handle for Lookup and Cancel.
 //
 // If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
 // not in the queue and will not be sent, even if ctx has ended.
-func (c *Client) Publish(ctx context.Context, queue string, payload any, options ...Option) (Published, error) {
-	encoded, err := c.encode(ctx, queue, Message{payload, options})
+func (c *Client) Publish(ctx context.Context, message Message) (Published, error) {
+	encoded, err := message.single().encodeOrdinary(c.injector(ctx))
 	if err != nil {
 		return Published{}, err
 	}
-	return c.publish(ctx, queue, encoded)
+	return c.publish(ctx, message.queue, encoded)
 }
 
 func (c *Client) publish(ctx context.Context, queue string, message *proto.NewMessage) (Published, error) {
-	result, err := c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true)
+	result, err := c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true, nil)
 	if err != nil {
 		return Published{}, err
 	}
@@ -159,22 +159,24 @@ func (c *Client) publish(ctx context.Context, queue string, message *proto.NewMe
 //
 // It returns one entry for each message, which is empty if that message has failed, and the first error. To learn the error of
 // each, use Send.
-func (c *Client) PublishAll(ctx context.Context, queue string, messages []Message, options ...Option) ([]Published, error) {
+func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...Option) ([]Published, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	encoded := make([]*proto.NewMessage, len(messages))
 	errs := make([]error, len(messages))
 	for i, message := range messages {
-		if encoded[i], errs[i] = c.encode(ctx, queue, message.withShared(options)); errs[i] != nil {
+		message.options = slices.Concat(options, message.options)
+		if encoded[i], errs[i] = message.encodeOrdinary(c.injector(ctx)); errs[i] != nil {
 			return make([]Published, len(messages)), errs[i]
 		}
 	}
-	if err := checkShared(encoded, options); err != nil {
+	if err := checkShared(messages, encoded, options); err != nil {
 		return make([]Published, len(messages)), err
 	}
 	results := make([]*Result, len(messages))
 	for i, message := range encoded {
-		results[i], errs[i] = c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true)
+		queue := messages[i].queue
+		results[i], errs[i] = c.cells.of(queue, message.Tenant).publisher.send(ctx, queue, message, true, nil)
 	}
 	published := make([]Published, len(messages))
 	var failure error
@@ -199,34 +201,29 @@ func (c *Client) PublishAll(ctx context.Context, queue string, messages []Messag
 // The client sends a message again if it was certainly not accepted and a retry can help: while a cluster elects a leader,
 // a broker restarts, or a limit is reached. It also does so if the outcome is unknown, for example because a connection
 // breaks, and the broker accepts the message only once (see Options.DisableIdempotency).
-func (c *Client) Send(ctx context.Context, queue string, payload any, options ...Option) (*Result, error) {
-	encoded, err := c.encode(ctx, queue, Message{payload, options})
+func (c *Client) Send(ctx context.Context, message Message) (*Result, error) {
+	encoded, err := message.encodeOrdinary(c.injector(ctx))
 	if err != nil {
 		return nil, err
 	}
-	return c.cells.of(queue, encoded.Tenant).publisher.send(ctx, queue, encoded, false)
+	return c.cells.of(message.queue, encoded.Tenant).publisher.send(ctx, message.queue, encoded, false, nil)
 }
 
-// encode returns a copy of a message as the broker gets it, or an error if it is invalid.
-func (c *Client) encode(ctx context.Context, queue string, message Message) (*proto.NewMessage, error) {
-	if err := checkText("queue", queue); err != nil {
-		return nil, err
+// checkShared rejects options that would give two messages of a queue and tenant the same unique key or idempotency key.
+func checkShared(messages []Message, encoded []*proto.NewMessage, options []Option) error {
+	shared, err := Message{options: options}.draft()
+	if err != nil {
+		return err
 	}
-	return message.encodeOrdinary(c.injector(ctx))
-}
-
-// checkShared rejects options that would give two messages of a tenant the same name or idempotency key.
-func checkShared(messages []*proto.NewMessage, options []Option) error {
-	shared, _ := Message{"", options}.encode(nil) // Nil if the options are invalid without a message.
-	seen := map[[3]string]bool{}
-	for _, message := range messages {
+	seen := map[[4]string]bool{}
+	for i, message := range encoded {
 		for _, field := range [][3]string{
-			{"Name", message.Name, shared.GetName()}, {"IdempotencyKey", message.IdempotencyKey, shared.GetIdempotencyKey()},
+			{"UniqueKey", message.UniqueKey, shared.UniqueKey}, {"IdempotencyKey", message.IdempotencyKey, shared.IdempotencyKey},
 		} {
 			if field[1] == "" || field[1] != field[2] {
 				continue
 			}
-			key := [3]string{message.Tenant, field[0], field[1]}
+			key := [4]string{messages[i].queue, message.Tenant, field[0], field[1]}
 			if seen[key] {
 				return invalid("%s must be unique within a tenant, or only one of the messages would run", field[0])
 			}
@@ -251,19 +248,23 @@ const (
 	// Cancelled means that the message was removed.
 	Cancelled CancelResult = "CANCELLED"
 
-	// Running means that a worker has the message. Its handler gets the stop signal within 5 seconds, but may still finish.
+	// Running means that a worker has the message. Its handler gets the stop signal at once, but may still finish.
 	Running CancelResult = "RUNNING"
 
-	// NotFound means that the tenant has no message with this name.
+	// NotFound means that no message of the tenant holds the key.
 	NotFound CancelResult = "NOT_FOUND"
 )
 
-// Cancel cancels the message that was published with a tenant and a Name. The tenant is empty if the message has none. The
-// message is never delivered again, even after a leader change. If an answer is lost, the client repeats the call, so
-// NotFound does not prove that the job has run.
-func (c *Client) Cancel(ctx context.Context, queue, tenant, name string) (CancelResult, error) {
-	request, response := &proto.CancelRequest{Queue: queue, Tenant: tenant, Names: []string{name}}, &proto.CancelResponse{}
-	if err := c.call(ctx, c.cells.of(queue, tenant), "VezService/Cancel", request, response, isHarmless); err != nil {
+// Cancel cancels a message, a schedule or a batch. The message is never delivered again, even after a leader change. If an
+// answer is lost, the client repeats the call, so NotFound does not prove that the job has run. A handle without a key is an error.
+func (c *Client) Cancel(ctx context.Context, handle Handle) (CancelResult, error) {
+	key, err := keyOf(handle)
+	if err != nil {
+		return "", err
+	}
+	request := &proto.CancelRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKeys: []string{key.UniqueKey}}
+	response := &proto.CancelResponse{}
+	if err := c.call(ctx, c.cells.of(key.Queue, key.Tenant), "VezService/Cancel", request, response, isHarmless); err != nil {
 		return "", err
 	}
 	if len(response.Results) == 0 || !isKnown(response.Results[0]) {

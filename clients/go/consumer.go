@@ -60,15 +60,20 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 	if concurrency < 1 || concurrency > concurrencyMax {
 		return invalid("concurrency must be from 1 to %d, but is %d", concurrencyMax, concurrency)
 	}
-	if handler == nil {
-		return invalid("handler must not be nil")
-	}
-	if err := checkText("queue", queue); err != nil {
+	queues, err := Route(handler).types()
+	if err := firstError(err, checkText("queue", queue)); err != nil {
 		return err
 	}
 	parts, err := c.cells.divide(concurrency)
 	if err != nil {
 		return err
+	}
+	routing := &routing{firstSeen: map[string]time.Time{}}
+	routing.warn = func(text string) { c.options.Logger.Warn("Queue " + queue + ": " + text) }
+	for name, home := range queues {
+		if name != "" && queue != home && queue != home+".dlq" { // Not an error, because any queue can receive dead letters.
+			routing.warnOnce("job type %s belongs to queue %s, so its jobs arrive here only as dead letters. Check the queue's name", name, home)
+		}
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -80,6 +85,7 @@ func (c *Client) Consume(ctx context.Context, queue string, concurrency int, han
 			queue:       queue,
 			concurrency: parts[index],
 			handler:     handler,
+			routing:     routing,
 			running:     map[string]*task{},
 			acked:       map[string]*proto.Done{},
 			bytesMax:    firstBatchBytes,
@@ -110,6 +116,7 @@ type consumer struct {
 	queue       string
 	concurrency int
 	handler     Handler
+	routing     *routing
 
 	mutex      sync.Mutex
 	news       *sync.Cond // for the next request
@@ -135,7 +142,7 @@ func (c *consumer) warn(format string, values ...interface{}) {
 // start runs the handler if the lease is known to be valid. Otherwise, the job waits for an extension.
 func (c *consumer) start(task *task) {
 	if task.mayStart() {
-		go c.work(task, jobOf(task.lease, task))
+		go c.work(task, jobOf(task.lease, task, c.routing))
 	} else {
 		task.isWaiting, task.extendAt = true, time.Time{}
 		task.confirmedAt = time.Now() // The broker gets one visibility timeout to answer.
@@ -149,15 +156,14 @@ func (c *consumer) resume(task *task) {
 	}
 	if task.stopReason != "" || c.isStopping {
 		if task.stopReason == StopLeaseLost {
-			c.warn("skipped message %s because its lease could not be confirmed before the job started", task.id)
+			c.warn("skipped message %s because its lease could not be confirmed before the job started", task)
 		}
-		task.signal.cancel()
+		task.signal.end()
 		task.isWaiting, task.isSettled, task.isLost = false, true, true
 		task.report = report{isFailed: true, isReleased: true}
 		c.settled = append(c.settled, task)
 	} else if task.mayStart() {
-		task.signal.cancel() // The wait does not count towards the job's time limit.
-		task.isWaiting, task.startedAt, task.signal = false, time.Now(), newStopSignal(task.timeout)
+		task.isWaiting, task.startedAt = false, time.Now()
 		c.start(task)
 	}
 }
@@ -182,27 +188,28 @@ func (c *consumer) work(task *task, job *Job) {
 			result.stack = shortened(stack[1:], stackBytes)
 		}
 	}()
-	ctx := task.signal.ctx
+	ctx, cancel := task.signal.withTimeout(task.signal.ctx, durationOf(job.delivery.TimeoutMs))
+	defer cancel()
 	if c.client.options.Extract != nil {
 		ctx = c.client.options.Extract(ctx, job.Headers)
 	}
 	task.effects.inject = c.client.injector(ctx)
-	task.effects.warn = func(err error) { c.warn("the progress of message %s was not reported: %v", task.id, err) }
-	result = reportOf(c.handler(ctx, job))
+	task.effects.warn = func(err error) { c.warn("the progress of message %s was not reported: %v", task, err) }
+	result = reportOf(c.handler.Handle(ctx, job))
 	var err error
 	if result.used, err = copyUsed(job.Used); err != nil {
-		c.warn("the usage of message %s was not reported: %v", task.id, err)
+		c.warn("the usage of message %s was not reported: %v", task, err)
 	}
 }
 
 // finish settles the message of a handler that has ended, unless the consumer has given the handler up.
 func (c *consumer) finish(task *task, result report, stack string) {
-	defer task.signal.cancel()
+	defer task.signal.end()
 	if verdict := result.verdict; verdict != nil {
 		if err := verdict.check(); err != nil {
 			result.failure, result.verdict = err.Error(), nil
 		} else if verdict.Duration > verdictTimeMax {
-			c.warn("the verdict for message %s was shortened from %s to the maximum of 7 days", task.id, verdict.Duration)
+			c.warn("the verdict for message %s was shortened from %s to the maximum of 7 days", task, verdict.Duration)
 		}
 	}
 	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {
@@ -211,7 +218,7 @@ func (c *consumer) finish(task *task, result report, stack string) {
 			result.failure = fmt.Sprintf("stopped (%s): %s", reason, result.failure)
 		}
 		if reason != StopCancelled || !result.isCanceled {
-			c.warn("the handler failed for message %s: %s%s", task.id, result.failure, stack)
+			c.warn("the handler failed for message %s: %s%s", task, result.failure, stack)
 		}
 	}
 	c.mutex.Lock()
@@ -220,9 +227,11 @@ func (c *consumer) finish(task *task, result report, stack string) {
 		c.ignoring--
 		c.news.Broadcast()
 	} else if c.running[task.id] == task { // Otherwise, the consumer has ended.
-		if reason := task.signal.reason(); reason != "" && !result.isFailed {
+		reason := task.signal.reason()
+		isLoggedLater := reason == StopCancelled && result.done.GetPublish() != nil // When the broker answers the ack.
+		if reason != "" && !result.isFailed && !isLoggedLater {
 			c.warn("the handler of message %s returned after the stop signal (%s), so the job counts as done. "+
-				"To abort a job, return an error", task.id, reason)
+				"To abort a job, return an error", task, reason)
 		}
 		c.settle(task, result)
 	}
@@ -237,7 +246,7 @@ func (c *consumer) watch(task *task) {
 	}
 	task.isIgnoring = true
 	c.warn("the handler of message %s ignores the stop signal (%s) and may overlap with the next delivery. "+
-		"Return when the context is done", task.id, task.stopReason)
+		"Return when the context is done", task, task.stopReason)
 	if task.stopReason != StopLeaseLost { // The broker accepts a late ack if nobody else has the job.
 		task.isGivenUp = true
 		c.ignoring++
@@ -246,7 +255,7 @@ func (c *consumer) watch(task *task) {
 }
 
 func (c *consumer) settle(task *task, result report) {
-	result.isReleased = result.isFailed && (task.stopReason == StopShutdown || task.stopReason == StopLeaseLost)
+	result.isReleased = result.isFailed && !result.isRejected && (task.stopReason == StopShutdown || task.stopReason == StopLeaseLost)
 	task.report, task.isSettled, task.worked = result, true, time.Since(task.startedAt)
 	task.owesProgress = task.isFailed && task.hasNewProgress()
 	if task.done != nil {
@@ -266,15 +275,15 @@ func (c *consumer) settle(task *task, result report) {
 	c.news.Broadcast()
 }
 
-// reject fails a job whose ack cannot be applied.
+// reject dead-letters a job whose ack cannot be applied, because a retry would repeat its work.
 func (c *consumer) reject(task *task, why string) {
 	result := failed("cannot publish the job's messages or store its result: " + why)
-	c.warn("message %s failed: %s", task.id, result.failure)
+	c.warn("message %s failed: %s", task, result.failure)
 	delete(c.acked, task.id)
 	if c.running[task.id] == nil {
 		c.running[task.id] = task
 	}
-	result.used = task.used
+	result.used, result.isRejected = task.used, true
 	c.settle(task, result)
 }
 
@@ -458,15 +467,32 @@ func (c *consumer) receive(response *proto.SubscribeResponse) *Error {
 		c.credit--
 		c.deliver(delivery)
 	}
+	if len(response.Stopped) > 0 {
+		c.stopJobs(response.Stopped)
+	}
 	c.news.Broadcast()
 	return nil
+}
+
+// stopJobs signals the jobs with these leases, and releases those that have not started.
+func (c *consumer) stopJobs(leaseIDs [][]byte) {
+	isStopped := map[string]bool{}
+	for _, id := range leaseIDs {
+		isStopped[string(id)] = true
+	}
+	for _, task := range c.running {
+		if isStopped[string(task.lease.LeaseId)] {
+			task.stop(StopCancelled)
+			c.resume(task)
+		}
+	}
 }
 
 func (c *consumer) deliver(delivery *proto.Delivery) {
 	id := delivery.Message.Id
 	before := c.running[id]
 	if done, isAcked := c.acked[id]; isAcked { // The work was done, but outlasted its lease.
-		c.settle(&task{id: id, lease: delivery, startedAt: time.Now()}, report{done: done})
+		c.settle(newTask(delivery), report{done: done})
 	} else if before != nil && !before.isSettled {
 		before.continueUnder(delivery)
 		c.started = before
@@ -500,6 +526,9 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 	} else if status == proto.SettleStatus_SETTLE_STATUS_CANCELLED {
 		task.confirmedAt = time.Now()
 		task.stop(StopCancelled)
+		if !sent.isExtension && task.done.GetPublish() != nil {
+			c.warn("message %s was cancelled or replaced, so its job's messages were not published", task)
+		}
 	} else if status != proto.SettleStatus_SETTLE_STATUS_FAILED {
 		c.refused(sent)
 	}
@@ -515,7 +544,7 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 			}
 		}
 		err := errorOfFailure(failure)
-		if isHarmless(err) {
+		if isHarmless(err) || task.done != nil && (err.Code == codes.Unavailable || err.Code == codes.ResourceExhausted) {
 			task.isRepeated = true
 			c.failed = append(c.failed, task) // A retry is harmless, because it names the lease.
 			return
@@ -525,12 +554,12 @@ func (c *consumer) answered(sent settlement, index int, response *proto.SettleRe
 			return
 		}
 		if task.verdict != nil {
-			c.warn("the verdict for message %s is invalid, so this is an ordinary failure: %v", task.id, err)
+			c.warn("the verdict for message %s is invalid, so this is an ordinary failure: %v", task, err)
 			task.verdict = nil
 			c.settled = append(c.settled, task)
 			return
 		}
-		c.warn("cannot settle message %s, so it may run again: %v", task.id, err)
+		c.warn("cannot settle message %s, so it may run again: %v", task, err)
 	}
 	if !task.isFailed {
 		if status != proto.SettleStatus_SETTLE_STATUS_LEASE_LOST {
@@ -555,7 +584,7 @@ func (c *consumer) refused(sent settlement) {
 		return
 	}
 	c.warn("lost the lease of message %s, so the job may run twice. If this worker was paused or cut off from the broker, "+
-		"raise the queue's visibility timeout", task.id)
+		"raise the queue's visibility timeout", task)
 }
 
 // look stops the consumer when its context ends. It looks regularly for leases to extend, handlers to stop, and

@@ -78,7 +78,11 @@ func TestFinishedJobWithAnInvalidReportIsAcked(t *testing.T) {
 func TestManyLongErrorsAtOnceFitIntoRequests(t *testing.T) {
 	const count = 300
 	queue, client := newQueue(t), newClient(t, vez.Options{})
-	_, err := client.PublishAll(background, queue, make([]vez.Message, count))
+	messages := make([]vez.Message, count)
+	for i := range messages {
+		messages[i] = vez.NewMessage(queue, nil)
+	}
+	_, err := client.PublishAll(background, messages)
 	must(t, err)
 	var all sync.WaitGroup
 	all.Add(count)
@@ -168,7 +172,7 @@ func TestWrappedAndExcessiveVerdictsApply(t *testing.T) {
 	queue, client := queueName(), newClient(t, vez.Options{})
 	must(t, client.DeclareQueue(background, queue, vez.Settings{MaxRetryDelay: vez.Duration(0)}))
 	for _, payload := range []any{1, 2, "not JSON"} {
-		_, err := client.Publish(background, queue, payload)
+		_, err := client.Publish(background, vez.NewMessage(queue, payload))
 		must(t, err)
 	}
 

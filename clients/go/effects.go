@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"example.com/vez/internal/proto"
 )
@@ -25,6 +26,9 @@ type effects struct {
 	warn        func(progressErr error) // Nil without a worker.
 	warnOnce    sync.Once
 
+	requestedTenant string
+	isLastOfType    atomic.Bool // Whether the job type allows no further attempt.
+
 	mutex    sync.Mutex
 	progress string
 	result   []byte
@@ -34,10 +38,10 @@ type effects struct {
 	hasEnded bool
 }
 
-// Returning returns a handler whose value is the job's result, for Client.Lookup. The broker only stores it if the message
+// Returning returns an untyped handler whose value is the job's result, for Client.Lookup. The broker only stores it if the message
 // has the option Keep. A result that is not JSON of at most 64 KiB is a permanent failure, because a retry would only repeat
 // the work.
-func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) Handler {
+func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) HandlerFunc {
 	return func(ctx context.Context, job *Job) error {
 		value, err := handler(ctx, job)
 		if err != nil {
@@ -55,33 +59,42 @@ func Returning[R any](handler func(ctx context.Context, job *Job) (R, error)) Ha
 	}
 }
 
+// WithResult is Returning for a function with a payload. Pass what it returns to JobType.Handler or JSON.
+func WithResult[T, R any](handler func(ctx context.Context, job *Job, payload T) (R, error)) func(context.Context, *Job, T) error {
+	return func(ctx context.Context, job *Job, payload T) error {
+		return Returning(func(ctx context.Context, job *Job) (R, error) { return handler(ctx, job, payload) })(ctx, job)
+	}
+}
+
 // Then publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all. It returns at once.
 //
-// The message gets the job's tenant, and takes no idempotency key. If the job is a member of a batch, the message joins that
-// batch, unless it is a schedule. A job can publish 1,024 messages. If Then returns an error, or the broker rejects one of
-// the messages, the attempt fails, even if the handler returns nil.
-func (j *Job) Then(queue string, payload any, options ...Option) error {
-	message, err := j.encode(queue, Message{payload, options}, Message.encodeOrdinary)
+// The message gets the job's tenant and, by default, its lane. It takes no idempotency key. If the job is a member of a batch,
+// the message joins that batch, unless it is a schedule. A job can publish 1,024 messages.
+//
+// If Then returns an error, the attempt fails, even if the handler returns nil. If the broker rejects a message, for example because
+// its unique key is held, the job becomes a dead letter. A cancelled job publishes nothing.
+func (j *Job) Then(next Message) error {
+	message, err := j.encode(next, Message.encodeOrdinary)
 	if message.GetRepeat() != nil {
-		return j.add(queue, message, nil, err)
+		return j.add(next.queue, message, nil, err)
 	}
-	return j.add(queue, message, j.own().batch, err)
+	return j.add(next.queue, message, j.own().batch, err)
 }
 
 // ThenOutsideBatch is like Then, but the job's batch does not wait for the message.
-func (j *Job) ThenOutsideBatch(queue string, payload any, options ...Option) error {
-	message, err := j.encode(queue, Message{payload, options}, Message.encodeOrdinary)
-	return j.add(queue, message, nil, err)
+func (j *Job) ThenOutsideBatch(next Message) error {
+	message, err := j.encode(next, Message.encodeOrdinary)
+	return j.add(next.queue, message, nil, err)
 }
 
 // Batch is like Client.Batch, but the ack publishes the follow-up and its members, as it does for Then.
-func (j *Job) Batch(queue string, followUp Message, fill func(batch *Batch) error) error {
+func (j *Job) Batch(followUp Message, fill func(batch *Batch) error) error {
 	own := j.own()
-	message, err := j.encode(queue, followUp, Message.encodeFollowUp)
+	message, err := j.encode(followUp, Message.encodeFollowUp)
 	if fill == nil {
 		err = invalid("fill must not be nil")
 	}
-	if err = j.add(queue, message, own.batch, err); err != nil {
+	if err = j.add(followUp.queue, message, own.batch, err); err != nil {
 		return err
 	}
 	err = invalid("the batch is incomplete because its function panicked")
@@ -90,21 +103,22 @@ func (j *Job) Batch(queue string, followUp Message, fill func(batch *Batch) erro
 		defer own.mutex.Unlock()
 		own.err = firstError(own.err, err) // The follow-up of an incomplete batch must not run.
 	}()
-	reference := &proto.BatchRef{Queue: queue, Name: message.Name}
-	err = fill(&Batch{Name: message.Name, publish: func(queue string, member Message) error {
-		message, err := j.encode(queue, member, Message.encodeOrdinary)
-		return j.add(queue, message, reference, err)
+	reference := &proto.BatchRef{Queue: followUp.queue, UniqueKey: message.UniqueKey}
+	handle := Published{Key: Key{followUp.queue, own.requestedTenant, message.UniqueKey}}
+	err = fill(&Batch{Published: handle, publish: func(member Message) error {
+		message, err := j.encode(member, Message.encodeOrdinary)
+		return j.add(member.queue, message, reference, err)
 	}})
 	return err
 }
 
 func (j *Job) encode(
-	queue string, message Message, encode func(Message, func(map[string]string)) (*proto.NewMessage, error),
+	message Message, encode func(Message, func(map[string]string)) (*proto.NewMessage, error),
 ) (*proto.NewMessage, error) {
 	own := j.own()
 	encoded, err := encode(message, own.inject)
 	if err == nil && own.cell != nil {
-		err = own.cell.checkStays(queue, message)
+		err = own.cell.checkStays(message)
 	}
 	return encoded, err
 }
@@ -123,7 +137,7 @@ func (j *Job) add(queue string, message *proto.NewMessage, batch *proto.BatchRef
 	case own.count >= thenMessagesMax:
 		err = invalid("a job can publish at most %d messages. Publish the rest from a follow-on job", thenMessagesMax)
 	default:
-		err = firstError(checkText("queue", queue), within(j.Tenant, message, batch))
+		err = within(j.Tenant, message, batch)
 	}
 	if err != nil {
 		own.err = firstError(own.err, err)
@@ -167,7 +181,7 @@ func (j *Job) Effects() (published []*Job, result json.RawMessage, err error) {
 	defer own.mutex.Unlock()
 	for _, request := range own.publish {
 		for _, message := range request.Messages {
-			published = append(published, delivered(request.Queue, j.Tenant, message))
+			published = append(published, delivered(request.Queue, j.Tenant, j.Lane, message))
 		}
 	}
 	return published, own.result, own.err

@@ -24,6 +24,12 @@ const (
 // ErrClosed is returned by the methods of a client that is closed.
 var ErrClosed = errors.New("the client is closed")
 
+// These errors match an Error with the corresponding Reason. Test for them with errors.Is.
+var (
+	ErrUniqueKeyConflict = errors.New("an unfinished message holds the unique key")
+	ErrBatchClosed       = errors.New("the batch is no longer open")
+)
+
 // Error describes a call that failed, or whose outcome is unknown. The methods of a client return it as *Error, or else
 // ErrClosed or the error of a context.
 type Error struct {
@@ -46,9 +52,14 @@ func (e *Error) Error() string {
 	return e.message
 }
 
-// Unwrap returns the error of the context if that has ended the call, otherwise nil.
+// Unwrap returns the error of the context or of a payload's Validate method if that has ended the call, otherwise nil.
 func (e *Error) Unwrap() error {
 	return e.cause
+}
+
+// Is lets errors.Is recognize ErrUniqueKeyConflict and ErrBatchClosed.
+func (e *Error) Is(target error) bool {
+	return target == ErrUniqueKeyConflict && e.Reason == "UNIQUE_KEY_CONFLICT" || target == ErrBatchClosed && e.Reason == "BATCH_CLOSED"
 }
 
 // Retryable returns whether the request was certainly not executed, and a retry may succeed.

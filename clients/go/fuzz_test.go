@@ -53,8 +53,12 @@ func FuzzMessages(f *testing.F) {
 		if life > 0 && life < time.Hour {
 			life += time.Hour
 		}
-		published, err := client.Publish(background, queue, payload,
-			vez.Headers(headers), vez.IdempotencyKey(key), vez.Name(name), vez.Delay(due), vez.TTL(life))
+		var onConflict vez.Option
+		if name != "" { // The previous job may still hold the key.
+			onConflict = vez.OnConflict(vez.Replace)
+		}
+		published, err := client.Publish(background, vez.NewMessage(queue, payload,
+			vez.Headers(headers), vez.IdempotencyKey(key), vez.UniqueKey(name), onConflict, vez.Delay(due), vez.TTL(life)))
 		if err != nil {
 			texts := header + " " + value + " " + key + " " + name
 			isPlain := utf8.ValidString(texts) && len(texts) < 100 && header != "" && len(payload) < 50_000
@@ -63,7 +67,7 @@ func FuzzMessages(f *testing.F) {
 			}
 			return
 		}
-		if published.Duplicate {
+		if published.Status == vez.Duplicate {
 			return
 		}
 		handlers <- func(job *vez.Job) error {

@@ -31,12 +31,8 @@ const (
 	amountMax       = 1_000_000_000
 )
 
-// Handler processes a job. Returning nil acks the message. An error is a failed attempt, unless it is or wraps a Verdict. The
-// context ends when the handler should stop; see StopReason.
-type Handler func(ctx context.Context, job *Job) error
-
-// JSON returns a handler that decodes each payload into a T. A payload that cannot be decoded is a permanent failure.
-func JSON[T any](handler func(ctx context.Context, job *Job, payload T) error) Handler {
+// JSON returns an untyped handler that decodes each payload into a T. A payload that cannot be decoded is a permanent failure.
+func JSON[T any](handler func(ctx context.Context, job *Job, payload T) error) HandlerFunc {
 	return func(ctx context.Context, job *Job) error {
 		var payload T
 		if err := job.JSON(&payload); err != nil {
@@ -57,8 +53,8 @@ type Job struct {
 	// Tenant is the tenant that the producer has named, else the one that the queue's script has chosen, else "default".
 	Tenant string
 
-	// Name and Lane are empty if the message has none.
-	Name, Lane string
+	// Type, UniqueKey and Lane are empty if the message has none.
+	Type, UniqueKey, Lane string
 
 	// Counts says how the members of a batch have ended. It is nil unless the job is the follow-up of a batch.
 	Counts *Counts
@@ -81,35 +77,47 @@ type Job struct {
 	// 100 limits, with amounts up to 1,000,000,000. An invalid report is logged and not sent.
 	Used map[string]uint64
 
-	stop    *stopSignal
-	effects *effects
+	delivery *proto.Delivery // Nil in unit tests.
+	routing  *routing
+	stop     *stopSignal
+	effects  *effects
 }
 
-// NewJob returns the job that a handler would get for a message, for unit tests. It validates its arguments as Publish does.
-func NewJob(payload any, options ...Option) (*Job, error) {
-	message, err := Message{payload, options}.encodeOrdinary(nil)
+// NewJob returns the job that a handler would get for a message, for unit tests. It validates the message as Publish does.
+func NewJob(message Message) (*Job, error) {
+	encoded, err := message.single().encodeOrdinary(nil)
 	if err != nil {
 		return nil, err
 	}
-	return delivered("test", "default", message), nil
+	return delivered(message.queue, "default", "", encoded), nil
 }
 
-func delivered(queue, tenant string, message *proto.NewMessage) *Job {
+// delivered returns the job of a message, which may override the given tenant and lane.
+func delivered(queue, tenant, lane string, message *proto.NewMessage) *Job {
+	const id = "00000000-0000-7000-8000-000000000000"
+	key := message.UniqueKey
+	if message.IdAsKey {
+		key = id
+	}
+	if message.Lane != nil {
+		lane = *message.Lane
+	}
 	return &Job{
-		ID:          "00000000-0000-7000-8000-000000000000",
+		ID:          id,
 		Queue:       queue,
 		Tenant:      first(message.Tenant, tenant),
-		Name:        message.Name,
-		Lane:        message.Lane,
+		Type:        message.Type,
+		UniqueKey:   key,
+		Lane:        lane,
 		Payload:     message.Payload,
 		Headers:     message.Headers,
 		PublishedAt: time.Now(),
 		Used:        map[string]uint64{},
-		effects:     &effects{keepsResult: message.KeepMs > 0},
+		effects:     &effects{keepsResult: message.KeepMs > 0, requestedTenant: message.Tenant},
 	}
 }
 
-func jobOf(delivery *proto.Delivery, task *task) *Job {
+func jobOf(delivery *proto.Delivery, task *task, routing *routing) *Job {
 	message := delivery.Message
 	headers := message.Headers
 	if headers == nil {
@@ -119,7 +127,8 @@ func jobOf(delivery *proto.Delivery, task *task) *Job {
 		ID:            message.Id,
 		Queue:         message.Metadata.GetQueue(),
 		Tenant:        first(message.Tenant, message.Metadata.GetTenant()),
-		Name:          delivery.Name,
+		Type:          message.Type,
+		UniqueKey:     delivery.UniqueKey,
 		Lane:          message.Metadata.GetLane(),
 		Counts:        countsOf(delivery.Counts),
 		Payload:       message.Payload,
@@ -128,6 +137,8 @@ func jobOf(delivery *proto.Delivery, task *task) *Job {
 		IsLastAttempt: delivery.LastAttempt,
 		PublishedAt:   message.Timestamps.GetPublishedAt().AsTime(),
 		Used:          map[string]uint64{},
+		delivery:      delivery,
+		routing:       routing,
 		stop:          task.signal,
 		effects:       task.effects,
 	}
@@ -140,7 +151,7 @@ func (j *Job) JSON(target any) error {
 	if noPointer := (*json.InvalidUnmarshalError)(nil); err == nil || errors.As(err, &noPointer) {
 		return err // The message is not at fault.
 	}
-	return Permanent(fmt.Errorf("cannot decode the payload as JSON: %w", err))
+	return Permanent(fmt.Errorf("cannot decode the payload as JSON: %s", withoutValues(err)))
 }
 
 // StopReason returns why the handler's context has ended, or "" while the job may continue.
@@ -156,6 +167,7 @@ type report struct {
 	isFailed   bool
 	isReleased bool // Whether the failure is not the job's fault.
 	isCanceled bool // Whether the handler has returned the error of its context.
+	isRejected bool // Whether the work is done, but its ack cannot be applied.
 	failure    string
 	stack      string
 	done       *proto.Done // The result and the messages of an ack; nil for none.
@@ -213,11 +225,10 @@ func copyUsed(used map[string]uint64) (map[string]uint64, error) {
 // task is what a consumer knows about a job. It is guarded by the mutex of the consumer.
 type task struct {
 	report
-	id           string
+	id, jobType  string
 	lease        *proto.Delivery
 	startedAt    time.Time
-	timeout      time.Duration // 0 for none
-	confirmedAt  time.Time     // When the broker last granted or extended the lease.
+	confirmedAt  time.Time // When the broker last granted or extended the lease.
 	extendAt     time.Time
 	startByMs    int64 // By the wall clock, which, unlike the monotonic clock, advances while the machine is suspended.
 	isWaiting    bool  // Whether the job has not started, because an extension must first confirm its lease.
@@ -237,13 +248,20 @@ type task struct {
 }
 
 func newTask(delivery *proto.Delivery) *task {
-	created := &task{id: delivery.Message.Id, startedAt: time.Now()}
+	created := &task{id: delivery.Message.Id, jobType: delivery.Message.Type, startedAt: time.Now(), signal: newStopSignal()}
 	created.progress = string(delivery.Progress)
 	created.effects = &effects{keepsResult: delivery.KeepsResult, batch: delivery.Batch, progress: created.progress}
-	created.timeout = durationOf(delivery.TimeoutMs)
-	created.signal = newStopSignal(created.timeout)
+	created.effects.requestedTenant = delivery.Message.Tenant
 	created.continueUnder(delivery)
 	return created
+}
+
+// String identifies the job in logs.
+func (t *task) String() string {
+	if t.jobType == "" {
+		return t.id
+	}
+	return t.id + " [" + t.jobType + "]"
 }
 
 // stop signals the handler to stop.
@@ -258,8 +276,7 @@ func (t *task) stop(reason StopReason) {
 
 // checkTime stops the handler if the job or its lease has run out of time.
 func (t *task) checkTime() {
-	if !t.isWaiting && t.timeout > 0 && time.Since(t.startedAt) >= t.timeout {
-		<-t.signal.ctx.Done() // Its deadline has passed too. Waiting lets the context report DeadlineExceeded.
+	if t.signal.isOverdue() {
 		t.stop(StopTimeout)
 	}
 	if time.Since(t.confirmedAt) > t.leaseTime() {
@@ -346,7 +363,12 @@ func (t *task) ack() *proto.Done {
 
 func (t *task) nack() *proto.Nack {
 	nack := &proto.Nack{LeaseId: t.lease.LeaseId, Error: t.failure, StackTrace: t.stack, WorkedMs: t.workedMs(), Used: t.used}
-	if t.verdict != nil {
+	if t.jobType != "" {
+		nack.Error = shortened("["+t.jobType+"] "+t.failure, errorBytes)
+	}
+	if t.isRejected || t.effects.isLastOfType.Load() && t.verdict.Counts() {
+		nack.Verdict = &proto.Nack_Permanent{Permanent: &proto.Permanent{}}
+	} else if t.verdict != nil {
 		t.verdict.addTo(nack)
 	}
 	return nack

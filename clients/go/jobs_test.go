@@ -13,15 +13,20 @@ import (
 
 func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 	for field, options := range map[string][]vez.Option{
-		"Keep must be 0":        {vez.Keep(3_600)},
-		"Keep must be at":       {vez.Keep(8 * 24 * time.Hour)},
-		"Every must":            {vez.Name("n"), vez.Every(60)},
-		"Every and Cron cannot": {vez.Name("n"), vez.Every(time.Hour), vez.Cron("* * * * *", "")},
-		"Name is required":      {vez.Every(time.Hour)},
-		"Lane must":             {vez.Lane(strings.Repeat("x", 129))},
-		"BatchTimeout is only":  {vez.BatchTimeout(time.Hour)},
+		"Keep must be 0":            {vez.Keep(3_600)},
+		"Keep must be at":           {vez.Keep(8 * 24 * time.Hour)},
+		"Every must":                {vez.UniqueKey("n"), vez.Every(60)},
+		"Every and Cron cannot":     {vez.UniqueKey("n"), vez.Every(time.Hour), vez.Cron("* * * * *", "")},
+		"UniqueKey is required to":  {vez.IdempotencyKey("k"), vez.WithHandle(true)},
+		"UniqueKey is required for": {vez.OnConflict(vez.Skip)},
+		"OnConflict must":           {vez.UniqueKey("n"), vez.OnConflict("ignore")},
+		"OnConflict(Skip) is not":   {vez.UniqueKey("n"), vez.OnConflict(vez.Skip), vez.Every(time.Hour)},
+		"MaxDelay requires":         {vez.UniqueKey("n"), vez.MaxDelay(time.Hour)},
+		"UniqueKey is required":     {vez.Every(time.Hour)},
+		"Lane must":                 {vez.Lane(strings.Repeat("x", 129))},
+		"BatchTimeout is only":      {vez.BatchTimeout(time.Hour)},
 	} {
-		if _, err := vez.NewJob("x", options...); err == nil || !strings.HasPrefix(err.Error(), field) {
+		if _, err := vez.NewJob(vez.NewMessage("q", "x", options...)); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected %q, but got %v", field, err)
 		}
 	}
@@ -30,30 +35,30 @@ func TestInvalidOptionsOfJobsNameTheirField(t *testing.T) {
 func TestIgnoredErrorFailsTheJob(t *testing.T) {
 	queue, other := newQueue(t), newQueue(t)
 	mistakes := map[string]func(*vez.Job){
-		"Tenant":         func(job *vez.Job) { job.Then(other, "x", vez.Tenant("other")) },
-		"IdempotencyKey": func(job *vez.Job) { job.Then(other, "x", vez.IdempotencyKey("k")) },
-		"payload":        func(job *vez.Job) { job.Then(other, make(chan int)) },
+		"Tenant":         func(job *vez.Job) { job.Then(vez.NewMessage(other, "x", vez.Tenant("other"))) },
+		"IdempotencyKey": func(job *vez.Job) { job.Then(vez.NewMessage(other, "x", vez.IdempotencyKey("k"))) },
+		"payload":        func(job *vez.Job) { job.Then(vez.NewMessage(other, make(chan int))) },
 		"panicked": func(job *vez.Job) {
 			defer func() { recover() }()
-			job.Batch(other, vez.NewMessage("x"), func(*vez.Batch) error { panic("a defect") })
+			job.Batch(vez.NewMessage(other, "x"), func(*vez.Batch) error { panic("a defect") })
 		},
 		"incomplete": func(job *vez.Job) {
-			job.Batch(other, vez.NewMessage("x"), func(*vez.Batch) error { return errors.New("incomplete") })
+			job.Batch(vez.NewMessage(other, "x"), func(*vez.Batch) error { return errors.New("incomplete") })
 		},
 	}
-	handler := func(_ context.Context, job *vez.Job) error {
-		job.Then(other, "valid")
-		mistakes[job.Name](job)
+	var handler vez.HandlerFunc = func(_ context.Context, job *vez.Job) error {
+		job.Then(vez.NewMessage(other, "valid"))
+		mistakes[job.UniqueKey](job)
 		return nil
 	}
 	consume(t, broker.Client, queue, 1, handler)
 	for name := range mistakes {
-		if outcome := veztest.Run(t, handler, "x", vez.Name(name)); outcome.Verdict != vez.KindRetry || outcome.Published != nil {
+		if outcome := veztest.Run(t, handler, vez.NewMessage("q", "x", vez.UniqueKey(name))); outcome.Verdict != vez.KindRetry || outcome.Published != nil {
 			t.Errorf("Expected a failure, but got %+v", outcome)
 		}
-		_, err := broker.Client.Publish(background, queue, "x", vez.Name(name), vez.Keep(time.Hour))
+		_, err := broker.Client.Publish(background, vez.NewMessage(queue, "x", vez.UniqueKey(name), vez.Keep(time.Hour)))
 		must(t, err)
-		status, err := broker.Client.Lookup(background, queue, "", name, patience)
+		status, err := broker.Client.Lookup(background, vez.Key{Queue: queue, UniqueKey: name}, patience)
 		if must(t, err); status.State != vez.StateDead || !strings.Contains(status.Error, name) {
 			t.Errorf("Expected a dead letter because of %s, but got %+v", name, status)
 		}
@@ -64,11 +69,11 @@ func TestIgnoredErrorFailsTheJob(t *testing.T) {
 func TestInvalidProgressIsLoggedOnce(t *testing.T) {
 	queue := newQueue(t)
 	id := publish(t, broker.Client, queue, "x")
-	broker.Drain(t, queue, func(_ context.Context, job *vez.Job) error {
+	broker.Drain(t, queue, vez.HandlerFunc(func(_ context.Context, job *vez.Job) error {
 		job.SetProgress(strings.Repeat("x", 1_024))
 		job.SetProgress(make(chan int))
 		return nil
-	})
+	}))
 	if warnings(id, "progress of message") != 1 || warnings(id, "must be at most 1024 bytes") != 1 {
 		t.Errorf("Expected one warning. The log:\n%s", logged.String())
 	}
@@ -77,8 +82,8 @@ func TestInvalidProgressIsLoggedOnce(t *testing.T) {
 func TestRunReturnsTheEffectsOfAHandler(t *testing.T) {
 	outcome := veztest.Run(t, vez.Returning(func(_ context.Context, job *vez.Job) (int, error) {
 		must(t, job.SetProgress("half"))
-		return 42, job.Then("mails", "receipt", vez.Lane("receipts"))
-	}), "x", vez.Tenant("acme"))
+		return 42, job.Then(vez.NewMessage("mails", "receipt", vez.Lane("receipts")))
+	}), vez.NewMessage("q", "x", vez.Tenant("acme")))
 	if string(outcome.Result) != "42" || string(outcome.Progress) != `"half"` || len(outcome.Published) != 1 {
 		t.Fatalf("Got %+v", outcome)
 	}
@@ -94,24 +99,24 @@ func TestPanicOrEndedContextCancelsTheBatch(t *testing.T) {
 	for _, step := range []func(){func() { panic("a defect") }, cancel} {
 		func() {
 			defer func() { recover() }()
-			broker.Client.Batch(ctx, queue, vez.NewMessage("x", vez.Name("n"), vez.Keep(time.Hour)), func(*vez.Batch) error {
+			broker.Client.Batch(ctx, vez.NewMessage(queue, "x", vez.UniqueKey("n"), vez.Keep(time.Hour)), func(*vez.Batch) error {
 				step()
 				return nil
 			})
 		}()
-		status, err := broker.Client.Lookup(background, queue, "", "n", 0)
+		status, err := broker.Client.Lookup(background, vez.Key{Queue: queue, UniqueKey: "n"}, 0)
 		if must(t, err); status.State != vez.StateCancelled {
 			t.Errorf("Got %+v", status)
 		}
 	}
 }
 
-func TestMemberWhoseAnswerWasLostIsNoDuplicate(t *testing.T) {
+func TestMemberWhoseAnswerWasLostIsNoConflict(t *testing.T) {
 	queue, proxy := newQueue(t), newProxy(t)
 	client := newClient(t, vez.Options{Address: proxy.address})
-	_, err := client.Batch(background, queue, vez.NewMessage("follow-up"), func(batch *vez.Batch) error {
+	_, err := client.Batch(background, vez.NewMessage(queue, "follow-up"), func(batch *vez.Batch) error {
 		proxy.isSilent.Store(true)
-		must(t, batch.Publish(queue, "member", vez.IdempotencyKey("row 1")))
+		must(t, batch.Publish(vez.NewMessage(queue, "member", vez.UniqueKey("row 1"))))
 		awaitDepth(t, queue, 1)
 		proxy.reset()
 		proxy.isSilent.Store(false)
@@ -144,17 +149,17 @@ func TestStopJobIsNotRepeatedAfterABrokenConnection(t *testing.T) {
 	}
 }
 
-func TestOnlyDifferentTenantsShareANameOrAnIdempotencyKey(t *testing.T) {
+func TestOnlyDifferentTenantsShareAUniqueKeyOrAnIdempotencyKey(t *testing.T) {
 	queue := newQueue(t)
-	messages := []vez.Message{vez.NewMessage(1), vez.NewMessage(2)}
-	for field, option := range map[string]vez.Option{"Name": vez.Name("row"), "IdempotencyKey": vez.IdempotencyKey("row")} {
-		_, err := broker.Client.PublishAll(background, queue, messages, option)
+	messages := []vez.Message{vez.NewMessage(queue, 1), vez.NewMessage(queue, 2)}
+	for field, option := range map[string]vez.Option{"UniqueKey": vez.UniqueKey("row"), "IdempotencyKey": vez.IdempotencyKey("row")} {
+		_, err := broker.Client.PublishAll(background, messages, option)
 		if err == nil || !strings.Contains(err.Error(), field+" must be unique within a tenant") {
 			t.Errorf("Got %v", err)
 		}
 	}
-	messages[0] = vez.NewMessage(1, vez.Tenant("acme"))
-	_, err := broker.Client.PublishAll(background, queue, messages, vez.Name("row"))
+	messages[0] = vez.NewMessage(queue, 1, vez.Tenant("acme"))
+	_, err := broker.Client.PublishAll(background, messages, vez.UniqueKey("row"))
 	must(t, err)
 	awaitDepth(t, queue, 2)
 }

@@ -3,6 +3,7 @@ package vez
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -38,19 +39,6 @@ const (
 	stallTime = time.Second
 )
 
-// Published is a message that the broker has accepted.
-type Published struct {
-	// ID of the message, a UUID.
-	ID string
-
-	// Duplicate is whether the broker had already accepted a message with the same idempotency key. Then ID is the ID of
-	// that message, and the new one was discarded.
-	Duplicate bool
-
-	// Name of the message, for Client.Lookup; empty for none.
-	Name string
-}
-
 // firstAttempt is the request in which a message was first sent.
 type firstAttempt struct {
 	key string
@@ -65,6 +53,7 @@ type Result struct {
 	queue     string
 	size      int
 	created   time.Time
+	backlog   *backlog // Nil unless the message is a member of a batch of jobs.
 	done      chan struct{}
 
 	// All fields below are guarded by the mutex of the publisher, until done is closed.
@@ -146,10 +135,13 @@ func newPublisher(nodes *nodes, options Options, logger Logger) *publisher {
 }
 
 // send adds a message to the outbox of its queue. A failure is logged unless the message is awaited.
-func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMessage, isAwaited bool) (*Result, error) {
+func (p *publisher) send(
+	ctx context.Context, queue string, message *proto.NewMessage, isAwaited bool, backlog *backlog,
+) (*Result, error) {
 	start := time.Now()
 	result := &Result{
 		publisher: p, queue: queue, size: protobuf.Size(message), created: start, done: make(chan struct{}), message: message,
+		backlog: backlog,
 	}
 	if isAwaited {
 		result.waiters = 1
@@ -170,12 +162,20 @@ func (p *publisher) send(ctx context.Context, queue string, message *proto.NewMe
 		go box.run()
 	}
 	box.messages = append(box.messages, result)
-	result.timeout = time.AfterFunc(p.timeout-time.Since(start), func() { p.giveUp(result, context.DeadlineExceeded) })
-	select {
-	case box.arrival <- struct{}{}:
-	default:
-	}
+	result.timeout = time.AfterFunc(p.timeout-time.Since(start), func() { p.expire(result) })
+	box.wake()
 	return result, nil
+}
+
+// expire gives a message up at its timeout. The timeout of a member restarts whenever an earlier member is accepted.
+func (p *publisher) expire(result *Result) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if result.message != nil && result.backlog != nil && time.Since(result.backlog.acceptedAt) < p.timeout {
+		result.timeout.Reset(p.timeout - time.Since(result.backlog.acceptedAt))
+	} else {
+		p.giveUp(result, context.DeadlineExceeded)
+	}
 }
 
 // awaitRoom waits until there is room for more unanswered bytes, and releases the mutex meanwhile. Other messages make room
@@ -215,15 +215,15 @@ func (p *publisher) await(ctx context.Context, result *Result) (Published, error
 	select {
 	case <-result.done:
 	case <-ctx.Done():
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
 		p.giveUp(result, ctx.Err())
 	}
 	return result.published, result.err
 }
 
-// giveUp fails a message because a context or its timeout has ended, unless it is done.
+// giveUp fails a message because a context or its timeout has ended, unless it is done. The caller holds the mutex.
 func (p *publisher) giveUp(result *Result, cause error) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
 	if result.message == nil {
 		return
 	}
@@ -232,7 +232,9 @@ func (p *publisher) giveUp(result *Result, cause error) {
 		why = last.message
 	}
 	err := &Error{Code: status.FromContextError(cause).Code(), message: "not accepted in time: " + why}
-	if result.isSent || result.isUnknown {
+	if result.backlog != nil && result.backlog.failure != nil {
+		*err = *result.backlog.failure
+	} else if result.isSent || result.isUnknown {
 		err = unknown("no response in time: " + why)
 	}
 	err.cause = cause
@@ -242,9 +244,11 @@ func (p *publisher) giveUp(result *Result, cause error) {
 // finish completes a message. The caller holds the mutex.
 func (p *publisher) finish(result *Result, last outcome) {
 	if last.err == nil {
-		// Without a retry key, the broker reports a batch member that was sent again as a duplicate.
-		isOwn := result.isUnknown && result.first == nil && result.message.Batch != nil
-		result.published = Published{last.published.ID, last.published.Duplicate && !isOwn, result.message.Name}
+		result.published = last.published
+		result.published.Queue, result.published.Tenant = result.queue, result.message.Tenant
+		if result.backlog != nil {
+			result.backlog.accepted()
+		}
 	} else if result.isUnknown && last.err.Reason != outcomeUnknown {
 		result.err = unknown("an earlier attempt may have succeeded, and the retry failed: " + last.err.message)
 	} else {
@@ -317,6 +321,13 @@ func (o *outbox) run() {
 	}
 }
 
+func (o *outbox) wake() {
+	select {
+	case o.arrival <- struct{}{}:
+	default:
+	}
+}
+
 // take waits for messages. If there are none for a while, it returns none, and the outbox is over.
 func (o *outbox) take() []*Result {
 	o.publisher.mutex.Lock()
@@ -327,7 +338,10 @@ func (o *outbox) take() []*Result {
 		if batch := o.nextBatch(); len(batch) > 0 {
 			return batch
 		}
-		if isOver {
+		closing := o.publisher.closing
+		if len(o.messages) > 0 { // Members wait for room in a backlog.
+			closing = nil
+		} else if isOver {
 			delete(o.publisher.outboxes, o.queue)
 			return nil
 		}
@@ -336,7 +350,7 @@ func (o *outbox) take() []*Result {
 		case <-o.arrival:
 		case <-idle.C:
 			isOver = true
-		case <-o.publisher.closing:
+		case <-closing:
 			isOver = true
 		}
 		o.publisher.mutex.Lock()
@@ -344,14 +358,21 @@ func (o *outbox) take() []*Result {
 }
 
 func (o *outbox) nextBatch() (batch []*Result) {
+	var held []*Result
+	now := time.Now()
 	for size := 0; len(o.messages) > 0 && len(batch) < batchMessages; o.messages = o.messages[1:] {
-		if next := o.messages[0]; next.message != nil {
+		if next := o.messages[0]; next.message != nil && next.backlog != nil && now.Before(next.backlog.retryAt) {
+			held = append(held, next)
+		} else if next.message != nil {
 			// A request has only one retry key.
 			if size += next.size; len(batch) > 0 && (size > o.bytesMax || next.first != batch[0].first) {
 				break
 			}
 			batch = append(batch, next)
 		}
+	}
+	if held != nil {
+		o.messages = append(held, o.messages...)
 	}
 	return batch
 }
@@ -399,19 +420,20 @@ func (o *outbox) send(batch []*Result) map[*Result]outcome {
 	if response.Failure != nil {
 		return same(sent, errorOfFailure(response.Failure))
 	}
-	isEmpty := func(result *proto.PublishResult) bool {
-		return result.GetMessageId() == "" && result.GetFailure() == nil
+	isInvalid := func(result *proto.PublishResult) bool {
+		return (result.GetMessageId() == "" || !isKnown(result.GetStatus())) && result.GetFailure() == nil
 	}
-	if len(response.Results) != len(sent) || slices.ContainsFunc(response.Results, isEmpty) {
+	if len(response.Results) != len(sent) || slices.ContainsFunc(response.Results, isInvalid) {
 		o.leave()
-		return same(sent, unknown(invalidResponse("wrong number of results").message))
+		return same(sent, unknown(invalidResponse("missing or unknown results").message))
 	}
 	outcomes := make(map[*Result]outcome, len(sent))
 	for i, each := range response.Results {
 		if failure := each.GetFailure(); failure != nil {
 			outcomes[sent[i]] = outcome{err: errorOfFailure(failure)}
 		} else {
-			outcomes[sent[i]] = outcome{published: Published{ID: each.GetMessageId(), Duplicate: each.Duplicate}}
+			status := PublishStatus(strings.ToLower(strings.TrimPrefix(each.Status.String(), "PUBLISH_STATUS_")))
+			outcomes[sent[i]] = outcome{published: Published{each.GetMessageId(), status, Key{UniqueKey: each.UniqueKey}}}
 		}
 	}
 	return outcomes
@@ -493,6 +515,9 @@ func (o *outbox) finish(batch []*Result, outcomes map[*Result]outcome) *Error {
 		if err := outcomes[each].err; err != nil && each.mayRepeat(err) {
 			again = append(again, each)
 			o.lastFailure = err
+		} else if err != nil && err.Reason == "TENANT_BACKLOG_FULL" && each.backlog != nil {
+			again = append(again, each)
+			o.hold(each, err, now)
 		} else {
 			o.publisher.finish(each, outcomes[each])
 			o.publisher.answeredAt = now

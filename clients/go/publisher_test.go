@@ -26,7 +26,7 @@ func TestCallerMayReusePayloadAndHeaders(t *testing.T) {
 	for i := 0; i < 200; i++ {
 		payload = fmt.Append(payload[:0], i)
 		headers["index"] = fmt.Sprint(i)
-		_, err := client.Send(background, queue, payload, vez.Headers(headers))
+		_, err := client.Send(background, vez.NewMessage(queue, payload, vez.Headers(headers)))
 		must(t, err)
 	}
 	client.Close() // Nobody has waited for the messages.
@@ -47,7 +47,7 @@ func TestOnlyObjectsAreEncodedAsJSON(t *testing.T) {
 		{"text", "text", ""}, {[]byte{1}, "\x01", ""}, {nil, "", ""}, {struct{}{}, "{}", "application/json"},
 		{object{"a": 1}, `{"a":1}`, "application/json"}, {7, "7", "application/json"},
 	} {
-		job, err := vez.NewJob(each.payload)
+		job, err := vez.NewJob(vez.NewMessage("q", each.payload))
 		if err != nil || string(job.Payload) != each.encoded || job.Headers["content-type"] != each.contentType {
 			t.Errorf("Expected %+v, but got %+v and %v", each, job, err)
 		}
@@ -70,7 +70,7 @@ func TestNegativeDelayIsDueNow(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{Timeout: math.MaxInt64})
 	jobs := receive(t, client, queue)
 	for _, delay := range []time.Duration{-1, -time.Second, math.MinInt64} {
-		_, err := client.Publish(background, queue, nil, vez.Delay(delay))
+		_, err := client.Publish(background, vez.NewMessage(queue, nil, vez.Delay(delay)))
 		must(t, err)
 		next(t, jobs)
 	}
@@ -79,25 +79,28 @@ func TestNegativeDelayIsDueNow(t *testing.T) {
 func TestInvalidMessageIsRejectedAtOnceByItsField(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	for field, message := range map[string]vez.Message{
-		"Headers":                    vez.NewMessage("", vez.Header("name", "Ann \xff")),
-		"IdempotencyKey":             vez.NewMessage("", vez.IdempotencyKey("\xff")),
-		"Name":                       vez.NewMessage("", vez.Name(strings.Repeat("n", 100_000))),
-		"Tenant":                     vez.NewMessage("", vez.Tenant("\xff")),
-		"Limit amount must be":       vez.NewMessage("", vez.Limit("tokens", -1)),
-		"Limit must be valid":        vez.NewMessage("", vez.Limit("\xff", 1)),
-		"Delay":                      vez.NewMessage("", vez.Delay(math.MaxInt64)),
-		"TTL":                        vez.NewMessage("", vez.TTL(-1)),
-		"MaxDelay":                   vez.NewMessage("", vez.MaxDelay(-time.Hour)),
-		"TTL must be 0 or":           vez.NewMessage("", vez.TTL(60)),
-		"payload":                    vez.NewMessage(vez.Tenant("the payload is missing")),
-		"payload: cannot encode":     vez.NewMessage(make(chan int)),
-		"payload must have exported": vez.NewMessage(&struct{ unexported int }{1}),
+		"Headers":                    vez.NewMessage(queue, "", vez.Header("name", "Ann \xff")),
+		"IdempotencyKey":             vez.NewMessage(queue, "", vez.IdempotencyKey("\xff")),
+		"the message has no queue":   {},
+		"payload must be bytes":      vez.NewMessage(queue, vez.NewMessage(queue, "")),
+		"UniqueKey":                  vez.NewMessage(queue, "", vez.UniqueKey(strings.Repeat("n", 100_000))),
+		"Tenant":                     vez.NewMessage(queue, "", vez.Tenant("\xff")),
+		"Limit amount must be":       vez.NewMessage(queue, "", vez.Limit("tokens", -1)),
+		"Limit must be valid":        vez.NewMessage(queue, "", vez.Limit("\xff", 1)),
+		"Delay":                      vez.NewMessage(queue, "", vez.Delay(math.MaxInt64)),
+		"TTL":                        vez.NewMessage(queue, "", vez.TTL(-1)),
+		"MaxDelay":                   vez.NewMessage(queue, "", vez.MaxDelay(-time.Hour)),
+		"TTL must be 0 or":           vez.NewMessage(queue, "", vez.TTL(60)),
+		"payload":                    vez.NewMessage(queue, vez.Tenant("the payload is missing")),
+		"payload: cannot encode":     vez.NewMessage(queue, make(chan int)),
+		"payload must have exported": vez.NewMessage(queue, &struct{ unexported int }{1}),
 	} {
-		if _, err := client.Send(background, queue, message); err == nil || !strings.HasPrefix(err.Error(), field) {
+		if _, err := client.Send(background, message); err == nil || !strings.HasPrefix(err.Error(), field) {
 			t.Errorf("Expected an error about %s, but got %v", field, err)
 		}
 	}
-	published, err := client.PublishAll(background, queue, []vez.Message{{}, vez.NewMessage("", vez.Name("\xff")), {}})
+	valid := vez.NewMessage(queue, nil)
+	published, err := client.PublishAll(background, []vez.Message{valid, vez.NewMessage(queue, "", vez.UniqueKey("\xff")), valid})
 	if reason(err) != "INVALID_ARGUMENT" || len(published) != 3 || published[0].ID+published[2].ID != "" {
 		t.Errorf("Expected that no message is sent, but got %v and %v", published, err)
 	}
@@ -118,21 +121,21 @@ func TestInvalidOptionsAreRejected(t *testing.T) {
 
 func TestDuplicateIsReported(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
-	first, err := client.Publish(background, queue, nil, vez.IdempotencyKey("order-17"))
+	first, err := client.Publish(background, vez.NewMessage(queue, nil, vez.IdempotencyKey("order-17")))
 	must(t, err)
-	second, err := client.Publish(background, queue, nil, vez.IdempotencyKey("order-17"))
-	if err != nil || first.Duplicate || second != (vez.Published{ID: first.ID, Duplicate: true}) {
+	second, err := client.Publish(background, vez.NewMessage(queue, nil, vez.IdempotencyKey("order-17")))
+	if err != nil || first.Status != vez.Created || second != (vez.Published{ID: first.ID, Status: vez.Duplicate, Key: vez.Key{Queue: queue}}) {
 		t.Errorf("Expected a duplicate of %v, but got %v and %v", first, second, err)
 	}
 }
 
 func TestFailureIsLoggedIfNobodyWaits(t *testing.T) {
 	awaited, forgotten, client := queueName(), queueName(), newClient(t, vez.Options{})
-	if _, err := client.Publish(background, awaited, nil); reason(err) != "QUEUE_NOT_FOUND" {
+	if _, err := client.Publish(background, vez.NewMessage(awaited, nil)); reason(err) != "QUEUE_NOT_FOUND" {
 		t.Errorf("Expected QUEUE_NOT_FOUND, but got %v", err)
 	}
 	for i := 0; i < 100; i++ {
-		_, err := client.Send(background, forgotten, nil)
+		_, err := client.Send(background, vez.NewMessage(forgotten, nil))
 		must(t, err)
 	}
 	client.Close()
@@ -147,7 +150,7 @@ func TestResetOfAnIdleConnectionCostsNoMessage(t *testing.T) {
 	publish(t, client, queue, "before")
 	proxy.reset()
 	// A call over the same connection succeeds once the client has noticed the reset.
-	_, err := client.Cancel(background, queue, "", "name")
+	_, err := client.Cancel(background, vez.Key{Queue: queue, UniqueKey: "name"})
 	must(t, err)
 
 	publish(t, client, queue, "after")
@@ -160,10 +163,10 @@ func TestMessageWhoseAnswerWasLostIsStoredOnce(t *testing.T) {
 	client := newClient(t, vez.Options{Address: proxy.address})
 	publish(t, client, queue, "connects")
 	proxy.isSilent.Store(true)
-	lost, err := client.Send(background, queue, "lost")
+	lost, err := client.Send(background, vez.NewMessage(queue, "lost"))
 	must(t, err)
 	awaitDepth(t, queue, 2)
-	later, err := client.Send(background, queue, "later")
+	later, err := client.Send(background, vez.NewMessage(queue, "later"))
 	must(t, err)
 
 	proxy.reset()
@@ -173,7 +176,7 @@ func TestMessageWhoseAnswerWasLostIsStoredOnce(t *testing.T) {
 	must(t, err)
 	second, err := later.Get(background)
 	must(t, err)
-	if first.Duplicate || first.ID == second.ID {
+	if first.Status != vez.Created || first.ID == second.ID {
 		t.Errorf("Expected two new messages, but got %v and %v", first, second)
 	}
 	awaitDepth(t, queue, 3)
@@ -190,7 +193,7 @@ func TestTimeoutBoundsTheWholeCall(t *testing.T) {
 		"":                newClient(t, vez.Options{Address: proxy.address, Timeout: time.Second}), // It never sends.
 	} {
 		start := time.Now()
-		_, err := client.Publish(background, queue, nil)
+		_, err := client.Publish(background, vez.NewMessage(queue, nil))
 		if took := time.Since(start); !errors.Is(err, context.DeadlineExceeded) || reason(err) != expected || took > 4*time.Second {
 			t.Errorf("Expected a timeout with the reason %q, but got %v after %s", expected, err, took)
 		}
@@ -201,7 +204,7 @@ func TestMessageIsNotSentAfterItsContextHasEnded(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	ctx, cancel := context.WithCancel(background)
 	cancel()
-	if _, err := client.Publish(ctx, queue, nil); !errors.Is(err, context.Canceled) {
+	if _, err := client.Publish(ctx, vez.NewMessage(queue, nil)); !errors.Is(err, context.Canceled) {
 		t.Errorf("Expected the error of the context, but got %v", err)
 	}
 	publish(t, client, queue, "later")
@@ -214,8 +217,8 @@ func TestClosedClientRejectsEveryCall(t *testing.T) {
 	queue, client := newQueue(t), newClient(t, vez.Options{})
 	client.Close()
 	client.Close()
-	_, published := client.Publish(background, queue, nil)
-	_, cancelled := client.Cancel(background, queue, "", "name")
+	_, published := client.Publish(background, vez.NewMessage(queue, nil))
+	_, cancelled := client.Cancel(background, vez.Key{Queue: queue, UniqueKey: "name"})
 	_, ended := consume(t, client, queue, 1, func(context.Context, *vez.Job) error { return nil })
 	for _, err := range []error{published, cancelled, next(t, ended)} {
 		if err != vez.ErrClosed {

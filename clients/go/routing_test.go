@@ -79,7 +79,7 @@ func TestNobodyWaitsForRoomInACellThatDoesNotAnswer(t *testing.T) {
 	publisher.unanswered, publisher.answeredAt = unansweredBytes, time.Now().Add(50*time.Millisecond-silenceTime)
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
-	_, err := publisher.send(ctx, "q", nil, true)
+	_, err := publisher.send(ctx, "q", nil, true, nil)
 	if failure, ok := err.(*Error); !ok || !failure.Retryable() || !strings.Contains(err.Error(), "Cell a: ") {
 		t.Errorf("Got %v", err)
 	}
@@ -91,7 +91,7 @@ func TestErrorNamesTheCellThatHasNotAcceptedAMessage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	if _, err := client.Publish(context.Background(), "q", "x"); !strings.HasPrefix(fmt.Sprint(err), "Cell b: ") {
+	if _, err := client.Publish(context.Background(), NewMessage("q", "x")); !strings.HasPrefix(fmt.Sprint(err), "Cell b: ") {
 		t.Errorf("Got %v", err)
 	}
 }

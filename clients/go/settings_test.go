@@ -66,7 +66,7 @@ func TestInvalidSettingIsRejectedByItsName(t *testing.T) {
 			t.Errorf("Expected an error about %s, but got %v", name, err)
 		}
 	}
-	if _, err := client.Publish(background, queue, nil); reason(err) != "QUEUE_NOT_FOUND" {
+	if _, err := client.Publish(background, vez.NewMessage(queue, nil)); reason(err) != "QUEUE_NOT_FOUND" {
 		t.Errorf("Expected that the queue was not created, but got %v", err)
 	}
 }
@@ -77,7 +77,7 @@ func TestEmptyListRemovesTheLastSharedLimit(t *testing.T) {
 
 	must(t, client.DeclareQueue(background, queue, vez.Settings{SharedLimits: []string{}}))
 
-	if _, err := client.Publish(background, queue, nil, vez.Limit("api", 1)); reason(err) != "INVALID_ARGUMENT" {
+	if _, err := client.Publish(background, vez.NewMessage(queue, nil, vez.Limit("api", 1))); reason(err) != "INVALID_ARGUMENT" {
 		t.Errorf("Expected that the queue no longer has the limit, but got %v", err)
 	}
 }
@@ -91,7 +91,7 @@ func TestCallsSayWhyTheyWait(t *testing.T) {
 	if client.DeclareQueue(context.Background(), "orders", vez.Settings{}) == nil {
 		t.Error("Expected an error")
 	}
-	if _, err = client.Publish(context.Background(), "orders", ""); err == nil {
+	if _, err = client.Publish(context.Background(), vez.NewMessage("orders", "")); err == nil {
 		t.Error("Expected an error")
 	}
 	if count := warnings("No broker is available", address); count != 2 {

@@ -12,7 +12,7 @@ import (
 // The broker waits at most this long for a job to end.
 const waitTimeMax = 20 * time.Second
 
-// State is the state of a named message.
+// State is the state of a message.
 type State string
 
 // Only a message with the option Keep ends as succeeded, dead, cancelled or expired. Any other becomes unknown.
@@ -23,6 +23,7 @@ const (
 	StateRunning         State = "RUNNING"
 	StateRetrying        State = "RETRYING"
 	StateWaitingForBatch State = "WAITING_FOR_BATCH"
+	StateCancelling      State = "CANCELLING" // A cancelled batch holds its key until its last member ends.
 	StateRecurring       State = "RECURRING"
 	StateSucceeded       State = "SUCCEEDED"
 	StateDead            State = "DEAD"
@@ -33,6 +34,9 @@ const (
 // Counts are the members of a batch. Failed ones became dead letters. Dropped ones were cancelled, replaced, expired or purged.
 type Counts struct {
 	Unfinished, Succeeded, Failed, Dropped int
+
+	// AllSucceeded is whether the batch was closed and every member has succeeded, including those of nested batches.
+	AllSucceeded bool
 }
 
 // Status is the result of Client.Lookup.
@@ -63,16 +67,17 @@ type Status struct {
 	SkippedRuns      int
 }
 
-// Lookup returns the state of the newest message that was published with a tenant and a Name. The tenant is empty if the
-// message has none. Lookup waits up to wait for the job to end, and then returns its state, whatever it is.
-func (c *Client) Lookup(ctx context.Context, queue, tenant, name string, wait time.Duration) (Status, error) {
-	if err := firstError(checkDuration("wait", wait), checkUnit("wait", wait)); err != nil {
+// Lookup returns the state of the newest message with the handle's key. It waits up to wait for the job to end, and then
+// returns its state, whatever it is. A handle without a key is an error.
+func (c *Client) Lookup(ctx context.Context, handle Handle, wait time.Duration) (Status, error) {
+	key, err := keyOf(handle)
+	if err := firstError(err, checkDuration("wait", wait), checkUnit("wait", wait)); err != nil {
 		return Status{}, err
 	}
-	cell := c.cells.of(queue, tenant)
+	cell := c.cells.of(key.Queue, key.Tenant)
 	for deadline := time.Now().Add(wait); ; {
 		step := min(wait, waitTimeMax)
-		request := &proto.LookupRequest{Queue: queue, Tenant: tenant, Name: name, WaitMs: uint32(millis(step))}
+		request := &proto.LookupRequest{Queue: key.Queue, Tenant: key.Tenant, UniqueKey: key.UniqueKey, WaitMs: uint32(millis(step))}
 		response := &proto.LookupResponse{}
 		limited, cancel := context.WithTimeout(ctx, min(c.options.Timeout, tenYears)+step)
 		err := cell.nodes.call(limited, "VezService/Lookup", request, response, isHarmless)
@@ -84,7 +89,7 @@ func (c *Client) Lookup(ctx context.Context, queue, tenant, name string, wait ti
 		}
 		status := statusOf(response)
 		switch status.State {
-		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch:
+		case StateScheduled, StatePending, StateRunning, StateRetrying, StateWaitingForBatch, StateCancelling:
 			if time.Until(deadline) > 0 {
 				time.Sleep(firstDelay) // Keeps the loop from spinning if the broker does not wait.
 				wait = max(time.Until(deadline), 0)
@@ -119,7 +124,7 @@ func countsOf(counts *proto.BatchCounts) *Counts {
 	if counts == nil {
 		return nil
 	}
-	return &Counts{int(counts.Unfinished), int(counts.Succeeded), int(counts.Failed), int(counts.Dropped)}
+	return &Counts{int(counts.Unfinished), int(counts.Succeeded), int(counts.Failed), int(counts.Dropped), counts.AllSucceeded}
 }
 
 func timeOf(millis uint64) time.Time {

@@ -15,7 +15,7 @@ const (
 	// StopCancelled means that the message was cancelled, or that an operator has stopped the job.
 	StopCancelled StopReason = "cancelled"
 
-	// StopTimeout means that the job has exceeded Settings.Timeout. Giving up is a failed attempt.
+	// StopTimeout means that the job has exceeded Settings.Timeout or JobType.Timeout. Giving up is a failed attempt.
 	StopTimeout StopReason = "timeout"
 
 	// StopLeaseLost means that another worker may have the job. If none has, the handler can still finish it, however late.
@@ -30,34 +30,56 @@ type stopSignal struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	mutex  sync.Mutex
-	raised StopReason
+	mutex    sync.Mutex
+	raised   StopReason
+	deadline time.Time // The earliest one; zero for none.
 }
 
-// newStopSignal returns a signal that is raised after a timeout, unless that is 0.
-func newStopSignal(timeout time.Duration) *stopSignal {
-	signal := &stopSignal{}
-	if timeout > 0 {
-		signal.ctx, signal.cancel = context.WithTimeout(context.Background(), timeout)
-	} else {
-		signal.ctx, signal.cancel = context.WithCancel(context.Background())
+func newStopSignal() *stopSignal {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &stopSignal{ctx: ctx, cancel: cancel}
+}
+
+// withTimeout limits the job's time, unless the timeout is 0.
+func (s *stopSignal) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	if timeout == 0 {
+		return ctx, func() {}
 	}
-	return signal
-}
-
-func (s *stopSignal) raise(reason StopReason) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.ctx.Err() == nil {
+	if deadline := time.Now().Add(timeout); s.deadline.IsZero() || deadline.Before(s.deadline) {
+		s.deadline = deadline
+	}
+	return context.WithDeadline(ctx, s.deadline)
+}
+
+func (s *stopSignal) isOverdue() bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return !s.deadline.IsZero() && !time.Now().Before(s.deadline)
+}
+
+// raise does nothing after the deadline, so that the handler's context reports DeadlineExceeded.
+func (s *stopSignal) raise(reason StopReason) {
+	isOverdue := s.isOverdue()
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.ctx.Err() == nil && !isOverdue {
 		s.raised = reason
 		s.cancel()
 	}
 }
 
+// end makes the reason final, once the handler has returned.
+func (s *stopSignal) end() {
+	s.raise("")
+}
+
 func (s *stopSignal) reason() StopReason {
+	isOverdue := s.isOverdue()
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.ctx.Err() == context.DeadlineExceeded {
+	if s.ctx.Err() == nil && isOverdue {
 		return StopTimeout
 	}
 	return s.raised

@@ -121,6 +121,11 @@ func (v *Verdict) Unwrap() error {
 	return v.Err
 }
 
+// Counts returns whether a failure with this verdict counts as an attempt. A nil verdict is an ordinary failure.
+func (v *Verdict) Counts() bool {
+	return v == nil || v.Kind != KindSnooze && (v.Kind != KindPause || v.Limit == "")
+}
+
 // check returns why a verdict cannot be sent.
 func (v *Verdict) check() error {
 	return firstError(checkUnit(string(v.Kind), max(v.Duration, 0)), checkText("Pause", v.Limit))

@@ -33,11 +33,11 @@ func TestBareNumbersAreNoDurations(t *testing.T) {
 		}
 	}
 	for i, option := range []vez.Option{vez.Delay(5), vez.TTL(5), vez.MaxDelay(5), vez.Keep(5), vez.Every(5)} {
-		if _, err := vez.NewJob("", vez.Name("n"), option); err == nil {
+		if _, err := vez.NewJob(vez.NewMessage("q", "", vez.UniqueKey("n"), vez.OnConflict(vez.Replace), option)); err == nil {
 			t.Errorf("option %d accepted 5ns", i)
 		}
 	}
-	if _, err := vez.NewJob("", vez.At(time.Now().Add(900*time.Microsecond))); err != nil {
+	if _, err := vez.NewJob(vez.NewMessage("q", "", vez.At(time.Now().Add(900*time.Microsecond)))); err != nil {
 		t.Errorf("a time that is almost due: %v", err)
 	}
 }

@@ -18,8 +18,6 @@ import (
 	"syscall"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"example.com/vez"
 )
 
@@ -30,7 +28,10 @@ type command struct {
 	How         string
 	Headers     map[string]string
 	Payloads    []string
-	Name        string
+	UniqueKey   string `json:"unique_key"`
+	Handle      bool
+	Typed       bool
+	Cancels     bool
 	Tenant      string
 	Limit       string
 	ID          string
@@ -56,12 +57,36 @@ type document struct {
 	Text string `json:"text"`
 }
 
+// decimal is written as a string, and read from a string or a number, as decimal libraries do.
+type decimal string
+
+func (d *decimal) UnmarshalJSON(encoded []byte) error {
+	return json.Unmarshal(encoded, (*json.Number)(d))
+}
+
+type invoice struct {
+	Text   string    `json:"text"`
+	At     time.Time `json:"at"`
+	ID     string    `json:"id"`
+	Amount decimal   `json:"amount"`
+}
+
+func (i invoice) Validate() error {
+	if i.Text == "" || i.At.IsZero() || len(i.ID) != 36 || i.Amount == "" {
+		return errors.New("text, at, id and amount are required")
+	}
+	return nil
+}
+
+var invoiceType = vez.JobType[invoice]{Name: "invoice-v2", Queue: "typed", MaxAttempts: 2, Timeout: 2 * time.Second}
+
 type event map[string]interface{}
 
 var (
 	output  = json.NewEncoder(os.Stdout)
 	mutex   sync.Mutex
 	started int32
+	last    vez.Published // Of the last publish or batch.
 )
 
 func say(what event) {
@@ -98,7 +123,7 @@ func textOf(counts *vez.Counts) string {
 	if counts == nil {
 		return ""
 	}
-	return fmt.Sprint(counts.Unfinished, counts.Succeeded, counts.Failed, counts.Dropped)
+	return fmt.Sprint(counts.Unfinished, counts.Succeeded, counts.Failed, counts.Dropped, counts.AllSucceeded)
 }
 
 func decoded(encoded json.RawMessage) (text string) {
@@ -112,43 +137,56 @@ func addEffects(job *vez.Job, name string) {
 		job.SetProgress(progress)
 	}
 	if queue := job.Headers["then"]; queue != "" {
-		job.Then(queue, name+" next"+strings.Repeat(" ", number(job.Headers["then_bytes"])), vez.Header("takes_ms", "300"))
+		options := []vez.Option{vez.Header("takes_ms", "300"), vez.UniqueKey(job.Headers["then_key"])}
+		if lane := job.Headers["then_lane"]; lane == "none" {
+			options = append(options, vez.Lane(""))
+		} else if lane != "" {
+			options = append(options, vez.Lane(lane))
+		}
+		job.Then(vez.NewMessage(queue, name+" next"+strings.Repeat(" ", number(job.Headers["then_bytes"])), options...))
 	}
 	if members := number(job.Headers["fan_out"]); members > 0 {
-		job.Batch(job.Queue, vez.NewMessage(name+" done"), func(batch *vez.Batch) error {
+		job.Batch(vez.NewMessage(job.Queue, name+" done"), func(batch *vez.Batch) error {
 			for i := 0; i < members; i++ {
-				batch.Publish(job.Queue, name+" member")
+				batch.Publish(vez.NewMessage(job.Queue, name+" member"))
 			}
 			return nil
 		})
 	}
 }
 
-func handleWithResult(ctx context.Context, job *vez.Job) (any, error) {
-	var result any = job.Headers["returns"]
-	switch result {
+func resultOf(job *vez.Job) any {
+	switch job.Headers["returns"] {
 	case "invalid":
-		result = make(chan int)
+		return make(chan int)
 	case "huge":
-		result = strings.Repeat("x", 70_000)
+		return strings.Repeat("x", 70_000)
 	}
-	return result, handle(ctx, job)
+	return job.Headers["returns"]
 }
 
-func handle(ctx context.Context, job *vez.Job) error {
+func handleInvoice(ctx context.Context, job *vez.Job, payload invoice) (any, error) {
+	return resultOf(job), handle(ctx, job, payload.Text, fmt.Sprintf("%d %s %s", payload.At.Unix(), payload.ID, payload.Amount))
+}
+
+func handleUntyped(ctx context.Context, job *vez.Job) (any, error) {
 	name := string(job.Payload)
 	if job.Headers["json"] != "" {
 		var decoded document
 		if err := job.JSON(&decoded); err != nil {
-			return err
+			return nil, err
 		}
 		name = decoded.Text
 	}
+	return resultOf(job), handle(ctx, job, name, "")
+}
+
+func handle(ctx context.Context, job *vez.Job, name, invoice string) error {
 	atomic.AddInt32(&started, 1)
 	say(event{
 		"started": name, "attempts": job.Attempts, "last_attempt": job.IsLastAttempt, "tenant": job.Tenant,
-		"trace": ctx.Value(traceKey{}), "name": job.Name, "lane": job.Lane, "progress": decoded(job.Progress()),
-		"counts": textOf(job.Counts),
+		"trace": ctx.Value(traceKey{}), "unique_key": job.UniqueKey, "lane": job.Lane, "progress": decoded(job.Progress()),
+		"counts": textOf(job.Counts), "type": job.Type, "invoice": invoice,
 	})
 	addEffects(job, name)
 	for int(atomic.LoadInt32(&started)) < number(job.Headers["together"]) {
@@ -208,9 +246,18 @@ func optionsOf(headers map[string]string) []vez.Option {
 		vez.Headers(headers),
 		vez.Tenant(headers["tenant"]),
 		vez.IdempotencyKey(headers["key"]),
-		vez.Name(headers["name"]),
+		vez.UniqueKey(headers["unique_key"]),
 		vez.Lane(headers["lane"]),
 		vez.Keep(millis(headers["keep_ms"])),
+	}
+	if name := headers["type"]; name != "" {
+		options = append(options, vez.Type(name))
+	}
+	if policy := headers["on_conflict"]; policy != "" {
+		options = append(options, vez.OnConflict(vez.ConflictPolicy(policy)))
+	}
+	if timeout := headers["batch_timeout_ms"]; timeout != "" {
+		options = append(options, vez.BatchTimeout(millis(timeout)))
 	}
 	if delay := headers["delay_ms"]; delay != "" {
 		options = append(options, vez.Delay(millis(delay)))
@@ -228,17 +275,25 @@ func optionsOf(headers map[string]string) []vez.Option {
 }
 
 func runBatch(ctx context.Context, client *vez.Client, order command) (event, error) {
-	followUp := vez.NewMessage(order.Payload, optionsOf(order.Headers)...)
-	published, err := client.Batch(ctx, order.Queue, followUp, func(batch *vez.Batch) error {
+	followUp := vez.NewMessage(order.Queue, order.Payload, optionsOf(order.Headers)...)
+	published, err := client.Batch(ctx, followUp, func(batch *vez.Batch) error {
 		for _, member := range order.Members {
-			batch.Publish(member.Queue, member.Payload, optionsOf(member.Headers)...) // An ignored error must still count.
+			batch.Publish(vez.NewMessage(member.Queue, member.Payload, optionsOf(member.Headers)...)) // An ignored error must still count.
+		}
+		if order.Cancels {
+			if _, err := client.Cancel(ctx, batch); err != nil {
+				return err
+			}
 		}
 		if order.Fails {
 			return errors.New("INVALID_ARGUMENT")
 		}
 		return nil
 	})
-	return event{"batch": published.Name}, err
+	if err == nil {
+		last = published
+	}
+	return event{"batch": published.UniqueKey, "status": published.Status}, err
 }
 
 func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Published, error) {
@@ -250,11 +305,22 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 	case "one_invalid":
 		var messages []vez.Message
 		for _, text := range order.Payloads {
-			messages = append(messages, vez.NewMessage(text, vez.Name(text)))
+			messages = append(messages, vez.NewMessage(order.Queue, text, vez.UniqueKey(text)))
 		}
-		return client.PublishAll(ctx, order.Queue, messages)
+		return client.PublishAll(ctx, messages)
+	case "typed":
+		var all []vez.Published
+		for _, text := range order.Payloads {
+			payload := invoice{text, time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "123e4567-e89b-12d3-a456-426614174000", "19.99"}
+			published, err := client.Publish(ctx, invoiceType.Message(payload, options...))
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, published)
+		}
+		return all, nil
 	case "single":
-		published, err := client.Publish(ctx, order.Queue, order.Payloads[0], options...)
+		published, err := client.Publish(ctx, vez.NewMessage(order.Queue, order.Payloads[0], options...))
 		return []vez.Published{published}, err
 	case "batch", "json":
 		var messages []vez.Message
@@ -263,9 +329,9 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 			if order.How == "json" {
 				payload = document{text}
 			}
-			messages = append(messages, vez.NewMessage(payload))
+			messages = append(messages, vez.NewMessage(order.Queue, payload))
 		}
-		return client.PublishAll(ctx, order.Queue, messages, options...)
+		return client.PublishAll(ctx, messages, options...)
 	}
 	var results []*vez.Result
 	var buffer []byte
@@ -274,7 +340,7 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 		if order.How == "reuse" {
 			order.Headers["index"] = strconv.Itoa(i)
 		}
-		result, err := client.Send(ctx, order.Queue, buffer, options...)
+		result, err := client.Send(ctx, vez.NewMessage(order.Queue, buffer, options...))
 		if err != nil {
 			return nil, err
 		}
@@ -298,6 +364,10 @@ func publish(ctx context.Context, client *vez.Client, order command) ([]vez.Publ
 // execute runs any command except consume, and returns its event.
 func execute(ctx context.Context, client *vez.Client, order command) (event, error) {
 	given := order.Settings
+	var target vez.Handle = vez.Key{Queue: order.Queue, Tenant: order.Tenant, UniqueKey: order.UniqueKey}
+	if order.Handle {
+		target = last
+	}
 	switch order.Do {
 	case "declare_queue":
 		return event{"declared": order.Queue}, client.DeclareQueue(ctx, order.Queue, vez.Settings{
@@ -317,13 +387,13 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 	case "batch":
 		return runBatch(ctx, client, order)
 	case "lookup":
-		status, err := client.Lookup(ctx, order.Queue, order.Tenant, order.Name, order.WaitMs*time.Millisecond)
+		status, err := client.Lookup(ctx, target, order.WaitMs*time.Millisecond)
 		return event{
 			"state": status.State, "error": status.Error, "result": decoded(status.Result),
 			"progress": decoded(status.Progress), "cron": status.Cron, "counts": textOf(status.Counts),
 		}, err
 	case "cancel":
-		result, err := client.Cancel(ctx, order.Queue, order.Tenant, order.Name)
+		result, err := client.Cancel(ctx, target)
 		return event{"cancelled": result}, err
 	case "cancel_all":
 		count, err := client.CancelAll(ctx, order.Queue, order.Tenant)
@@ -332,22 +402,22 @@ func execute(ctx context.Context, client *vez.Client, order command) (event, err
 		return event{"stopping": order.ID}, client.StopJob(ctx, order.Queue, order.ID, order.Drop)
 	}
 	all, err := publish(ctx, client, order)
-	var ids, names []string
-	var duplicates []bool
-	for _, each := range all {
-		ids = append(ids, each.ID)
-		names = append(names, each.Name)
-		duplicates = append(duplicates, each.Duplicate)
+	if err != nil {
+		return nil, err
 	}
-	return event{"published": ids, "duplicates": duplicates, "names": names}, err
+	var ids, keys, statuses []string
+	for _, last = range all {
+		ids = append(ids, last.ID)
+		keys = append(keys, last.UniqueKey)
+		statuses = append(statuses, string(last.Status))
+	}
+	return event{"published": ids, "statuses": statuses, "unique_keys": keys}, nil
 }
 
 func reason(err error) string {
 	var known *vez.Error
 	if errors.As(err, &known) && known.Reason != "" {
 		return known.Reason
-	} else if known != nil && known.Code == codes.AlreadyExists {
-		return "ALREADY_EXISTS"
 	}
 	return err.Error()
 }
@@ -375,10 +445,14 @@ func main() {
 				log.Fatal(err)
 			}
 			if order.Do == "consume" {
+				var handler vez.Handler = vez.Returning(handleUntyped)
+				if order.Typed {
+					handler = vez.Route(invoiceType.Handler(vez.WithResult(handleInvoice)))
+				}
 				consumers.Add(1)
 				go func() {
 					defer consumers.Done()
-					if err := client.Consume(ctx, order.Queue, order.Concurrency, vez.Returning(handleWithResult)); err != nil {
+					if err := client.Consume(ctx, order.Queue, order.Concurrency, handler); err != nil {
 						say(event{"ended": reason(err)})
 						cancel()
 					}

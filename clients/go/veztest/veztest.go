@@ -30,7 +30,7 @@ const (
 // Outcome describes how a handler ended.
 type Outcome struct {
 	// Verdict is what becomes of the message: vez.KindAck after nil, vez.KindRetry after an ordinary error, and otherwise the
-	// kind of the handler's verdict.
+	// kind of the handler's verdict. A failure that uses the job type's last attempt is vez.KindPermanent.
 	Verdict vez.VerdictKind
 
 	// Duration and Limit are the arguments of the verdict.
@@ -50,23 +50,27 @@ type Outcome struct {
 	Published []*vez.Job
 }
 
-// Run calls a handler with the first delivery of a message, without a broker. The payload and the options are encoded as
-// Client.Publish does, and the test fails if they are invalid. To set the attempts or counts, or to end the context, create the job
-// with vez.NewJob and call the handler yourself.
-func Run(t testing.TB, handler vez.Handler, payload any, options ...vez.Option) Outcome {
+// Run calls a handler with the first delivery of a message, without a broker. The message is encoded as
+// Client.Publish does, and the test fails if it is invalid. To set the attempts or counts, or to end the context, create the job
+// with vez.NewJob and call Handle yourself.
+func Run(t testing.TB, handler vez.Handler, message vez.Message) Outcome {
 	t.Helper()
-	job, err := vez.NewJob(payload, options...)
+	job, err := vez.NewJob(message)
 	if err != nil {
 		t.Fatal(err)
 	}
-	outcome := Outcome{Verdict: vez.KindAck, Err: handler(context.Background(), job)}
+	outcome := Outcome{Verdict: vez.KindAck, Err: handler.Handle(context.Background(), job)}
 	outcome.Used, outcome.Progress = job.Used, job.Progress()
 	if published, result, err := job.Effects(); outcome.Err == nil && err == nil {
 		outcome.Published, outcome.Result = published, result
 	} else if outcome.Err == nil {
 		outcome.Err = err
 	}
-	if verdict := (*vez.Verdict)(nil); errors.As(outcome.Err, &verdict) {
+	var verdict *vez.Verdict
+	errors.As(outcome.Err, &verdict)
+	if outcome.Err != nil && job.IsLastAttempt && verdict.Counts() {
+		outcome.Verdict = vez.KindPermanent
+	} else if verdict != nil {
 		outcome.Verdict, outcome.Duration, outcome.Limit = verdict.Kind, verdict.Duration, verdict.Limit
 	} else if outcome.Err != nil {
 		outcome.Verdict = vez.KindRetry
@@ -157,14 +161,11 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	t.Helper()
 	ctx, stop := context.WithTimeout(context.Background(), drainTime)
 	defer stop()
-	var jobs atomic.Int64
+	counted := &counting{Handler: vez.Route(handler)}
 	ended := make(chan error, 1)
 	go func() {
 		defer stop()
-		ended <- b.Client.Consume(ctx, queue, 1, func(ctx context.Context, job *vez.Job) error {
-			jobs.Add(1)
-			return handler(ctx, job)
-		})
+		ended <- b.Client.Consume(ctx, queue, 1, counted)
 	}()
 	hasWork, err := b.hasWork(queue)
 	for ; hasWork && ctx.Err() == nil; hasWork, err = b.hasWork(queue) {
@@ -177,9 +178,20 @@ func (b *Broker) Drain(t testing.TB, queue string, handler vez.Handler) int {
 	if err != nil {
 		t.Fatalf("Cannot drain queue %s: %v", queue, err)
 	} else if hasWork {
-		t.Fatalf("Queue %s still has work after %s and %d jobs", queue, drainTime, jobs.Load())
+		t.Fatalf("Queue %s still has work after %s and %d jobs", queue, drainTime, counted.jobs.Load())
 	}
-	return int(jobs.Load())
+	return int(counted.jobs.Load())
+}
+
+// counting counts the jobs of a handler.
+type counting struct {
+	vez.Handler
+	jobs atomic.Int64
+}
+
+func (c *counting) Handle(ctx context.Context, job *vez.Job) error {
+	c.jobs.Add(1)
+	return c.Handler.Handle(ctx, job)
 }
 
 // hasWork returns whether a job is running or could start.

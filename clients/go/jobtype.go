@@ -1,0 +1,135 @@
+package vez
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"time"
+)
+
+// JobType defines a kind of job whose payload is a T, encoded with encoding/json. Producers and workers share the definition.
+//
+// Unknown fields are ignored, and missing fields keep their zero values. To reject such payloads, give T the method
+// Validate() error, which both Message and Handler call. Its error is logged and stored, so it should not quote the payload.
+type JobType[T any] struct {
+	// Name has 1 to 128 bytes, without whitespace, control characters or brackets.
+	Name string
+
+	// Queue receives the messages. Every worker of a queue must handle all of its types.
+	Queue string
+
+	// MaxAttempts and Timeout lower the queue's settings; 0 keeps them. The worker logs a warning if they are higher.
+	// MaxAttempts does not apply to dead letters.
+	MaxAttempts int
+	Timeout     time.Duration
+
+	// Defaults are options of every message, such as Keep or TTL. UniqueKey and IdempotencyKey are not allowed.
+	Defaults []Option
+}
+
+// Message returns a message with a copy of the payload. If the job type or the payload is invalid, the call that publishes the
+// message fails with the reason INVALID_ARGUMENT.
+func (t JobType[T]) Message(payload T, options ...Option) Message {
+	encoded, err := toJSON("payload", &payload, math.MaxInt)
+	if err == nil {
+		_, err = t.decode(encoded)
+	}
+	message := NewMessage(t.Queue, json.RawMessage(encoded), options...)
+	message.jobType, message.defaults, message.err = t.Name, slices.Clone(t.Defaults), firstError(t.check(), err)
+	return message
+}
+
+// Handler returns a handler for Route or Client.Consume. A job with an invalid payload becomes a dead letter without running.
+func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload T) error) Handler {
+	if handler == nil {
+		return Route(nil)
+	}
+	run := func(ctx context.Context, job *Job) error {
+		if err := t.limitAttempts(job); err != nil {
+			return err
+		}
+		payload, err := t.decode(job.Payload)
+		if err != nil {
+			return Permanent(err)
+		}
+		if limit := durationOf(job.delivery.GetTimeoutMs()); 0 < limit && limit < t.Timeout {
+			job.routing.warnOnce("job type %s cannot raise the queue's timeout from %s to %s", t.Name, limit, t.Timeout)
+		}
+		if job.stop == nil { // In a unit test.
+			job.stop = newStopSignal()
+			defer job.stop.end()
+		}
+		ctx, cancel := job.stop.withTimeout(ctx, t.Timeout)
+		defer cancel()
+		return handler(ctx, job, payload)
+	}
+	return &route{map[string]Handler{t.Name: HandlerFunc(run)}, map[string]string{t.Name: t.Queue}, t.check()}
+}
+
+// limitAttempts marks the type's last attempt. It returns Permanent if none is left, as happens after crashes.
+func (t JobType[T]) limitAttempts(job *Job) error {
+	_, isDeadLetter := job.Headers["vez-attempts"]
+	switch limit := int(job.delivery.GetMaxAttempts()); {
+	case t.MaxAttempts == 0 || isDeadLetter:
+	case 0 < limit && limit < t.MaxAttempts:
+		job.routing.warnOnce("job type %s cannot raise the queue's max_attempts from %d to %d", t.Name, limit, t.MaxAttempts)
+	case job.Attempts >= t.MaxAttempts:
+		return Permanent(fmt.Errorf("the job has used all %d attempts of its type", t.MaxAttempts))
+	case job.Attempts == t.MaxAttempts-1:
+		job.IsLastAttempt = true
+		job.own().isLastOfType.Store(true)
+	}
+	return nil
+}
+
+func (t JobType[T]) check() error {
+	defaults, err := Message{defaults: t.Defaults}.draft()
+	switch {
+	case err != nil:
+		return err
+	case t.Name == "" || t.Queue == "":
+		return invalid("JobType requires a Name and a Queue, but has %.40q and %.40q", t.Name, t.Queue)
+	case t.MaxAttempts < 0:
+		return invalid("MaxAttempts must not be negative, but is %d", t.MaxAttempts)
+	case defaults.UniqueKey != "" || defaults.IdempotencyKey != "":
+		return invalid("Defaults cannot contain UniqueKey or IdempotencyKey, because all jobs would share it. Pass it to Message")
+	}
+	return firstError(Type(t.Name).apply(defaults), checkUnit("Timeout", t.Timeout), checkDuration("Timeout", t.Timeout))
+}
+
+func (t JobType[T]) decode(encoded []byte) (payload T, err error) {
+	if err := json.Unmarshal(encoded, &payload); err != nil {
+		return payload, invalid("invalid payload for %T: %s", payload, withoutValues(err))
+	}
+	kind := reflect.TypeFor[T]().Kind()
+	if kind != reflect.Slice && kind != reflect.Map && string(bytes.TrimSpace(encoded)) == "null" {
+		return payload, invalid("invalid payload for %T: it must not be null", payload)
+	}
+	var receiver any = &payload
+	if kind == reflect.Pointer {
+		receiver = payload
+	}
+	if validator, ok := receiver.(interface{ Validate() error }); ok {
+		if err := validator.Validate(); err != nil {
+			failure := invalid("invalid payload for %T: %v", payload, err)
+			failure.cause = err
+			return payload, failure
+		}
+	}
+	return payload, nil
+}
+
+// withoutValues describes an error of json.Unmarshal, whose own text may quote the payload.
+func withoutValues(err error) string {
+	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+		return fmt.Sprintf("malformed JSON at byte %d", syntax.Offset)
+	} else if mismatch := (*json.UnmarshalTypeError)(nil); errors.As(err, &mismatch) {
+		return fmt.Sprintf("%s must be of type %s", first(mismatch.Field, "the value"), mismatch.Type)
+	}
+	return fmt.Sprintf("a field has an invalid format (%T)", err)
+}
