@@ -6,6 +6,11 @@ import sys
 import threading
 import time
 import traceback
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from decimal import Decimal
+from functools import cache
+from uuid import UUID
 
 import vez
 
@@ -15,7 +20,22 @@ except ImportError:
     context = propagate = None
 
 started = 0
+last_handle = None
 lock = threading.Lock()
+
+
+@dataclass
+class Invoice:
+    text: str
+    at: datetime
+    id: UUID
+    amount: Decimal
+
+
+@cache
+def invoice_type():
+    """Lazy, because importing pydantic would slow down every scenario."""
+    return vez.JobType("invoice-v2", Invoice, queue="typed", max_attempts=2, timeout=2)
 
 
 class NoText(Exception):
@@ -46,7 +66,9 @@ VERDICTS = {
 
 
 def text_of(counts):
-    return f"{counts.unfinished} {counts.succeeded} {counts.failed} {counts.dropped}" if counts else ""
+    if not counts:
+        return ""
+    return f"{counts.unfinished} {counts.succeeded} {counts.failed} {counts.dropped} {json.dumps(counts.all_succeeded)}"
 
 
 def add_effects(job, name):
@@ -54,20 +76,32 @@ def add_effects(job, name):
         job.set_progress(job.headers["progress"])
     if "then" in job.headers:
         padding = " " * int(job.headers.get("then_bytes", 0))
-        job.then(job.headers["then"], name + " next" + padding, headers={"takes_ms": "300"})
+        lane = job.headers.get("then_lane")
+        options = {"unique_key": job.headers.get("then_key", ""), "lane": "" if lane == "none" else lane}
+        job.then(vez.Message(job.headers["then"], name + " next" + padding, headers={"takes_ms": "300"}, **options))
     if "fan_out" in job.headers:
-        with job.batch(job.queue, name + " done") as batch:
+        with job.batch(vez.Message(job.queue, name + " done")) as batch:
             for _ in range(int(job.headers["fan_out"])):
-                batch.publish(job.queue, name + " member")
+                batch.publish(vez.Message(job.queue, name + " member"))
 
 
 def handle(job):
+    return work(job, job.json()["text"] if "json" in job.headers else job.payload.decode())
+
+
+def handle_invoice(job, invoice):
+    return work(
+        job, invoice.text, invoice=f"{invoice.at.timestamp():.0f} {UUID(int=invoice.id.int)} {invoice.amount:f}"
+    )
+
+
+def work(job, name, **details):
     global started
-    name = job.json()["text"] if "json" in job.headers else job.payload.decode()
     with lock:
         started += 1
     event = {"started": name, "attempts": job.attempts, "last_attempt": job.is_last_attempt, "tenant": job.tenant}
-    event.update(name=job.name, lane=job.lane, progress=job.progress or "", counts=text_of(job.counts))
+    event.update(details, type=job.type, unique_key=job.unique_key)
+    event.update(lane=job.lane, progress=job.progress or "", counts=text_of(job.counts))
     if propagate:
         trace = {}
         propagate.inject(trace)
@@ -106,9 +140,11 @@ def options_of(headers):
         "tenant": headers.get("tenant", ""),
         "limits": {headers["limit"]: 1} if "limit" in headers else None,
         "delay": seconds(headers, "delay_ms"),
-        "name": headers.get("name", ""),
+        "unique_key": headers.get("unique_key", ""),
+        "on_conflict": headers.get("on_conflict", "fail"),
+        "type": headers.get("type", ""),
         "idempotency_key": headers.get("key", ""),
-        "lane": headers.get("lane", ""),
+        "lane": headers.get("lane"),
         "keep": seconds(headers, "keep_ms"),
         "every": seconds(headers, "every_ms"),
         "cron": headers.get("cron"),
@@ -116,13 +152,22 @@ def options_of(headers):
     }
 
 
+def message_of(fields):
+    return vez.Message(fields["queue"], fields["payload"], **options_of(fields["headers"]))
+
+
 def run_batch(queue, command):
-    with client.batch(queue, command["payload"], **options_of(command["headers"])) as batch:
+    headers = command["headers"]
+    options = {"timeout": seconds(headers, "batch_timeout_ms")} if "batch_timeout_ms" in headers else {}
+    with client.batch(message_of(command), **options) as batch:
         for member in command["members"]:
-            batch.publish(member["queue"], member["payload"], **options_of(member["headers"]))
-        if command["fails"]:
+            batch.publish(message_of(member))
+        if command.get("cancels"):
+            client.cancel(queue, headers["unique_key"], tenant=headers.get("tenant", ""))
+        if command.get("fails"):
             raise ValueError("the import has failed")
-    say(batch=batch.name)
+    say(batch=batch.published.unique_key, status=batch.published.status)
+    return batch
 
 
 def publish(queue, how, headers, payloads):
@@ -130,14 +175,19 @@ def publish(queue, how, headers, payloads):
         context.attach(propagate.extract({"traceparent": headers.get("trace", "")}))
     options = options_of(headers)
     if how == "one_invalid":
-        return client.publish_all(queue, (vez.Message(each, name=each) for each in payloads))
+        return client.publish_all(vez.Message(queue, each, unique_key=each) for each in payloads)
+    if how == "typed":
+        del options["type"]
+        at, id = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc), UUID("123e4567-e89b-12d3-a456-426614174000")
+        invoices = [Invoice(each, at, id, Decimal("19.99")) for each in payloads]
+        return [client.publish(invoice_type().message(each, **options)) for each in invoices]
     if how == "reuse":
         buffer = bytearray()
         futures = []
         for index, payload in enumerate(payloads):
             buffer[:] = payload.encode()
             headers["index"] = str(index)
-            futures.append(client.send(queue, buffer, **options))
+            futures.append(client.send(vez.Message(queue, buffer, **options)))
             buffer[:] = bytes(len(buffer))
             headers["index"] = "overwritten"
         return [each.result() for each in futures]
@@ -146,8 +196,8 @@ def publish(queue, how, headers, payloads):
     if how == "single":
         return [client.publish(queue, each, **options) for each in payloads]
     if how == "batch":
-        return client.publish_all(queue, payloads, **options)
-    return [each.result() for each in [client.send(queue, each, **options) for each in payloads]]
+        return client.publish_all(vez.Message(queue, each, **options) for each in payloads)
+    return [each.result() for each in [client.send(vez.Message(queue, each, **options)) for each in payloads]]
 
 
 def settings_of(command):
@@ -162,7 +212,9 @@ def settings_of(command):
 
 
 def execute(command):
+    global last_handle
     action, queue = command["do"], command.get("queue")
+    target = [last_handle] if command.get("handle") else [queue, command.get("unique_key")]
     if action == "declare_queue":
         client.declare_queue(queue, **settings_of(command))
         say(declared=queue)
@@ -173,15 +225,16 @@ def execute(command):
         client.declare_limit(command["limit"], **settings_of(command))
         say(declared=command["limit"])
     elif action == "consume":
-        client.consume(queue, handle, concurrency=int(command["concurrency"]))
+        handler = vez.route(invoice_type().handler(handle_invoice)) if command.get("typed") else handle
+        client.consume(queue, handler, concurrency=int(command["concurrency"]))
     elif action == "batch":
-        run_batch(queue, command)
+        last_handle = run_batch(queue, command)
     elif action == "lookup":
-        status = client.lookup(queue, command["name"], tenant=command["tenant"], wait=command["wait_ms"] / 1000)
+        status = client.lookup(*target, tenant=command.get("tenant", ""), wait=command["wait_ms"] / 1000)
         known = {"result": status.result or "", "progress": status.progress or "", "counts": text_of(status.counts)}
         say(state=status.state, error=status.error, cron=status.cron, **known)
     elif action == "cancel":
-        say(cancelled=client.cancel(queue, command["name"], tenant=command.get("tenant", "")))
+        say(cancelled=client.cancel(*target, tenant=command.get("tenant", "")))
     elif action == "cancel_all":
         say(cancelled_all=client.cancel_all(queue, command["tenant"]))
     elif action == "stop_job":
@@ -189,8 +242,9 @@ def execute(command):
         say(stopping=command["id"])
     else:
         results = publish(queue, command["how"], command["headers"], command["payloads"])
-        names = [each.name for each in results]
-        say(published=[each.id for each in results], duplicates=[each.duplicate for each in results], names=names)
+        last_handle = results[-1] if results else last_handle
+        keys = [each.unique_key for each in results]
+        say(published=[each.id for each in results], statuses=[each.status for each in results], unique_keys=keys)
 
 
 def obey():

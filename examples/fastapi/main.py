@@ -6,7 +6,6 @@ Tenants take turns. LLM_URL is an endpoint for chat completions in the format of
 import asyncio
 import logging
 import os
-import uuid
 from contextlib import asynccontextmanager
 from typing import Annotated
 
@@ -71,16 +70,16 @@ async def unavailable(request: Request, error: vez.VezError):
 
 @app.post("/answers/{tenant}")
 async def ask(tenant: Name, prompt: str = Body(embed=True, max_length=50_000), wait: Seconds = 30):
-    name, tokens = str(uuid.uuid4()), {"llm:tokens": len(prompt) // 4 + 500}
-    await client.publish("prompts", {"prompt": prompt}, tenant=tenant, name=name, limits=tokens, keep=3600)
-    return await result(tenant, name, wait)
+    tokens = {"llm:tokens": len(prompt) // 4 + 500}
+    published = await client.publish("prompts", {"prompt": prompt}, tenant=tenant, limits=tokens, keep=3600)
+    return await result(tenant, published.unique_key, wait)
 
 
-@app.get("/answers/{tenant}/{name}")
-async def result(tenant: Name, name: Name, wait: Seconds = 30):
-    status = await client.lookup("prompts", name, tenant=tenant, wait=wait)
+@app.get("/answers/{tenant}/{key}")
+async def result(tenant: Name, key: Name, wait: Seconds = 30):
+    status = await client.lookup("prompts", key, tenant=tenant, wait=wait)
     if status.state == "SUCCEEDED":
         return {"answer": status.result}
     if status.state in ("UNKNOWN", "DEAD", "CANCELLED", "EXPIRED"):
         raise HTTPException(404 if status.state == "UNKNOWN" else 502, status.error or status.state)
-    return JSONResponse({"state": status.state}, 202, {"Location": f"/answers/{tenant}/{name}"})
+    return JSONResponse({"state": status.state}, 202, {"Location": f"/answers/{tenant}/{key}"})

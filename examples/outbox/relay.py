@@ -26,7 +26,8 @@ def relay(database: psycopg.Connection, broker: vez.Client) -> int:
         answers, errors = {}, {}
         for row, key, queue, tenant, headers, payload in database.execute(TAKE):
             try:
-                answers[row] = broker.send(queue, payload, tenant=tenant, headers=headers, idempotency_key=str(key))
+                message = vez.Message(queue, payload, tenant=tenant, headers=headers, idempotency_key=str(key))
+                answers[row] = broker.send(message)
             except (TypeError, ValueError) as invalid:  # Such as a header that is a number.
                 errors[row] = invalid
         errors |= {row: answer.exception() for row, answer in answers.items()}

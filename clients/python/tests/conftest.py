@@ -46,6 +46,7 @@ def python(broker, queue, tmp_path):
         head = f"import os, sys, threading, time, vez\nclient = vez.Client()\nqueue = {queue!r}\n" if prelude else ""
         (tmp_path / "app.py").write_text(head + textwrap.dedent(code))
         environment = {**os.environ, "VEZ_ADDR": broker.address, "PYTHONUNBUFFERED": "1", **variables}
+        environment.setdefault("MYPY_CACHE_DIR", str(tmp_path.parent / "mypy"))  # Shared, because a cold run is slow.
         programs.append(Program([sys.executable, *(arguments or ["app.py"])], tmp_path, environment))
         return programs[-1]
 

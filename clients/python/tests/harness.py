@@ -12,6 +12,8 @@ import urllib.request
 import uuid
 from contextlib import suppress
 
+import vez
+
 PATIENCE = 30
 
 
@@ -22,6 +24,10 @@ def wait_until(condition):
         assert time.monotonic() < deadline, "the condition was not met in time"
         time.sleep(0.02)
     return result
+
+
+def messages_for(queue, payloads, **options):
+    return (vez.Message(queue, each, **options) for each in payloads)
 
 
 def throw(error):

@@ -51,7 +51,11 @@ CYCLE.append(CYCLE)
         at=[5, "2030-01-01", datetime(2030, 1, 1), datetime(2999, 1, 1, tzinfo=timezone.utc)],
         headers=[[("a", "b")], "a", *({"a": each} for each in NOT_TEXTS), *({each: "a"} for each in NOT_TEXTS)],
         idempotency_key=[*NOT_TEXTS, None, "é" * 65],
-        name=[*NOT_TEXTS, None, "é" * 65],
+        type=[*NOT_TEXTS, None, "é" * 65, "a b", "a\0", "[a]"],
+        on_conflict=["ignore", None, True],
+        handle=["false", 1],
+        queue=[*NOT_TEXTS, ""],
+        unique_key=[*NOT_TEXTS, None, "é" * 65],
         delay=[*NOT_DURATIONS, 1_800_000_000],
         ttl=[*NOT_DURATIONS, -1],
         max_delay=[*NOT_DURATIONS, -1],
@@ -60,7 +64,7 @@ CYCLE.append(CYCLE)
 )
 def test_rejects_invalid_message(field, value):
     with pytest.raises((TypeError, ValueError), match=field):
-        vez.Message(**{"payload": b"", field: value})
+        vez.Message(**{"queue": "q", "payload": b"", field: value})
 
 
 @pytest.mark.parametrize(
@@ -108,9 +112,14 @@ def test_rejects_invalid_consumer(field, value):
 @pytest.mark.parametrize(
     ("method", "arguments", "field"),
     [
-        *((method, [each, b""], "queue") for method in ("publish", "send") for each in NOT_TEXTS),
-        *(("publish_all", ["q", each], "messages") for each in ("", "ab", b"", b"ab", {b"a": 1}, vez.Message(b""))),
-        *(("cancel", ["q", each], "name") for each in (*NOT_TEXTS, "", ["a"])),
+        *(("publish", [each, b""], "queue") for each in NOT_TEXTS),
+        *((method, [{"a": 1}], "vez.Message(queue, payload)") for method in ("publish", "send", "batch")),
+        ("publish", ["q", vez.Message("q", b"")], "pass it alone"),
+        ("publish", [vez.Message("q", b""), None], "payload"),
+        ("cancel", ["an ID"], "result of publish()"),
+        ("cancel", [vez.Published("id", "created", "q", "", "key"), "other"], "handle"),
+        *(("publish_all", [each], "messages") for each in ("", "ab", b"", b"ab", {b"a": 1}, vez.Message("q", b""))),
+        *(("cancel", ["q", each], "unique_key") for each in (*NOT_TEXTS, "", ["a"])),
         ("cancel", [None, "name"], "queue"),
         ("publish", ["q", {"a": [1, {2}]}], "payload['a'][1]"),
         ("cancel_all", ["q", ""], "tenant"),
@@ -144,18 +153,20 @@ def test_rejects_invalid_setting(field, value):
 
 def test_rejects_conflicting_options():
     with pytest.raises(ValueError, match="at and delay"):
-        vez.Message(b"", at=datetime.now(timezone.utc), delay=0)
+        vez.Message("q", b"", at=datetime.now(timezone.utc), delay=0)
     with vez.Client() as client, pytest.raises(TypeError, match="tenant"):
-        client.publish("q", vez.Message(b""), tenant="acme")
+        client.publish(vez.Message("q", b""), tenant="acme")
 
 
 def test_rejects_calls_after_close():
     client = vez.Client()
     client.close()
     client.close()
-    for method, argument in [(client.publish, b""), (client.send, b""), (client.cancel, "a"), (client.consume, print)]:
+    for method, argument in [(client.publish, b""), (client.cancel, "a"), (client.consume, print)]:
         with pytest.raises(RuntimeError, match="closed"):
             method("q", argument)
+    with pytest.raises(RuntimeError, match="closed"):
+        client.send(vez.Message("q", b""))
 
 
 def test_explains_why_it_cannot_be_pickled():
@@ -208,8 +219,8 @@ def test_warns_if_ssl_cert_file_is_missing(tmp_path, monkeypatch, caplog):
 
 @pytest.mark.parametrize(("given", "sent"), [(12.0, 12), (12.1, 13), (Decimal("12"), 12)])
 def test_amounts_may_be_any_number_and_are_rounded_up(given, sent):
-    assert testing.run(lambda job: job.used.update(tokens=given), b"").used == {"tokens": sent}
-    assert _message.encode(b"", {"limits": {"tokens": given}}).limits == {"tokens": sent}
+    assert testing.run(lambda job: job.used.update(tokens=given), vez.Message("q", b"")).used == {"tokens": sent}
+    assert _message.encode(vez.Message("q", b"", limits={"tokens": given}))[1].limits == {"tokens": sent}
 
 
 def test_counts_may_be_whole_floats(client, queue):
@@ -217,6 +228,7 @@ def test_counts_may_be_whole_floats(client, queue):
     client.consume(queue, print, concurrency=2.0)
 
 
-def test_limits_of_a_message_add_to_the_shared_ones():
-    own = vez.Message(b"", limits={"b": 2})
-    assert _message.encode(own, {"limits": {"a": 1, "b": 1}}, are_shared=True).limits == {"a": 1, "b": 2}
+@pytest.mark.parametrize("option", ["name", "task_id", "job_id"])
+def test_option_of_another_job_queue_names_the_alternatives(option):
+    with pytest.raises(TypeError, match=r"JobType.*unique_key"):
+        vez.Client().publish("q", b"", **{option: "send-email"})

@@ -9,7 +9,7 @@ import time
 from concurrent.futures import Future
 
 import pytest
-from harness import PATIENCE, free_port, throw, wait_until
+from harness import PATIENCE, free_port, messages_for, throw, wait_until
 
 import vez
 
@@ -49,7 +49,7 @@ def test_runs_500_jobs_at_once_on_the_loop_of_the_caller(run, broker, queue):
             await together.wait()
 
         variable.set("inherited")
-        await client.publish_all(queue, range(500))
+        await client.publish_all(messages_for(queue, range(500)))
         client.consume(queue, handle, concurrency=500)
         await together.wait()
 
@@ -73,7 +73,7 @@ def test_cancelling_a_job_cancels_its_task(run, broker):
                 raise
 
         client.consume(queue, handle)
-        await client.publish(queue, b"", tenant="acme", name="name")
+        await client.publish(queue, b"", tenant="acme", unique_key="name")
         await events.get()
         assert await client.cancel(queue, "name", tenant="acme") == "RUNNING"
         assert await events.get() == "cancelled"
@@ -106,7 +106,7 @@ def test_fails_only_the_job(run, broker, queue, action, error):
 
     async def test(client):
         client.consume(queue, functools.partial(handle, client))
-        await client.publish_all(queue, [b"bad", b"good"])
+        await client.publish_all(messages_for(queue, [b"bad", b"good"]))
         assert error in await asyncio.to_thread(broker.failure, queue)
         await asyncio.to_thread(wait_until, lambda: broker.depth(queue) == 0)
 
@@ -124,7 +124,7 @@ def test_rejects_handler_that_would_block_the_loop(run):
 
 def test_publishing_does_not_block_the_loop(run):
     async def test(client):
-        publishing = asyncio.ensure_future(client.publish_all("q", [bytes(20_000_000)] * 2))
+        publishing = asyncio.ensure_future(client.publish_all(messages_for("q", [bytes(20_000_000)] * 2)))
         started = time.monotonic()
         await asyncio.sleep(0.01)
         assert time.monotonic() - started < 2
@@ -164,7 +164,7 @@ def test_worker_whose_loop_has_closed_keeps_no_messages(broker, client, queue, c
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
 def test_signal_finishes_short_job_and_releases_long_one(python, broker, client, queue, number):
-    client.publish_all(queue, [0, 600])
+    client.publish_all(messages_for(queue, [0, 600]))
     worker = python("""
         import asyncio
         async def main():
@@ -185,7 +185,7 @@ def test_signal_finishes_short_job_and_releases_long_one(python, broker, client,
 
 def test_skips_a_task_whose_lease_has_expired_before_its_first_step(broker, client, python):
     queue = broker.create_queue(lease_ms=1_000, max_attempts=5)
-    client.publish_all(queue, [b"freezing", b"waiting"])
+    client.publish_all(messages_for(queue, [b"freezing", b"waiting"]))
     worker = python(
         f"""
         import asyncio, os, signal, vez

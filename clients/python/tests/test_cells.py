@@ -81,9 +81,13 @@ def test_concurrency_is_divided_among_the_cells_for_workers():
 
 def test_calls_for_a_tenant_go_to_its_cell(client, second, queue):
     tenants = ["in-b", "in-a", ""]
-    ids = [each.id for each in client.publish_all(queue, [vez.Message("x", tenant=each) for each in tenants], name="n")]
+    ids = [
+        each.id for each in client.publish_all(vez.Message(queue, "x", tenant=each, unique_key="n") for each in tenants)
+    ]
     assert [client.lookup(queue, "n", tenant=each).id for each in tenants] == ids
     assert [second.client.lookup(queue, "n", tenant=each).id for each in tenants] == [ids[0], "", ""]
+    with pytest.raises(vez.UniqueKeyConflict, match="Cell b"):
+        client.publish(queue, "x", tenant="in-b", unique_key="n")
     client.publish(queue, "x", tenant="in-b")
     assert (client.cancel(queue, "n", tenant="in-b"), client.cancel_all(queue, "in-b")) == ("CANCELLED", 1)
     second.client.publish(queue, "x")
@@ -92,17 +96,17 @@ def test_calls_for_a_tenant_go_to_its_cell(client, second, queue):
 
 def test_messages_of_a_batch_or_job_stay_in_its_cell_unless_they_could_not_be_found(client, second, queue, other):
     misplaced = "belongs to cell a, but this message stays in cell b"
-    with client.batch(other, "follow-up", keep=60) as batch:
+    with client.batch(vez.Message(other, "follow-up", keep=60)) as batch:
         with pytest.raises(ValueError, match=misplaced):
-            batch.publish(queue, vez.Message("x", idempotency_key="k"))
-        batch.publish(queue, "member", keep=60)
+            batch.publish(vez.Message(queue, "x", unique_key="k"))
+        batch.publish(vez.Message(queue, "member", keep=60))
     assert second.drain(queue, lambda job: None) == 1
-    name = client.publish(other, "x", tenant="in-b", keep=60).name
+    published = client.publish(other, "x", tenant="in-b", keep=60)
 
-    client.consume(other, lambda job: job.then(queue, "x", name="n"))
+    client.consume(other, lambda job: job.then(vez.Message(queue, "x", unique_key="n")))
 
-    assert misplaced in client.lookup(other, batch.name, wait=PATIENCE).error
-    assert client.lookup(other, name, tenant="in-b", wait=PATIENCE).state == "SUCCEEDED"
+    assert misplaced in client.lookup(batch, wait=PATIENCE).error
+    assert client.lookup(published, wait=PATIENCE).state == "SUCCEEDED"
 
 
 def test_worker_runs_jobs_from_all_cells_and_any_job_can_be_stopped(client, queue):
@@ -130,7 +134,7 @@ def test_async_client(client, address, queue):
             jobs.put_nowait(job.tenant)
 
         async with vez.AsyncClient(address) as own:
-            await own.publish_all(queue, [vez.Message("x", tenant=each) for each in ("in-a", "in-b")])
+            await own.publish_all([vez.Message(queue, "x", tenant=each) for each in ("in-a", "in-b")])
             consumer = own.consume(queue, handle)
             assert {await jobs.get(), await jobs.get()} == {"in-a", "in-b"}
             consumer.stop()
@@ -144,13 +148,13 @@ def test_silent_cell_does_not_hold_up_other_tenants(broker, proxy, queue, monkey
     monkeypatch.setattr(_publisher, "_SILENCE_SECONDS", 0.05)
     proxy.is_silent = True
     with vez.Client(f"b={proxy.address};a={broker.address};{PINS}") as client:
-        waiting = client.send(queue, bytes(20_000), tenant="in-b")
-        error = client.send(queue, "x", tenant="in-b").exception(0)
+        waiting = client.send(vez.Message(queue, bytes(20_000), tenant="in-b"))
+        error = client.send(vez.Message(queue, "x", tenant="in-b")).exception(0)
         assert (error.is_retryable, "its buffer is full" in str(error)) == (True, True)
         assert str(error).startswith("Cell b: ")
         client.consume(queue, lambda job: "done")
-        name = client.publish(queue, "x", tenant="in-a", keep=60).name
-        assert client.lookup(queue, name, tenant="in-a", wait=PATIENCE).result == "done"
+        published = client.publish(queue, "x", tenant="in-a", keep=60)
+        assert client.lookup(published, wait=PATIENCE).result == "done"
         proxy.is_silent = False
         proxy.reset()
         waiting.exception()

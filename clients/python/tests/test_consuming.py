@@ -10,7 +10,7 @@ from queue import SimpleQueue
 
 import grpc
 import pytest
-from harness import PATIENCE, throw, wait_until
+from harness import PATIENCE, messages_for, throw, wait_until
 
 import vez
 
@@ -74,7 +74,7 @@ FAILING = {
 @pytest.mark.parametrize(("handler", "error"), FAILING.values(), ids=list(FAILING))
 def test_fails_only_the_job(broker, client, queue, handler, error):
     client.consume(queue, lambda job: handler(job) if job.payload == b"bad" else None)
-    client.publish_all(queue, [b"bad", b"good"])
+    client.publish_all(messages_for(queue, [b"bad", b"good"]))
     assert error in broker.failure(queue)
     wait_until(lambda: broker.depth(queue) == 0)
     assert broker.depth(queue + ".dlq") == 0
@@ -108,7 +108,7 @@ def test_settles_more_at_once_than_fits_into_a_request(broker, client, queue):
         job.used["k" * 10_000] = 1
         together.wait(PATIENCE)
 
-    client.publish_all(queue, [b""] * 200)
+    client.publish_all(messages_for(queue, [b""] * 200))
     client.consume(queue, handle, concurrency=200)
     wait_until(lambda: broker.depth(queue) == 0)
     assert broker.depth(queue + ".dlq") == 0
@@ -159,7 +159,7 @@ def test_job_that_ignores_the_shutdown_is_logged_and_released(broker, queue, cap
     jobs, release = SimpleQueue(), threading.Event()
     with vez.Client(broker.address, shutdown_timeout=0.1) as client:
         client.consume(queue, lambda job: jobs.put(job) or release.wait(PATIENCE), concurrency=2)
-        client.publish_all(queue, [b"", b""])
+        client.publish_all(messages_for(queue, [b"", b""]))
         ids = [jobs.get(timeout=PATIENCE).id for _ in range(2)]
     release.set()
     assert all(f"{each} ignores the stop signal (shutdown)" in caplog.text for each in ids)
@@ -201,7 +201,7 @@ def test_handler_may_end_run_in_another_thread(broker, client, queue, method):
         client.publish(queue + ".dlq", b"still possible")
 
     consumer = client.consume(queue, handle)
-    client.publish_all(queue, [b"first", b"second"])
+    client.publish_all(messages_for(queue, [b"first", b"second"]))
     with ThreadPoolExecutor(1) as thread:
         thread.submit(client.run).result(15)
     assert broker.depth(queue) == 1

@@ -154,7 +154,7 @@ def test_unknown_ids(tasks):
 
 def test_worker_only_calls_tasks(tasks):
     for payload in [[], {"task": "os.system", "id": "", "args": ["false"], "kwargs": {}}]:
-        assert vez.testing.run(default_task_backend.handle, payload).verdict == "permanent"
+        assert vez.testing.run(default_task_backend.handle, vez.Message("default", payload)).verdict == "permanent"
 
 
 def test_closes_database_connections_between_jobs(tasks):

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 
 import pytest
-from harness import wait_until
+from harness import messages_for, wait_until
 
 import vez
 from vez import testing
@@ -18,63 +18,69 @@ from vez import testing
     ("options", "field"),
     [
         ({"keep": 3_600_000}, "keep"),
-        ({"keep": 60, "idempotency_key": "k"}, "name"),
-        ({"every": 0.5, "name": "n"}, "every"),
-        ({"every": 60}, "name"),
-        ({"every": 60, "cron": "* * * * *", "name": "n"}, "every, cron and zone"),
-        ({"zone": "UTC", "name": "n"}, "every, cron and zone"),
+        ({"keep": 60, "idempotency_key": "k"}, "unique_key"),
+        ({"every": 0.5, "unique_key": "n"}, "every"),
+        ({"every": 60}, "unique_key"),
+        ({"every": 60, "cron": "* * * * *", "unique_key": "n"}, "every, cron and zone"),
+        ({"zone": "UTC", "unique_key": "n"}, "every, cron and zone"),
+        ({"handle": True, "idempotency_key": "k"}, "unique_key"),
+        ({"on_conflict": "skip"}, "unique_key"),
+        ({"max_delay": 5, "unique_key": "n"}, "max_delay"),
+        ({"every": 60, "unique_key": "n", "on_conflict": "skip"}, "on_conflict"),
         ({"lane": "x" * 129}, "lane"),
     ],
 )
 def test_invalid_option_names_its_field(options, field):
     with pytest.raises(ValueError, match=f"^{field} (must|is|conflict)"):
-        testing.job("x", **options)
+        testing.job(vez.Message("q", "x", **options))
 
 
 @pytest.mark.parametrize(
     ("handler", "text"),
     [
-        (lambda job: job.then("q", "x", tenant="other"), "tenant must be 'acme'"),
-        (lambda job: job.then("q", "x", idempotency_key="k"), "idempotency_key"),
-        (lambda job: [job.then("q", "x") for _ in range(1_025)], "at most 1024 messages"),
-        (lambda job: pickle.loads(pickle.dumps(job)).then("q", "x"), "another process"),
-        (lambda job: job.batch("q", "x"), "needs a 'with' block"),
-        (lambda job: job.batch("q", "x").publish("q", "x"), "inside its 'with' block"),
+        (lambda job: job.then(vez.Message("q", "x", tenant="other")), "tenant must be 'acme'"),
+        (lambda job: job.then(vez.Message("q", "x", idempotency_key="k")), "idempotency_key"),
+        (lambda job: [job.then(vez.Message("q", "x")) for _ in range(1_025)], "at most 1024 messages"),
+        (lambda job: pickle.loads(pickle.dumps(job)).then(vez.Message("q", "x")), "another process"),
+        (lambda job: job.batch(vez.Message("q", "x")), "needs a 'with' block"),
+        (lambda job: job.batch(vez.Message("q", "x")).publish(vez.Message("q", "x")), "inside its 'with' block"),
         (lambda job: job.set_progress("x" * 1_024), "progress must be at most 1024 bytes"),
     ],
 )
 def test_mistake_of_a_handler_fails_its_job(handler, text):
-    outcome = testing.run(handler, "x", tenant="acme")
+    outcome = testing.run(handler, vez.Message("q", "x", tenant="acme"))
     assert (outcome.verdict, outcome.published) == ("retry", [])
     assert text in str(outcome.error)
 
 
 def test_result_is_only_checked_if_it_is_kept():
-    assert testing.run(lambda job: datetime.now(), "x").verdict == "ack"
-    outcome = testing.run(lambda job: {"at": datetime.now()}, "x", keep=60)
+    assert testing.run(lambda job: datetime.now(), vez.Message("q", "x")).verdict == "ack"
+    outcome = testing.run(lambda job: {"at": datetime.now()}, vez.Message("q", "x", keep=60))
     assert outcome.verdict == "permanent"
     assert "result['at']" in str(outcome.error)
 
 
 def test_result_of_a_pool_is_the_result_of_the_job():
     with ThreadPoolExecutor() as pool:
-        assert testing.run(lambda job: [pool.submit(abs, each) for each in (-1, -2)], "x", keep=60).result == [1, 2]
+        assert testing.run(
+            lambda job: [pool.submit(abs, each) for each in (-1, -2)], vez.Message("q", "x", keep=60)
+        ).result == [1, 2]
 
 
 def test_handler_continues_at_its_checkpoint_and_reads_counts():
-    job = testing.job("x", progress={"page": 2}, counts=vez.Counts(failed=1))
+    job = testing.job(vez.Message("q", "x"), progress={"page": 2}, counts=vez.Counts(failed=1))
     outcome = testing.run(lambda job: job.set_progress(job.progress["page"] + job.counts.failed), job)
     assert outcome.progress == 3
 
 
 def test_job_does_not_publish_a_batch_whose_block_has_failed():
     def handler(job):
-        job.then("before", "x")
-        with pytest.raises(KeyError), job.batch("mails", "x") as batch:
-            batch.publish("rows", "x")
+        job.then(vez.Message("before", "x"))
+        with pytest.raises(KeyError), job.batch(vez.Message("mails", "x")) as batch:
+            batch.publish(vez.Message("rows", "x"))
             raise KeyError
 
-    assert [each.queue for each in testing.run(handler, "x").published] == ["before"]
+    assert [each.queue for each in testing.run(handler, vez.Message("q", "x")).published] == ["before"]
 
 
 def test_then_fails_after_the_handler_has_ended(broker, client, queue):
@@ -83,26 +89,26 @@ def test_then_fails_after_the_handler_has_ended(broker, client, queue):
     client.consume(queue, jobs.append)
     wait_until(lambda: broker.depth(queue) == 0)
     with pytest.raises(RuntimeError, match="handler has ended"):
-        jobs[0].then(queue, "late")
+        jobs[0].then(vez.Message(queue, "late"))
 
 
 def test_batch_is_only_open_during_its_block(broker, client, queue):
-    batch = client.batch(queue, "follow-up")
+    batch = client.batch(vez.Message(queue, "follow-up", unique_key="import"))
     with pytest.raises(RuntimeError, match="'with' block"):
-        batch.publish(queue, "early")
-    assert client.lookup(queue, batch.name).state == "UNKNOWN"
+        batch.publish(vez.Message(queue, "early"))
+    assert client.lookup(queue, "import").state == "UNKNOWN"
     with batch:
-        assert client.lookup(queue, batch.name).state == "WAITING_FOR_BATCH"
+        assert client.lookup(batch).state == "WAITING_FOR_BATCH"
     with pytest.raises(RuntimeError, match="'with' block"):
-        batch.publish(queue, "late")
+        batch.publish(vez.Message(queue, "late"))
     assert broker.depth(queue) == 1
 
 
 def test_batch_without_a_block_is_logged(python):
     output = python("""
-        client.batch("forgotten", "x")
-        kept = vez.AsyncClient().batch("kept", "x")
-        with client.batch(queue, "x"): pass
+        client.batch(vez.Message("forgotten", "x"))
+        kept = vez.AsyncClient().batch(vez.Message("kept", "x"))
+        with client.batch(vez.Message(queue, "x")): pass
         """).finish()
     assert re.findall(r"Queue (\w+): batch\(\) was called without a 'with' block", output) == ["forgotten", "kept"]
 
@@ -114,54 +120,55 @@ def test_cancelled_lookup_leaves_no_thread_that_delays_the_exit(python):
             waiting = asyncio.ensure_future(vez.AsyncClient().lookup(queue, "n", wait=600))
             await asyncio.sleep(0)
             waiting.cancel()
-        client.publish(queue, "x", name="n")
+        client.publish(queue, "x", unique_key="n")
         asyncio.run(main())
         assert [each for each in threading.enumerate() if not each.daemon] == [threading.main_thread()]
         """).finish()
 
 
-def test_failed_batch_does_not_cancel_a_newer_one_with_its_name(client, queue):
-    old, new = (client.batch(queue, "follow-up", name="import") for _ in range(2))
+def test_failed_batch_does_not_cancel_a_newer_one_with_its_key(client, queue):
+    old, new = (client.batch(vez.Message(queue, "follow-up", unique_key="import")) for _ in range(2))
     with pytest.raises(vez.VezError) as raised, old:
+        client.cancel(old)
         new.__enter__()
-        old.publish(queue, "member")
+        old.publish(vez.Message(queue, "member"))
     assert raised.value.reason == "BATCH_CLOSED"
     assert client.lookup(queue, "import").state == "WAITING_FOR_BATCH"
 
 
 def test_member_whose_answer_was_lost_is_no_duplicate(broker, client, proxy, queue):
-    with vez.Client(proxy.address) as producer, producer.batch(queue, "follow-up") as batch:
+    with vez.Client(proxy.address) as producer, producer.batch(vez.Message(queue, "follow-up")) as batch:
         proxy.drops_answers = True
-        batch.publish(queue, "member", idempotency_key="row 1")
+        batch.publish(vez.Message(queue, "member"))
         wait_until(lambda: broker.depth(queue) == 1)
         proxy.reset()
         proxy.drops_answers = False
-    status = client.lookup(queue, batch.name)
+    status = client.lookup(batch)
     assert (status.is_closed, status.counts) == (True, vez.Counts(unfinished=1))
 
 
 def test_async_batch_needs_no_await_for_its_members(broker, queue):
     async def main():
         async with vez.AsyncClient(broker.address) as client:
-            async with client.batch(queue, "follow-up", tenant="acme") as batch:
+            async with client.batch(vez.Message(queue, "follow-up", tenant="acme")) as batch:
                 for _ in range(3_000):
-                    batch.publish(queue, "member")
-                await batch.publish(queue, "last")
-            return await client.lookup(queue, batch.name, tenant="acme", wait=0.05)
+                    batch.publish(vez.Message(queue, "member"))
+                await batch.publish(vez.Message(queue, "last"))
+            return await client.lookup(batch, wait=0.05)
 
     status = asyncio.run(main())
     assert (status.is_closed, status.counts) == (True, vez.Counts(unfinished=3_001))
 
 
 def test_progress_of_many_jobs_fits_into_requests(client, queue):
-    names = [each.name for each in client.publish_all(queue, ["x"] * 100, keep=60)]
+    handles = client.publish_all(messages_for(queue, ["x"] * 100, keep=60))
     finish = threading.Event()
     client.consume(queue, lambda job: (job.set_progress("x" * 1_000), finish.wait()), concurrency=100)
     try:
-        wait_until(lambda: all(client.lookup(queue, each).progress for each in names))
+        wait_until(lambda: all(client.lookup(each).progress for each in handles))
     finally:
         finish.set()
-    assert {client.lookup(queue, each, wait=30).state for each in names} == {"SUCCEEDED"}
+    assert {client.lookup(each, wait=30).state for each in handles} == {"SUCCEEDED"}
 
 
 def test_stop_job_is_not_repeated_after_a_broken_connection(client, proxy, queue):
@@ -194,11 +201,73 @@ def test_run_without_consume_warns(python):
     python("client.run()").await_output("run() was called before consume()")
 
 
-def test_only_different_tenants_share_a_name_or_an_idempotency_key(client, queue):
-    client.declare_queue(queue)
-    for field in ("name", "idempotency_key"):
-        with pytest.raises(ValueError, match=f"^{field} must be unique within a tenant"):
-            client.publish_all(queue, [1, 2], **{field: "row"})
-    assert client.lookup(queue, "row").state == "UNKNOWN"
-    client.publish_all(queue, [vez.Message(1, tenant="acme"), 2], name="row")
-    assert [client.lookup(queue, "row", tenant=each).state for each in ("acme", "")] == ["PENDING", "PENDING"]
+def test_messages_of_a_job_inherit_its_lane():
+    def handler(job):
+        for lane in (None, "", "other"):
+            job.then(vez.Message("q", "x", lane=lane))
+
+    published = testing.run(handler, vez.Message("q", "x", lane="own")).published
+    assert [each.lane for each in published] == ["own", "", "other"]
+
+
+@pytest.mark.parametrize("step", [vez.Message("missing", "x"), vez.Message("too-large", bytes(70_000))])
+def test_job_whose_messages_are_rejected_is_not_repeated(broker, client, step):
+    published = client.publish(broker.create_queue(max_attempts=20), "x", type="charge", keep=60)
+    client.consume(published.queue, lambda job: job.then(step))
+    status = client.lookup(published, wait=30)
+    assert (status.state, status.attempts) == ("DEAD", 1)
+    assert status.error.startswith("[charge] cannot publish")
+
+
+def test_cancellation_needs_no_extension_and_is_logged_once(broker, client, caplog, monkeypatch):
+    def handler(job):
+        job.then(vez.Message(job.queue, "next"))
+        client.cancel(published)
+        job.stop.wait()
+
+    monkeypatch.setattr("vez._consumer._EXTEND_SECONDS", 600)
+    published = client.publish(broker.create_queue(lease_ms=600_000), "x")
+    client.consume(published.queue, handler)
+    wait_until(lambda: "not published" in caplog.text)
+    assert (len(caplog.records), broker.depth(published.queue)) == (1, 0)
+
+
+def test_skipped_batch_leaves_the_existing_one_alone(client, queue):
+    follow_up = vez.Message(queue, "x", unique_key="import", on_conflict="skip")
+    with client.batch(follow_up) as first:
+        with client.batch(follow_up) as second:
+            second.publish(vez.Message(queue, "x"))
+        with pytest.raises(ValueError, match="idempotency_key"), client.batch(follow_up) as third:
+            third.publish(vez.Message(queue, "x", idempotency_key="k"))
+        status = client.lookup(first)
+    assert (second.published.status, status.is_closed, status.counts) == ("skipped", False, vez.Counts())
+
+
+def test_cancelled_batch_fails_its_block(client, queue):
+    with pytest.raises(vez.VezError) as raised, client.batch(vez.Message(queue, "x")) as batch:
+        client.cancel(batch)
+    assert raised.value.reason == "BATCH_CLOSED"
+
+
+def test_members_wait_for_a_full_backlog_in_order(broker, client, queue):
+    seen = []
+    client.declare_queue(queue, per_tenant=vez.Limits(backlog=20))
+    client.consume(queue, lambda job: seen.append(job.json()[0]))
+    with client.batch(vez.Message(broker.create_queue(), "x", tenant="acme")) as batch:
+        for number in range(200):  # So large that a chunk needs several requests, and that the producer must wait.
+            batch.publish(vez.Message(queue, [number, "x" * 30_000]))
+        assert seen
+    wait_until(lambda: client.lookup(batch).counts.all_succeeded)
+    assert seen == list(range(200))
+
+
+def test_member_times_out_without_holding_up_other_tenants(broker, client, queue):
+    client.declare_queue(queue, per_tenant=vez.Limits(backlog=1))
+    with vez.Client(broker.address, timeout=2) as producer:
+        batch = producer.batch(vez.Message(broker.create_queue(), "x", tenant="acme"))
+        with pytest.raises(vez.VezError) as raised, batch:
+            for member in messages_for(queue, range(1_000)):
+                batch.publish(member)
+            producer.publish(queue, "x", tenant="zenith")
+    assert (raised.value.reason, client.lookup(batch).state) == ("TENANT_BACKLOG_FULL", "CANCELLING")
+    assert broker.temporary.drain(queue, lambda job: None) == 1

@@ -5,9 +5,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import free_port, http, wait_until
+from harness import free_port, http, messages_for, wait_until
 
-SEND = "def send():\n    for _ in range(1000): client.send(queue, b'')\n"
+SEND = "def send():\n    for _ in range(1000): client.send(vez.Message(queue, b''))\n"
 
 
 @pytest.mark.parametrize(
@@ -27,13 +27,13 @@ def test_sends_messages_before_program_ends(python, broker, queue, code, status)
 
 
 def test_logs_failure_of_future_that_is_kept_until_the_end(python):
-    assert "does not exist" in python("future = client.send('missing', b'')").finish()
+    assert "does not exist" in python("future = client.send(vez.Message('missing', b''))").finish()
 
 
 def test_daemon_thread_that_keeps_sending_does_not_prevent_the_end(python):
     python("""
         def send():
-            while True: client.send(queue, b'')
+            while True: client.send(vez.Message(queue, b''))
         threading.Thread(target=send, daemon=True).start()
         client.publish(queue, b'')
         """).finish()
@@ -49,7 +49,7 @@ def test_child_of_multiprocessing_sends_its_messages(python, broker, queue, meth
 def test_parent_and_child_publish_after_early_fork(python, broker, queue):
     python("""
         child = os.fork()
-        client.send(queue, b'')
+        client.send(vez.Message(queue, b''))
         if child: assert os.wait()[1] == 0
         """).finish()
     assert broker.depth(queue) == 2
@@ -59,10 +59,11 @@ def test_child_of_late_fork_fails_at_once_and_leaves_its_parent_alone(python, br
     output = python("""
         client.publish(queue, b'')
         client.consume(queue + '.dlq', print)
-        client.send(queue, b'')
+        client.send(vez.Message(queue, b''))
         if not os.fork():
             for each in (client, vez.Client()):
-                calls = [(each.publish, b''), (each.send, b''), (each.cancel, 'a'), (each.consume, print)]
+                def send(queue, payload): each.send(vez.Message(queue, payload))
+                calls = [(each.publish, b''), (send, b''), (each.cancel, 'a'), (each.consume, print)]
                 for method, argument in calls:
                     try: method(queue, argument)
                     except RuntimeError as error: print(error)
@@ -101,7 +102,7 @@ def test_gunicorn(python, broker, queue, options, tmp_path):
     port = free_port()
     app = """
         def app(environment, respond):
-            client.send(queue, b'')
+            client.send(vez.Message(queue, b''))
             respond('200 OK', [])
             return [client.publish(queue, b'').id.encode()]
         """
@@ -130,12 +131,12 @@ def test_gevent(python, broker, queue, start):
         {start}
         client.declare_queue({queue!r})
         calls = [gevent.spawn(client.publish, {queue!r}, each, keep=60) for each in range(30)]
-        names = [each.get().name for each in calls]
+        handles = [each.get() for each in calls]
         def handle(job):
             job.stop.wait(0.01)
             return job.json()
         client.consume({queue!r}, handle, concurrency=5)
-        calls = [gevent.spawn(client.lookup, {queue!r}, each, wait=20) for each in names]
+        calls = [gevent.spawn(client.lookup, each, wait=20) for each in handles]
         print("sum", sum(each.get().result for each in calls))
         client.run()
         """,
@@ -186,7 +187,7 @@ WORKER = """
     ],
 )
 def test_signal_lets_running_job_finish(python, broker, client, queue, tmp_path, end, number, status):
-    client.publish_all(queue, [b"first", b"second"])
+    client.publish_all(messages_for(queue, [b"first", b"second"]))
     worker = python(WORKER.format(shutdown_timeout=60, end=end))
     worker.await_output("started")
     worker.process.send_signal(number)

@@ -3,7 +3,7 @@
 from datetime import timedelta
 from queue import SimpleQueue
 
-from harness import PATIENCE, wait_until
+from harness import PATIENCE, messages_for, wait_until
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
@@ -20,7 +20,7 @@ PLAUSIBLE = {
     "payload": st.binary() | st.binary().map(bytearray) | st.integers(60_000, 70_000).map(bytes),
     "headers": st.dictionaries(VALID_TEXT, VALID_TEXT, max_size=4) | st.dictionaries(TEXT, TEXT, max_size=2),
     "idempotency_key": TEXT,
-    "name": TEXT,
+    "unique_key": TEXT,
     "tenant": TEXT,
     "delay": st.floats(max_value=0.01) | st.timedeltas(max_value=timedelta(0)),
     "ttl": st.integers(60, 10**8),
@@ -45,19 +45,21 @@ def test_message_arrives_unchanged_or_is_rejected(broker, client, queue):
     def check(plausible, arbitrary):
         fields = {"payload": b"", **plausible, **arbitrary}
         try:
-            message = vez.Message(**fields)
+            vez.Message(queue, **fields)
         except (TypeError, ValueError) as error:
             assert any(each in str(error) for each in fields)
             return
         arrives_in_time = seconds(fields.get("delay")) <= 0.01 and not 0 < seconds(fields.get("ttl")) < 60
         target = queue if arrives_in_time else queue + ".later"
         try:
-            published = client.publish(target, message)
+            published = client.publish(target, **fields)
         except vez.VezError as error:
-            assert error.reason == "INVALID_ARGUMENT"
+            assert error.reason == "INVALID_ARGUMENT" or (
+                isinstance(error, vez.UniqueKeyConflict) and fields["unique_key"]
+            )
             return
-        assert published.duplicate == (published.id in arrived) or not arrives_in_time
-        if arrives_in_time and not published.duplicate:
+        assert (published.status == "duplicate") == (published.id in arrived) or not arrives_in_time
+        if arrives_in_time and published.status == "created":
             job = jobs.get(timeout=PATIENCE)
             payload, headers = fields["payload"], fields.get("headers") or {}
             if isinstance(payload, (bytes, bytearray, str)):
@@ -93,7 +95,7 @@ def test_worker_survives_whatever_a_handler_raises_returns_or_reports(broker, cl
     )
     def check(kind, value, used):
         plans.put((kind, value, used))
-        probe = client.publish_all(queue, [b"job", b"probe"])[1]
+        probe = client.publish_all(messages_for(queue, [b"job", b"probe"]))[1]
         assert done.get(timeout=PATIENCE) == probe.id
         wait_until(lambda: broker.depth(queue) == 0)
         if kind:

@@ -5,7 +5,7 @@ import socket
 from pathlib import Path
 
 import pytest
-from harness import wait_until
+from harness import messages_for, wait_until
 
 import vez
 from vez import testing
@@ -24,17 +24,17 @@ async def handle_async(job):
 
 @pytest.mark.parametrize("handler", [handle, handle_async])
 def test_runs_handler_without_broker(handler):
-    assert testing.run(handler, {"fails": False}) == testing.Outcome("ack", used={"tokens": 5})
-    assert testing.run(handler, {"fails": True}).verdict == "retry_after"
-    assert testing.run(handler, testing.job({"fails": True}, is_last_attempt=True)).verdict == "ack"
-    assert isinstance(testing.run(handler, {}).error, KeyError)
-    assert isinstance(testing.run(handler, testing.job({}, stop_reason="timeout")).error, vez.Stopped)
+    assert testing.run(handler, vez.Message("q", {"fails": False})) == testing.Outcome("ack", used={"tokens": 5})
+    assert testing.run(handler, vez.Message("q", {"fails": True})).verdict == "retry_after"
+    assert testing.run(handler, testing.job(vez.Message("q", {"fails": True}), is_last_attempt=True)).verdict == "ack"
+    assert isinstance(testing.run(handler, vez.Message("q", {})).error, KeyError)
+    assert isinstance(testing.run(handler, testing.job(vez.Message("q", {}), stop_reason="timeout")).error, vez.Stopped)
 
 
 @pytest.mark.parametrize("handler", [handle, handle_async])
 def test_drains_what_can_start_now(broker, client, queue, handler):
     client.declare_queue(queue, max_attempts=2)
-    client.publish_all(queue, [{"fails": True}, *[{"fails": False}] * 20])
+    client.publish_all(messages_for(queue, [{"fails": True}, *[{"fails": False}] * 20]))
     client.publish(queue, {"fails": False}, delay=3_600)
     assert [broker.temporary.drain(queue, handler) for _ in range(2)] == [21, 0]
     with pytest.raises(RuntimeError, match="Cannot drain queue missing"):
@@ -51,7 +51,7 @@ async def check_async(job):
 
 @pytest.mark.parametrize("handler", [check, check_async])
 def test_drain_raises_only_a_failed_assertion(broker, client, queue, handler):
-    client.publish_all(queue, [{}, {"is_right": False}, {"is_right": True}])
+    client.publish_all(messages_for(queue, [{}, {"is_right": False}, {"is_right": True}]))
     with pytest.raises(AssertionError, match="in the handler"):
         broker.temporary.drain(queue, handler)
 

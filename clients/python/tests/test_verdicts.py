@@ -9,14 +9,14 @@ from email.utils import format_datetime
 from queue import SimpleQueue
 
 import pytest
-from harness import PATIENCE, throw, wait_until
+from harness import PATIENCE, messages_for, throw, wait_until
 
 import vez
 from vez import testing
 
 
 def outcome_of(error):
-    return testing.run(lambda job: throw(error), b"")
+    return testing.run(lambda job: throw(error), vez.Message("q", b""))
 
 
 class Forgetful(vez.RetryAfter):
@@ -41,7 +41,7 @@ class Forgetful(vez.RetryAfter):
 def test_converts_verdict(error, verdict, seconds):
     for outcome in (
         outcome_of(error),
-        testing.run(lambda job: error, b""),
+        testing.run(lambda job: error, vez.Message("q", b"")),
         outcome_of(pickle.loads(pickle.dumps(error))),
     ):
         assert (outcome.verdict, outcome.duration) == (verdict, timedelta(seconds=seconds))
@@ -140,7 +140,7 @@ def await_stop(events):
 def test_stops_cancelled_job(broker, client, stop, dead_letters):
     queue, events = broker.create_queue(lease_ms=3_000), SimpleQueue()
     client.consume(queue, await_stop(events))
-    client.publish(queue, b"", tenant="acme", name="name")
+    client.publish(queue, b"", tenant="acme", unique_key="name")
     stop(client, queue, events.get(timeout=PATIENCE))
     assert events.get(timeout=PATIENCE) == "cancelled"
     wait_until(lambda: broker.depth(queue) == 0)
@@ -150,7 +150,7 @@ def test_stops_cancelled_job(broker, client, stop, dead_letters):
 def test_timeout_is_a_failed_attempt_unless_the_handler_returns(broker, client, queue, caplog):
     client.declare_queue(queue, timeout=0.1, max_attempts=1)
     client.consume(queue, lambda job: job.stop.wait(PATIENCE) and job.payload == b"gives up" and job.check_stop())
-    client.publish_all(queue, ["returns", "gives up"])
+    client.publish_all(messages_for(queue, ["returns", "gives up"]))
     payload, headers = broker.take(queue + ".dlq")
     assert (payload, broker.depth(queue)) == (b"gives up", 0)
     assert "stopped (timeout)" in headers["vez-failure"]
@@ -158,15 +158,15 @@ def test_timeout_is_a_failed_attempt_unless_the_handler_returns(broker, client, 
 
 
 def test_stop_signal_is_true_only_when_it_is_set():
-    assert not testing.job(b"").stop
-    assert testing.job(b"", stop_reason="timeout").stop
+    assert not testing.job(vez.Message("q", b"")).stop
+    assert testing.job(vez.Message("q", b""), stop_reason="timeout").stop
 
 
 def test_stop_signal_does_not_block_an_event_loop():
     async def handle(job):
         await job.stop.wait(0)
 
-    assert "would block the event loop" in str(testing.run(handle, b"").error)
+    assert "would block the event loop" in str(testing.run(handle, vez.Message("q", b"")).error)
 
 
 def test_shutdown_releases_the_message_whatever_the_verdict(broker, queue):
@@ -183,7 +183,7 @@ def test_handler_that_ignores_the_signal_is_not_acked_and_keeps_its_slot(broker,
     client.declare_queue(queue, timeout=0.1, max_attempts=1)
     release = threading.Event()
     client.consume(queue, lambda job: release.wait(PATIENCE))
-    first, _ = client.publish_all(queue, [b"first", b"second"])
+    first, _ = client.publish_all(messages_for(queue, [b"first", b"second"]))
     assert "ignored the stop signal" in broker.failure(queue)
     assert f"{first.id} ignores the stop signal (timeout)" in caplog.text
     time.sleep(0.5)  # Enough for a wrong delivery.

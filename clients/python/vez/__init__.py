@@ -7,9 +7,11 @@ from ._async import AsyncClient, AsyncConsumer
 from ._batch import AsyncBatch, Batch
 from ._client import Client
 from ._consumer import Consumer
-from ._errors import VezError
+from ._errors import UniqueKeyConflict, VezError
 from ._job import Job, JobBatch, Pause, Permanent, RetryAfter, Snooze, Stopped, StopReason, Verdict
+from ._job_type import JobType
 from ._message import Message, MessageOptions, Published
+from ._route import route
 from ._settings import LaneLimits, Limits, LimitSettings, QueueSettings, TenantSettings
 from ._status import Counts, Status
 
@@ -23,6 +25,7 @@ __all__ = [
     "Counts",
     "Job",
     "JobBatch",
+    "JobType",
     "LaneLimits",
     "LimitSettings",
     "Limits",
@@ -38,6 +41,8 @@ __all__ = [
     "StopReason",
     "Stopped",
     "TenantSettings",
+    "UniqueKeyConflict",
     "Verdict",
     "VezError",
+    "route",
 ]

@@ -8,15 +8,15 @@ from collections.abc import Awaitable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Callable, TypeVar
+from typing import TYPE_CHECKING, Callable, TypeVar, overload
 
 from . import _arguments, _message, _process
 from ._batch import AsyncBatch
-from ._client import RUN_SECONDS, WAIT_SECONDS_MAX, CancelResult, Client, encode_all
+from ._client import RUN_SECONDS, WAIT_SECONDS_MAX, CancelResult, Client, Handle, encode_all
 from ._consumer import Consumer
 from ._endpoints import File
 from ._job import Job
-from ._message import BATCH_TIMEOUT, MessageOptions, Published
+from ._message import ABSENT, BATCH_TIMEOUT, Message, MessageOptions, Published
 from ._proto import service_pb2
 from ._runners import Tasks
 from ._settings import LimitSettings, QueueSettings, TenantSettings
@@ -76,40 +76,41 @@ class AsyncClient:
         """Declares a shared limit. See `Client.declare_limit`."""
         await _in_daemon_thread(partial(self._client.declare_limit, name, **settings))
 
-    async def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Published:
+    @overload
+    async def publish(self, message: Message, /) -> Published: ...
+
+    @overload
+    async def publish(self, queue: str, /, payload: object, **options: Unpack[MessageOptions]) -> Published: ...
+
+    async def publish(
+        self, first: Message | str, /, payload: object = ABSENT, **options: Unpack[MessageOptions]
+    ) -> Published:
         """Publishes a message, and waits until it is durable. Concurrent calls share batches. See `Client.publish`."""
-        return (await self._publish(queue, [_message.encode(payload, options)]))[0]
+        return (await self._publish([_message.encode_single(first, payload, options)]))[0]
 
-    async def publish_all(
-        self, queue: str, messages: Iterable[object], **options: Unpack[MessageOptions]
-    ) -> list[Published]:
+    async def publish_all(self, messages: Iterable[Message]) -> list[Published]:
         """Publishes messages in batches, and waits until all are durable. See `Client.publish_all`."""
-        return await self._publish(queue, encode_all(messages, options))
+        return await self._publish(encode_all(messages))
 
-    def batch(
-        self,
-        queue: str,
-        payload: object,
-        *,
-        timeout: float | timedelta = BATCH_TIMEOUT,
-        **options: Unpack[MessageOptions],
-    ) -> AsyncBatch:
+    def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> AsyncBatch:
         """Returns a batch of jobs for an ``async with`` block. See `Client.batch`."""
-        return AsyncBatch(self._client.batch(queue, payload, timeout=timeout, **options))
+        return AsyncBatch(self._client.batch(follow_up, timeout=timeout))
 
-    async def lookup(self, queue: str, name: str, *, tenant: str = "", wait: float | timedelta = 0) -> Status:
-        """Returns the state of a named message, and can wait for it to end. See `Client.lookup`."""
+    async def lookup(
+        self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
+    ) -> Status:
+        """Returns the state of a message, and can wait for it to end. See `Client.lookup`."""
         left = _arguments.seconds("wait", wait)
         deadline = time.monotonic() + left
         while True:  # In steps, so that the thread of a cancelled call ends soon.
-            step = partial(self._client.lookup, queue, name, tenant=tenant, wait=min(left, WAIT_SECONDS_MAX))
+            step = partial(self._client.lookup, target, unique_key, tenant=tenant, wait=min(left, WAIT_SECONDS_MAX))
             status, left = await _in_daemon_thread(step), deadline - time.monotonic()
             if status.state in FINAL or left <= 0:
                 return status
 
-    async def cancel(self, queue: str, name: str, *, tenant: str = "") -> CancelResult:
-        """Cancels the message that was published with this name and tenant. See `Client.cancel`."""
-        return await asyncio.to_thread(self._client.cancel, queue, name, tenant=tenant)
+    async def cancel(self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "") -> CancelResult:
+        """Cancels a message or batch. See `Client.cancel`."""
+        return await asyncio.to_thread(self._client.cancel, target, unique_key, tenant=tenant)
 
     async def cancel_all(self, queue: str, tenant: str) -> int:
         """Cancels all messages of a tenant. See `Client.cancel_all`."""
@@ -126,7 +127,7 @@ class AsyncClient:
 
         The stop signal cancels the task. Returns at once. Raises RuntimeError if no event loop is running.
         """
-        return AsyncConsumer(self._client._consume(queue, partial(Tasks, handler), concurrency))
+        return AsyncConsumer(self._client._consume(queue, handler, Tasks, concurrency))
 
     async def run(self) -> None:
         """Waits for SIGTERM or Ctrl-C, then finishes the running jobs and closes the client. See `Client.run`.
@@ -162,9 +163,9 @@ class AsyncClient:
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def _publish(self, queue: str, messages: list[service_pb2.NewMessage]) -> list[Published]:
+    async def _publish(self, messages: list[tuple[str, service_pb2.NewMessage]]) -> list[Published]:
         # The caller waits for its messages, which limits their number.
-        outcomes = self._client._cells.send(queue, messages, may_block=False)
+        outcomes = self._client._cells.send(messages, may_block=False)
         await asyncio.gather(*map(asyncio.wrap_future, outcomes), return_exceptions=True)
         return [each.result() for each in outcomes]
 

@@ -32,11 +32,11 @@ class Cell:
     cells: Cells
 
     def check_stays(self, queue: str) -> None:
-        """Checks a message with a name or key but no tenant, which must stay in this cell with its job or batch."""
+        """Checks a message with a unique key but no tenant, which must stay in this cell with its job or batch."""
         if (home := self.cells.of(queue, "")) is not self:
             raise ValueError(
                 f"queue {queue} belongs to cell {home.name}, but this message stays in cell {self.name} with its job "
-                "or batch, where its name or key would not be found. Pin both queues to one cell, or use a tenant"
+                "or batch, where its unique key would not be found. Pin both queues to one cell, or use a tenant"
             )
 
 
@@ -96,16 +96,17 @@ class Cells:
             self._cached[key] = cell
         return cell
 
-    def send(self, queue: str, messages: list[service_pb2.NewMessage], *, may_block: bool = True) -> list[Outcome]:
+    def send(self, messages: list[tuple[str, service_pb2.NewMessage]], *, may_block: bool = True) -> list[Outcome]:
         """Hands each message to the publisher of its cell. Returns the outcomes in the order of the messages."""
-        if len(self.all) == 1 or not messages:
-            return self.all[0].publisher.send(queue, messages, may_block=may_block)
-        homes = [self.of(queue, each.tenant) for each in messages]
-        parts: dict[Cell, list[service_pb2.NewMessage]] = {}
-        for cell, message in zip(homes, messages):
-            parts.setdefault(cell, []).append(message)
-        outcomes = {cell: iter(cell.publisher.send(queue, part, may_block=may_block)) for cell, part in parts.items()}
-        return [next(outcomes[cell]) for cell in homes]
+        homes = [(self.of(queue, each.tenant), queue) for queue, each in messages]
+        parts: dict[tuple[Cell, str], list[service_pb2.NewMessage]] = {}
+        for home, (_, message) in zip(homes, messages):
+            parts.setdefault(home, []).append(message)
+        outcomes = {
+            (cell, queue): iter(cell.publisher.send(queue, part, may_block=may_block))
+            for (cell, queue), part in parts.items()
+        }
+        return [next(outcomes[home]) for home in homes]
 
     def divide(self, concurrency: int | None) -> list[tuple[Cell, int]]:
         """Returns each cell for workers with its part of a concurrency, by default 1."""

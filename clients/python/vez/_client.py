@@ -13,16 +13,16 @@ from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Callable, Literal, NoReturn, TypeVar, Union, cast, overload
 
-from . import _arguments, _errors, _message, _process, _settings
-from ._batch import Batch
+from . import _arguments, _errors, _message, _process, _route, _settings
+from ._batch import AsyncBatch, Batch
 from ._cells import Cell, Cells
 from ._consumer import Consumer
 from ._endpoints import File
 from ._errors import VezError
 from ._handler import Handler
-from ._message import BATCH_TIMEOUT, NAME_BYTES_MAX, MessageOptions, Published
+from ._message import ABSENT, BATCH_TIMEOUT, NAME_BYTES_MAX, Message, MessageOptions, Published
 from ._proto import service_pb2, settings_pb2
 from ._runners import Runner, Threads
 from ._settings import LimitSettings, QueueSettings, TenantSettings
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 CancelResult = Literal["CANCELLED", "RUNNING", "NOT_FOUND"]
+Handle = Union[Published, Batch, AsyncBatch]
 
 _T = TypeVar("_T")
 
@@ -118,6 +119,8 @@ class Client:
         A declaration replaces the previous one, so a setting that it omits returns to its default. A call without
         settings only creates the queue: use it in services that do not own the queue. An operator's overrides take
         precedence, and are logged. If a value is out of range, nothing changes (reason ``INVALID_ARGUMENT``).
+
+        To remove the last setting, declare it with its default value.
         """
         target = settings_pb2.Target(queue=_arguments.queue_name(queue))
         encoded = _settings.encode(QueueSettings, settings)
@@ -141,18 +144,27 @@ class Client:
         target = settings_pb2.Target(limit=_required("name", name))
         self._declare(f"Shared limit {name}", target, _settings.encode(LimitSettings, settings))
 
-    def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Published:
-        """Publishes a message, and waits until it is durable. `Message` describes the payload and the options.
+    @overload
+    def publish(self, message: Message, /) -> Published: ...
 
-        Raises VezError if the message was not accepted, or if its outcome is unknown (reason ``OUTCOME_UNKNOWN``).
+    @overload
+    def publish(self, queue: str, /, payload: object, **options: Unpack[MessageOptions]) -> Published: ...
+
+    def publish(
+        self, first: Message | str, /, payload: object = ABSENT, **options: Unpack[MessageOptions]
+    ) -> Published:
+        """Publishes a `Message`, waits until it is durable, and returns a handle for `lookup` and `cancel`.
+
+        ``publish(queue, payload, **options)`` is short for ``publish(Message(queue, payload, **options))``.
+
+        Raises VezError if the message was not accepted, or if its outcome is unknown (reason ``OUTCOME_UNKNOWN``). If
+        its unique key is held, the error is a `UniqueKeyConflict`.
         """
         self._before_waiting()
-        return self.send(queue, payload, **options).result()
+        return self._cells.send([_message.encode_single(first, payload, options)])[0].result()
 
-    def publish_all(self, queue: str, messages: Iterable[object], **options: Unpack[MessageOptions]) -> list[Published]:
-        """Publishes payloads or `Message` objects in batches, and waits until all are durable, within one timeout.
-
-        The options apply to each message, unless a `Message` has its own.
+    def publish_all(self, messages: Iterable[Message]) -> list[Published]:
+        """Publishes messages to any queues, and waits until all are durable, within one timeout.
 
         Reads all messages first. So nothing is published if one of them is invalid, or if the iterable raises an error.
 
@@ -160,12 +172,13 @@ class Client:
         outcome of each, or to publish more messages than fit into memory, use `send`.
         """
         self._before_waiting()
-        outcomes = self._cells.send(queue, encode_all(messages, options))
+        # Blocking would start a new timeout for each queue, but it is how a stalled cell fails fast.
+        outcomes = self._cells.send(encode_all(messages), may_block=len(self._cells.all) > 1)
         for each in outcomes:
             each.exception()
         return [each.result() for each in outcomes]
 
-    def send(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> Future[Published]:
+    def send(self, message: Message) -> Future[Published]:
         """Publishes a message without waiting for the answer, for streams of messages.
 
         Messages go out in batches, and those of a queue in the order of the calls. Blocks while 32 MiB are unanswered.
@@ -178,38 +191,31 @@ class Client:
         Returns a future for the result, or for a VezError, which is logged if nobody retrieves it. Callbacks of the
         future run in a thread of the client, and must not block.
         """
-        return self._cells.send(queue, [_message.encode(payload, options)])[0]
+        return self._cells.send([_message.encode(message)])[0]
 
-    def batch(
-        self,
-        queue: str,
-        payload: object,
-        *,
-        timeout: float | timedelta = BATCH_TIMEOUT,
-        **options: Unpack[MessageOptions],
-    ) -> Batch:
-        """Returns a batch of jobs for a ``with`` block. The arguments describe its follow-up message.
+    def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> Batch:
+        """Returns a batch of jobs for a ``with`` block.
 
         The block publishes the members, which start at once. Its end waits until all are durable, and closes the batch.
         The follow-up is delivered when all members have ended, and has their ``job.counts``. If that takes longer than
         `timeout` (at least a second), it becomes a dead letter.
 
-        If the block raises an exception, or a member is not accepted, the follow-up is cancelled, and the error is
-        raised. The members that were accepted still run.
+        If the block raises an exception, or a member is not accepted, the batch is cancelled, and the error is raised.
+        Members that have not started are dropped. A member that meets a full backlog waits up to the client's timeout.
+        If the batch times out, or is cancelled or purged, the block raises VezError (reason ``BATCH_CLOSED``).
         """
-        return Batch(self, queue, _message.follow_up(payload, timeout, options))
+        return Batch(self, follow_up, timeout)
 
-    def lookup(self, queue: str, name: str, *, tenant: str = "", wait: float | timedelta = 0) -> Status:
-        """Returns the state of the newest message that was published with this name and tenant.
+    def lookup(
+        self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "", wait: float | timedelta = 0
+    ) -> Status:
+        """Returns the state of the newest message with a unique key. Takes a handle, or a queue, key and tenant.
 
         Waits up to `wait` for the job to end, and then returns its state, whatever it is. The outcome and the result of
-        a job are only known if its message has ``keep``.
+        a job are only known if its message has ``keep``. Raises ValueError for a handle without a key.
         """
-        request = service_pb2.LookupRequest(
-            queue=_arguments.queue_name(queue),
-            name=_arguments.text("name", name, bytes_max=NAME_BYTES_MAX, required=True),
-            tenant=_arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
-        )
+        queue, unique_key, tenant = _locate(target, unique_key, tenant)
+        request = service_pb2.LookupRequest(queue=queue, unique_key=unique_key, tenant=tenant)
         left = _arguments.seconds("wait", wait)
         deadline = time.monotonic() + left
         cell = self._cells.of(queue, tenant)
@@ -224,18 +230,15 @@ class Client:
             time.sleep(_LOOKUP_PAUSE_SECONDS)
             left = max(0, deadline - time.monotonic())
 
-    def cancel(self, queue: str, name: str, *, tenant: str = "") -> CancelResult:
-        """Cancels the message that was published with this name and tenant. It is never delivered again.
+    def cancel(self, target: Handle | str, /, unique_key: str = "", *, tenant: str = "") -> CancelResult:
+        """Cancels the message or batch that holds a unique key. The arguments and errors are as for `lookup`.
 
         Returns ``"CANCELLED"``, ``"NOT_FOUND"``, or ``"RUNNING"`` if a worker has the message. Its handler then gets
-        the stop signal within 5 seconds, but may still finish. If an answer is lost, the client repeats the call, so
+        the stop signal at once, but may still finish. If an answer is lost, the client repeats the call, so
         ``"NOT_FOUND"`` does not prove that the job has run.
         """
-        request = service_pb2.CancelRequest(
-            queue=_arguments.queue_name(queue),
-            names=[_arguments.text("name", name, bytes_max=NAME_BYTES_MAX, required=True)],
-            tenant=_arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
-        )
+        queue, unique_key, tenant = _locate(target, unique_key, tenant)
+        request = service_pb2.CancelRequest(queue=queue, unique_keys=[unique_key], tenant=tenant)
         cell = self._cells.of(queue, tenant)
         results = self._call(cell, "VezService/Cancel", request, service_pb2.CancelResponse).results
         return cast(CancelResult, name_of(service_pb2.CancelResult, next(iter(results), 0), "CANCEL_RESULT_"))
@@ -309,19 +312,23 @@ class Client:
             handler: runs in a thread, and may block. If it returns futures of a thread or process pool, the job ends
                 with them. If it returns an exception or unfinished work, such as a coroutine, a generator or a running
                 thread, the attempt fails. If the message has ``keep``, any other value is stored as its result: at most
-                64 KiB of JSON. A result that cannot be stored makes the message a dead letter.
+                64 KiB of JSON. A result that cannot be stored makes the message a dead letter. To handle several
+                job types of this queue, pass a `route`.
             concurrency: number of handlers that run in parallel, 1 to 1,000; by default 1. If they take only a few
                 milliseconds, use 10 or more, because each fetches its next message after it has finished the last one.
                 With several cells, it is divided among them, and must be at least their number, which is the default.
         """
-        return self._consume(queue, partial(Threads, handler), concurrency)
+        return self._consume(queue, handler, Threads, concurrency)
 
-    def _consume(self, queue: str, runner: Callable[[], Runner], concurrency: int | None) -> Consumer:
+    def _consume(
+        self, queue: str, handler: Handler, runner: Callable[[Handler], Runner], concurrency: int | None
+    ) -> Consumer:
         queue = _arguments.queue_name(queue)
+        _route.check_queue(queue, handler)
         if concurrency is not None:
             concurrency = _arguments.integer("concurrency", concurrency, 1, _CONCURRENCY_MAX)
         parts = [
-            Consumer(cell, queue, runner(), share, self._shutdown_timeout, self._worker_name)
+            Consumer(cell, queue, runner(handler), share, self._shutdown_timeout, self._worker_name)
             for cell, share in self._cells.divide(concurrency)
         ]
         _process.claim()
@@ -475,16 +482,32 @@ class Client:
             consumer.wait()
 
 
-def encode_all(messages: Iterable[object], options: MessageOptions) -> list[service_pb2.NewMessage]:
+def encode_all(messages: Iterable[Message]) -> list[tuple[str, service_pb2.NewMessage]]:
     if isinstance(messages, (str, bytes, bytearray, memoryview, Mapping)) or not isinstance(messages, Iterable):
         raise _arguments.wrong_type("messages", "an iterable of messages, such as a list", messages)
-    encoded = [_message.encode(each, options, are_shared=True) for each in messages]
-    for field in ("name", "idempotency_key"):
-        if shared := options.get(field):
-            tenants = [each.tenant for each in encoded if getattr(each, field) == shared]
-            if len(set(tenants)) < len(tenants):
-                raise ValueError(f"{field} must be unique within a tenant, or only one of the messages would run")
-    return encoded
+    return [_message.encode(each) for each in messages]
+
+
+def _locate(target: Handle | str, unique_key: str, tenant: str) -> tuple[str, str, str]:
+    """Returns the queue, the unique key and the tenant for a lookup or cancellation."""
+    if isinstance(target, (Batch, AsyncBatch)):
+        target = target.published
+    if isinstance(target, Published):
+        if unique_key or tenant:
+            raise TypeError("unique_key and tenant cannot be combined with a handle, which contains both")
+        if not target.unique_key:
+            raise ValueError(
+                "This message has no unique key, so it cannot be looked up or cancelled. With send() or publish_all(), "
+                "set handle=True. With an idempotency key, set unique_key"
+            )
+        return target.queue, target.unique_key, target.tenant
+    if unique_key == "":
+        raise ValueError("unique_key is missing. Pass the result of publish(), or a queue and a unique key")
+    return (
+        _arguments.queue_name(target),
+        _arguments.text("unique_key", unique_key, bytes_max=NAME_BYTES_MAX),
+        _arguments.text("tenant", tenant, bytes_max=NAME_BYTES_MAX),
+    )
 
 
 def _in_parallel(cells: list[Cell], call: Callable[[Cell], _T]) -> list[Future[_T]]:

@@ -20,7 +20,7 @@ from typing import Any
 from . import _arguments, _errors, _process, _runners
 from ._cells import Cell
 from ._connection import REJECTED, Backoff, Stream
-from ._handler import Outcome
+from ._handler import Outcome, label, truncate
 from ._job import Job, StopReason, StopSignal, job_of
 from ._proto import service_pb2
 from ._runners import Done, Runner
@@ -31,6 +31,9 @@ _CLIENT = "vez-python/0.1.0"
 
 # Codes with which a subscription ends if a retry cannot succeed.
 _FINAL = REJECTED | {"INVALID_ARGUMENT", "FAILED_PRECONDITION"}
+
+# Codes with which the broker asks to repeat an ack that has messages or a result.
+_TEMPORARY = {"UNAVAILABLE", "RESOURCE_EXHAUSTED"}
 
 # Statuses with which the broker refuses a lease.
 _REFUSED = (service_pb2.SETTLE_STATUS_LEASE_LOST, service_pb2.SETTLE_STATUS_NOT_FOUND)
@@ -88,6 +91,9 @@ class _Attempt:
 
     def __init__(self, delivery: service_pb2.Delivery, job: Job) -> None:
         self.id: str = delivery.message.id
+        self.label = label(job)
+        self._error_prefix = f"[{job.type}] " if job.type else ""
+        self._limits = job._limits
         self.signal = job._signal
         self._effects = job._effects
         self._progress = delivery.progress  # What the broker has, or was last sent.
@@ -101,8 +107,6 @@ class _Attempt:
         self.times_sent = 0  # of the settlement
         self._is_timed = delivery.timed
         self._started = time.monotonic()
-        self._timeout = delivery.timeout_ms / 1000 or math.inf
-        self.timeout_at = math.inf
         self.is_pending = False  # Whether the job is accepted, but its handler has not been called.
         self.waiting: Job | None = None  # The job, while it waits for an extension to confirm its lease.
         self._report: dict[str, Any] = {}
@@ -136,9 +140,21 @@ class _Attempt:
         return self.stop_reason is None and 0 < self.start_by_ms - _wall_ms() <= self.visibility_ms
 
     def begin(self) -> None:
-        self.is_pending = False
         self._started = time.monotonic()
-        self.timeout_at = self._started + self._timeout
+        self.is_pending = False
+
+    @property
+    def timeout_at(self) -> float:
+        return math.inf if self.is_pending else self._started + self._limits.timeout
+
+    @property
+    def publishes(self) -> bool:
+        return self.outcome._done is not None and bool(self.outcome._done.publish)
+
+    def drop_verdict(self) -> None:
+        """Turns the nack into an ordinary failure."""
+        is_final = self._limits.is_last_of_type and "permanent" not in self.verdict
+        self.verdict = {"permanent": service_pb2.Permanent()} if is_final else {}
 
     @property
     def has_new_progress(self) -> bool:
@@ -171,17 +187,18 @@ class _Attempt:
             self.settlement = "release"
         else:
             self.settlement = "nack"
-            self._report["error"] = outcome._text or f"stopped ({self.stop_reason or 'interrupted'})"
+            text = outcome._text or f"stopped ({self.stop_reason or 'interrupted'})"
+            self._report["error"] = truncate(self._error_prefix + text)
             self._report["stack_trace"] = outcome._stack
             millis = outcome.duration // timedelta(milliseconds=1)
-            if outcome.verdict == "retry_after":
+            if outcome.verdict == "permanent" or (self._limits.is_last_of_type and outcome._uses_attempt):
+                self.verdict = {"permanent": service_pb2.Permanent()}
+            elif outcome.verdict == "retry_after":
                 self.verdict = {"retry_after": {"delay_ms": millis, "minimum": outcome.is_minimum}}
             elif outcome.verdict == "snooze":
                 self.verdict = {"snooze": {"delay_ms": millis}}
             elif outcome.verdict == "pause":
                 self.verdict = {"pause": {"duration_ms": millis, "limit": outcome.limit, "minimum": outcome.is_minimum}}
-            elif outcome.verdict == "permanent":
-                self.verdict = {"permanent": service_pb2.Permanent()}
         self.size = 64 + len(f"{self._report}{self.verdict}".encode())  # An upper bound for the settlement.
         if outcome._done is not None:
             self.size += outcome._done.ByteSize()
@@ -342,12 +359,14 @@ class Consumer:
                 self._news.notify_all()
                 return
             self._settle(attempt, outcome)
+        if attempt.stop_reason == "cancelled" and attempt.publishes:
+            return  # The broker's answer is logged.
         if outcome.verdict == "ack" and attempt.stop_reason:
             _LOG.warning(
                 "Queue %s: the handler of message %s returned after the stop signal (%s), so the job counts as "
                 "done. To abort a job, raise an exception.",
                 self._subject,
-                attempt.id,
+                attempt.label,
                 attempt.stop_reason,
             )
 
@@ -374,7 +393,7 @@ class Consumer:
                 "Queue %s: the handler of message %s ignores the stop signal (%s) and may overlap with the next "
                 "delivery. Call job.check_stop() regularly.",
                 self._subject,
-                attempt.id,
+                attempt.label,
                 attempt.stop_reason,
             )
             if attempt.stop_reason != "lease_lost":  # The broker accepts a late ack if nobody else has the job.
@@ -389,7 +408,7 @@ class Consumer:
             _LOG.warning(
                 "Queue %s: skipped message %s because its lease could not be confirmed before the job started.",
                 self._subject,
-                attempt.id,
+                attempt.label,
             )
         if outcome._done is not None and attempt.size > self._request_bytes_max:  # The broker would end the stream.
             limit = f"{self._request_bytes_max} bytes (server.max_message_bytes)"
@@ -403,13 +422,14 @@ class Consumer:
         self._news.notify_all()
 
     def _reject(self, attempt: _Attempt, why: object) -> None:
-        """Fails a job whose ack cannot be applied."""
+        """Dead-letters a job whose ack cannot be applied, because a retry would repeat its work."""
         text = f"cannot publish the job's messages or store its result: {why}"
-        _LOG.warning("Queue %s: message %s failed: %s", self._subject, attempt.id, text)
+        _LOG.warning("Queue %s: message %s failed: %s", self._subject, attempt.label, text)
         self._acked.pop(attempt.id, None)
         self._running.setdefault(attempt.id, attempt)
         attempt.times_sent = 0
-        self._settle(attempt, Outcome("retry", used=attempt.outcome.used, _text=text))
+        attempt.stop_reason = None  # The handler has finished, so even a shutdown must not release the message.
+        self._settle(attempt, Outcome("permanent", used=attempt.outcome.used, _text=text))
 
     def _busy(self) -> list[_Attempt]:
         """Returns the attempts whose handler is running."""
@@ -508,6 +528,11 @@ class Consumer:
         for delivery in response.deliveries:
             self._credit -= 1
             self._deliver(delivery)
+        if stopped := set(response.stopped):
+            for attempt in self._busy():
+                if attempt.lease_id in stopped:
+                    self._signal(attempt, "cancelled")
+                    self._resume(attempt)
         self._news.notify_all()
 
     def _deliver(self, delivery: service_pb2.Delivery) -> None:
@@ -547,7 +572,7 @@ class Consumer:
         """Handles the result of an ack, a nack or a release."""
         if status == service_pb2.SETTLE_STATUS_FAILED:
             error = _errors.of_failure(failure)
-            if _errors.is_transient(error):
+            if _errors.is_transient(error) or (attempt.outcome._done is not None and error.code in _TEMPORARY):
                 self._failed.append(attempt)  # A retry is harmless, because it names the lease.
                 return
             if attempt.outcome._done is not None:
@@ -556,14 +581,18 @@ class Consumer:
                 _LOG.warning(
                     "Queue %s: the verdict for message %s is invalid, so this is an ordinary failure: %s",
                     self._subject,
-                    attempt.id,
+                    attempt.label,
                     error,
                 )
-                attempt.verdict = {}
+                attempt.drop_verdict()
                 self._settled.append(attempt)
                 return
             _LOG.warning(
-                "Queue %s: cannot settle message %s, so it may run again: %s", self._subject, attempt.id, error
+                "Queue %s: cannot settle message %s, so it may run again: %s", self._subject, attempt.label, error
+            )
+        elif status == service_pb2.SETTLE_STATUS_CANCELLED and attempt.publishes:
+            _LOG.warning(
+                "Queue %s: job %s was cancelled, so its messages were not published.", self._subject, attempt.label
             )
         elif status in _REFUSED and (attempt.times_sent == 1 or attempt.expires_at <= time.monotonic()):
             self._lost(attempt)
@@ -586,7 +615,7 @@ class Consumer:
                 "Queue %s: lost the lease of message %s, so the job may run twice. If this process was paused, cut off "
                 "from the broker, or in a call that holds the GIL, raise the queue's visibility timeout.",
                 self._subject,
-                attempt.id,
+                attempt.label,
             )
 
     # Streams

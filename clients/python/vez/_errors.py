@@ -10,6 +10,7 @@ from google.protobuf.message import DecodeError
 from ._proto import details_pb2, service_pb2
 
 OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
+BACKLOG_FULL = "TENANT_BACKLOG_FULL"
 
 # Reasons for which a retry may succeed. The broker has certainly not executed the request.
 _RETRYABLE = {"NOT_LEADER", "DRAINING", "LIMIT_REACHED"}
@@ -43,6 +44,10 @@ class VezError(Exception):
         return self.reason in _RETRYABLE or (self.code == "UNAVAILABLE" and not self.reason)
 
 
+class UniqueKeyConflict(VezError):
+    """Nothing was published, because an unfinished message holds the unique key. See the option ``on_conflict``."""
+
+
 def is_transient(error: VezError) -> bool:
     """Whether to repeat a request that does no harm if it is executed twice."""
     return error.is_retryable or error.reason == OUTCOME_UNKNOWN
@@ -60,7 +65,8 @@ def invalid_response(what: object) -> VezError:
 
 def of_failure(failure: service_pb2.Failure) -> VezError:
     """Converts the failure of one message."""
-    return VezError(
+    kind = UniqueKeyConflict if failure.reason == "UNIQUE_KEY_CONFLICT" else VezError
+    return kind(
         _CODES.get(failure.code, "UNKNOWN"),
         failure.message,
         failure.reason,

@@ -81,6 +81,19 @@ class Outcome:
     _stack: str = field(default="", repr=False, compare=False)
     _done: service_pb2.Done | None = field(default=None, repr=False, compare=False)
 
+    @property
+    def _uses_attempt(self) -> bool:
+        return self.verdict not in ("ack", "snooze") and not self.limit
+
+
+def label(job: Job) -> str:
+    """Identifies a job in the log."""
+    return f"{job.id} [{job.type}]" if job.type else job.id
+
+
+def truncate(error: str) -> str:
+    return error[:_ERROR_BYTES_MAX].encode(errors="backslashreplace")[:_ERROR_BYTES_MAX].decode(errors="ignore")
+
 
 def _functions(handler: Any) -> tuple[Any, Any]:
     """Returns the functions of which one runs when the handler is called."""
@@ -89,11 +102,11 @@ def _functions(handler: Any) -> tuple[Any, Any]:
     return handler, type(handler).__call__
 
 
-def is_coroutine_function(handler: Handler) -> bool:
+def is_coroutine_function(handler: object) -> bool:
     return any(map(inspect.iscoroutinefunction, _functions(handler)))
 
 
-def validate(handler: Handler, *, is_async: bool) -> None:
+def validate(handler: Callable[..., object], *, is_async: bool, is_typed: bool = False) -> None:
     """Raises TypeError for a handler that could not finish any job, as far as this shows without calling it."""
     if not callable(handler):
         raise _arguments.wrong_type("handler", "a function", handler)
@@ -107,16 +120,17 @@ def validate(handler: Handler, *, is_async: bool) -> None:
             "To add arguments, use functools.partial."
         )
     try:
-        inspect.signature(handler, follow_wrapped=False).bind(None)
+        inspect.signature(handler, follow_wrapped=False).bind(*[None] * (2 if is_typed else 1))
     except ValueError:  # Some built-in functions have no signature.
         pass
     except TypeError as error:
-        raise TypeError(f"handler must take one argument, the job: {error}") from None
+        expected = "two arguments, the job and its payload" if is_typed else "one argument, the job"
+        raise TypeError(f"handler must take {expected}: {error}") from None
 
 
 def run(handler: Handler, job: Job) -> Outcome:
     """Calls a handler, and logs its failure. Never raises."""
-    subject = f"Queue {job.queue}, message {job.id}"  # The handler can change the job.
+    subject = f"Queue {job.queue}, message {label(job)}"  # The handler can change the job.
     try:
         with _tracing.extracted(job.headers):
             result = _await(handler(job), may_block=True)
@@ -128,7 +142,7 @@ def run(handler: Handler, job: Job) -> Outcome:
 
 async def run_async(handler: Handler, job: Job) -> Outcome:
     """Like `run`. Raises only KeyboardInterrupt, which on an event loop is meant for the program."""
-    subject = f"Queue {job.queue}, message {job.id}"
+    subject = f"Queue {job.queue}, message {label(job)}"
     try:
         with _tracing.extracted(job.headers):
             result = handler(job)
@@ -153,7 +167,8 @@ def _succeeded(job: Job, result: object) -> Outcome:
     if not has_result and not effects.messages:
         return Outcome("ack", result=result)
     try:
-        done = service_pb2.Done(result=_message.to_json("result", result, _RESULT_BYTES_MAX) if has_result else b"")
+        encoded = effects.encode_result(result) if has_result else b""
+        done = service_pb2.Done(result=_message.check_size("result", encoded, _RESULT_BYTES_MAX))
     except (TypeError, ValueError) as error:
         raise Permanent(f"cannot store the handler's result: {error}") from None
     for queue, group in groupby(effects.messages, lambda each: each[0]):
@@ -175,7 +190,7 @@ def _failed(subject: str, job: Job, error: BaseException) -> Outcome:
         text += f": {outcome.error}"
     if job.stop_reason:
         text = f"stopped ({job.stop_reason})" + ("" if isinstance(error, Stopped) else f": {text}")
-    outcome._text = text[:_ERROR_BYTES_MAX].encode(errors="backslashreplace")[:_ERROR_BYTES_MAX].decode(errors="ignore")
+    outcome._text = truncate(text)
     is_cancelled = job.stop_reason == "cancelled" and isinstance(error, (Stopped, asyncio.CancelledError))
     if outcome.verdict not in ("snooze", "pause") and not is_cancelled:
         has_traceback = outcome.verdict != "retry_after" and len(text) <= _LOGGED_CHARS_MAX

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import json
+import math
 import threading
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import TYPE_CHECKING, Any, Literal
+from functools import partial
+from typing import TYPE_CHECKING, Any, Callable, Literal
 
 from . import _arguments, _message
-from ._message import BATCH_TIMEOUT, MessageOptions
+from ._message import BATCH_TIMEOUT, Message
 from ._proto import service_pb2
 from ._status import Counts, counts_of
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
     from ._cells import Cell
 
 # The broker's limits.
@@ -54,31 +54,46 @@ class StopSignal(threading.Event):
         return StopSignal, (self.reason,)
 
 
+@dataclass
+class AttemptLimits:
+    """The queue's limits for a job, 0 for none, and what the handler of a job type has lowered."""
+
+    max_attempts: int
+    timeout_ms: int
+    type_timeout_ms: int = 0
+    is_last_of_type: bool = False  # The broker does not know this, so the client must make a failure permanent.
+
+    @property
+    def timeout(self) -> float:
+        return min(self.timeout_ms or math.inf, self.type_timeout_ms or math.inf) / 1000
+
+
 class Effects:
     """What a handler reports to the broker: its progress, and the messages to publish with its ack."""
 
     def __init__(self, progress: bytes, keeps_result: bool, batch: service_pb2.BatchRef | None) -> None:
         self.progress = progress
         self.keeps_result = keeps_result
+        self.encode_result: Callable[[object], bytes] = partial(_message.to_json, "result")
         self.batch = batch  # The batch that the job belongs to.
         self.cell: Cell | None = None  # Only if the job has no tenant, so that its messages may belong to other cells.
         self.messages: list[tuple[str, service_pb2.NewMessage]] = []
         self.open_batches = 0  # Results of Job.batch whose with block has not ended.
         self.has_ended = False
 
-    def check_cell(self, queue: str, payload: object, options: MessageOptions) -> None:
-        if self.cell and _message.is_identified(payload, options):
+    def encode(self, message: Message) -> tuple[str, service_pb2.NewMessage]:
+        queue, encoded = _message.encode(message)
+        if self.cell and encoded.unique_key:
             self.cell.check_stays(queue)
+        return queue, encoded
 
     def add(self, queue: str, tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> None:
-        if message.idempotency_key:
-            raise ValueError("idempotency_key is not allowed because the ack publishes the message exactly once")
         if len(self.messages) >= _MESSAGES_MAX:
             raise ValueError(
                 f"A job can publish at most {_MESSAGES_MAX} messages. Publish the rest from a follow-on job."
             )
         _message.within(tenant, message, batch).tenant = ""  # The broker copies the tenant from the job.
-        self.messages.append((_arguments.queue_name(queue), message))
+        self.messages.append((queue, message))
         if self.has_ended:  # Checked last, because the handler may end in another thread.
             raise RuntimeError("The message was not published because the handler has ended or is in another process")
 
@@ -95,7 +110,7 @@ class Job:
         id: the ID of the message, a UUID. It is the same in every attempt.
         queue: the name of the queue.
         tenant: the tenant that the producer has named, else the one that the queue's script has chosen, else "default".
-        name, lane: empty if the message has none.
+        type, unique_key, lane: empty if the message has none.
         counts: for the follow-up of a batch, how its members have ended; otherwise None.
         payload: the content. See also `json`.
         headers: the headers that the producer has set.
@@ -109,6 +124,7 @@ class Job:
 
     __slots__ = (
         "_effects",
+        "_limits",
         "_signal",
         "attempts",
         "counts",
@@ -116,18 +132,20 @@ class Job:
         "id",
         "is_last_attempt",
         "lane",
-        "name",
         "payload",
         "published_at",
         "queue",
         "tenant",
+        "type",
+        "unique_key",
         "used",
     )
 
     id: str
     queue: str
     tenant: str
-    name: str
+    type: str
+    unique_key: str
     lane: str
     counts: Counts | None
     payload: bytes
@@ -138,6 +156,7 @@ class Job:
     used: dict[str, float]
     _signal: StopSignal
     _effects: Effects
+    _limits: AttemptLimits
 
     def json(self) -> Any:
         """Decodes the payload. Raises `Permanent` if it is not JSON, because a retry cannot help."""
@@ -146,34 +165,25 @@ class Job:
         except (ValueError, RecursionError) as error:
             raise Permanent(f"cannot decode the payload as JSON: {error}") from None
 
-    def then(
-        self, queue: str, payload: object, *, outside_batch: bool = False, **options: Unpack[MessageOptions]
-    ) -> None:
+    def then(self, message: Message, *, outside_batch: bool = False) -> None:
         """Publishes a message with the ack: exactly once if the job succeeds, and otherwise not at all.
 
-        The message gets the job's tenant, and takes no idempotency key. If the job is a member of a batch, the message
-        joins that batch, unless it is a schedule or `outside_batch` is set. A job can publish 1,024 messages. If the
-        broker rejects one of them, the attempt fails with that error. Returns at once, also in an async handler.
+        The message gets the job's tenant and by default its lane, and takes no idempotency key. If the job is a member
+        of a batch, the message joins that batch, unless it is a schedule or `outside_batch` is set. A job can publish
+        1,024 messages. If the broker rejects one of them, the job becomes a dead letter with that error. Returns at
+        once, also in an async handler.
         """
-        message = _message.encode(payload, options)
-        self._effects.check_cell(queue, payload, options)
-        is_outside = _arguments.boolean("outside_batch", outside_batch) or message.HasField("repeat")
-        self._effects.add(queue, self.tenant, message, None if is_outside else self._effects.batch)
+        queue, encoded = self._effects.encode(message)
+        is_outside = _arguments.boolean("outside_batch", outside_batch) or encoded.HasField("repeat")
+        self._effects.add(queue, self.tenant, encoded, None if is_outside else self._effects.batch)
 
-    def batch(
-        self,
-        queue: str,
-        payload: object,
-        *,
-        timeout: float | timedelta = BATCH_TIMEOUT,
-        **options: Unpack[MessageOptions],
-    ) -> JobBatch:
+    def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> JobBatch:
         """Like ``Client.batch``, but the ack publishes the follow-up and its members, as it does for `then`."""
-        message = _message.follow_up(payload, timeout, options)
-        self._effects.check_cell(queue, payload, options)
-        self._effects.add(queue, self.tenant, message, self._effects.batch)
+        queue, encoded = self._effects.encode(follow_up)
+        _message.make_follow_up(encoded, timeout)
+        self._effects.add(queue, self.tenant, encoded, self._effects.batch)
         self._effects.open_batches += 1
-        return JobBatch(self, service_pb2.BatchRef(queue=queue, name=message.name))
+        return JobBatch(self, queue, encoded)
 
     @property
     def progress(self) -> Any:
@@ -210,18 +220,20 @@ class Job:
 class JobBatch:
     """A batch from `Job.batch`. If an exception leaves its ``with`` block, the job does not publish the batch."""
 
-    def __init__(self, job: Job, reference: service_pb2.BatchRef) -> None:
-        self.name: str = reference.name
+    def __init__(self, job: Job, queue: str, follow_up: service_pb2.NewMessage) -> None:
+        self.unique_key: str = follow_up.unique_key
         self._job = job
-        self._reference = reference
+        self._reference = service_pb2.BatchRef(queue=queue, unique_key=self.unique_key)
+        self._messages = [follow_up]
         self._is_open = self._is_used = False
 
-    def publish(self, queue: str, payload: object, **options: Unpack[MessageOptions]) -> None:
+    def publish(self, message: Message) -> None:
         """Adds a member."""
         if not self._is_open:
             raise RuntimeError("The batch is not open. Publish its members inside its 'with' block.")
-        self._job._effects.check_cell(queue, payload, options)
-        self._job._effects.add(queue, self._job.tenant, _message.encode(payload, options), self._reference)
+        queue, member = self._job._effects.encode(message)
+        self._job._effects.add(queue, self._job.tenant, member, self._reference)
+        self._messages.append(member)
 
     def __enter__(self) -> JobBatch:
         if self._is_used:
@@ -233,11 +245,8 @@ class JobBatch:
         self._is_open = False
         self._job._effects.open_batches -= 1
         if error is not None:
-            self._job._effects.messages[:] = [
-                (queue, each)
-                for queue, each in self._job._effects.messages
-                if each.batch != self._reference and (queue, each.name) != (self._reference.queue, self.name)
-            ]
+            messages, own = self._job._effects.messages, set(map(id, self._messages))
+            messages[:] = [(queue, each) for queue, each in messages if id(each) not in own]
 
 
 def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
@@ -247,7 +256,8 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         id=message.id,
         queue=message.metadata.queue,
         tenant=message.tenant or message.metadata.tenant,
-        name=delivery.name,
+        type=message.type,
+        unique_key=delivery.unique_key,
         lane=message.metadata.lane,
         counts=counts_of(delivery),
         payload=message.payload,
@@ -258,6 +268,7 @@ def job_of(delivery: service_pb2.Delivery, signal: StopSignal) -> Job:
         used={},
         _signal=signal,
         _effects=Effects(delivery.progress, delivery.keeps_result, batch),
+        _limits=AttemptLimits(delivery.max_attempts, delivery.timeout_ms),
     )
 
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import dataclasses
 import json
 import math
+import re
 import uuid
 from collections.abc import Mapping
 from datetime import datetime, timedelta
-from typing import Any, TypedDict
+from typing import Any, Literal, NoReturn, TypedDict
 
 from . import _arguments, _tracing
 from ._proto import service_pb2
@@ -22,9 +23,18 @@ _KEEP_MAX = timedelta(days=7)
 
 BATCH_TIMEOUT = timedelta(days=7)
 
+# The default of an argument for which None is a value.
+ABSENT: Any = object()
+
+# Options that other job queues have.
+_HABITS = {"name", "key", "id", "job_id", "jobId", "task_id"}
+
+OnConflict = Literal["fail", "skip", "replace"]
+PublishStatus = Literal["created", "duplicate", "skipped", "replaced"]
+
 
 class MessageOptions(TypedDict, total=False):
-    """The keyword arguments of ``publish`` and ``send``. `Message` describes them."""
+    """The keyword arguments of `Message`, which describes them."""
 
     tenant: str
     limits: Mapping[str, float] | None
@@ -33,9 +43,12 @@ class MessageOptions(TypedDict, total=False):
     delay: float | timedelta | None
     at: datetime | None
     ttl: float | timedelta | None
-    name: str
+    type: str
+    unique_key: str
+    on_conflict: OnConflict
+    handle: bool | None
     max_delay: float | timedelta | None
-    lane: str
+    lane: str | None
     keep: float | timedelta | None
     every: float | timedelta | None
     cron: str | None
@@ -43,11 +56,12 @@ class MessageOptions(TypedDict, total=False):
 
 
 class Message:
-    """A payload with its options, for ``publish_all``. It copies its arguments, so the caller may reuse them.
+    """A payload with its queue and options. It copies its arguments, and can be published any number of times.
 
     Durations are seconds or a ``timedelta``, up to ten years. Raises TypeError or ValueError for an invalid argument.
 
     Args:
+        queue: the name of the queue.
         payload: bytes and strings are sent unchanged. Anything else is sent as JSON, with the header ``content-type``.
             It may consist of dataclasses, dicts with string keys, lists, tuples, strings, finite numbers, booleans and
             None. Other values are errors, because the worker would not get them back.
@@ -60,22 +74,28 @@ class Message:
         delay: how long the message waits before it can be delivered; 0 or less for now. By default, the queue decides.
         at: instead of `delay`, when the message is due, with a time zone.
         ttl: how long it can be delivered after that; 0 for no expiry. By default, the queue decides.
-        name: for replacing and cancelling it, at most 128 bytes. If a message of the tenant with this name waits in
-            the queue, this one replaces it.
-        max_delay: however often messages replace each other, the delay ends at the latest this long after the first of
-            them was accepted. Unlimited by default.
-        lane: at most 128 bytes. The lanes of a tenant take turns, and have the queue's ``per_lane`` limits.
+        type: the name of its `JobType`, by which a `route` chooses the handler; empty for none.
+        unique_key: identifies unfinished work within the queue and tenant, at most 128 bytes; empty for none.
+        on_conflict: what happens if an unfinished message holds the unique key. "fail" raises `UniqueKeyConflict`,
+            "skip" keeps the existing message, and "replace" replaces it.
+        handle: whether a message without a unique key gets its ID as its key, for ``lookup`` and ``cancel``. By
+            default, only ``Client.publish`` does this, and only for a message without an idempotency key.
+        max_delay: with "replace": however often messages replace each other, the delay ends at the latest this long
+            after the first of them was accepted. Unlimited by default.
+        lane: at most 128 bytes; empty for none. The lanes of a tenant take turns, and have the queue's ``per_lane``
+            limits. By default, a message that a job publishes inherits the job's lane.
         keep: how long ``lookup`` returns the outcome and the result after the job has ended, up to 7 days. Progress
-            also requires it. Without a name and an idempotency key, the message gets a random name.
-        every: makes the message a schedule with this interval, at least a second. A schedule needs a name.
+            also requires it. It implies `handle`.
+        every: makes the message a schedule with this interval, at least a second. A schedule needs a unique key.
         cron: makes it a schedule with a cron expression of five fields.
         zone: the time zone of `cron`, such as "Europe/Berlin"; UTC by default.
     """
 
-    __slots__ = ("_at", "_fields", "_headers")
+    __slots__ = ("_at", "_fields", "_handle", "_headers", "_queue")
 
     def __init__(
         self,
+        queue: str,
         payload: object,
         *,
         tenant: str = "",
@@ -85,21 +105,43 @@ class Message:
         delay: float | timedelta | None = None,
         at: datetime | None = None,
         ttl: float | timedelta | None = None,
-        name: str = "",
+        type: str = "",
+        unique_key: str = "",
+        on_conflict: OnConflict = "fail",
+        handle: bool | None = None,
         max_delay: float | timedelta | None = None,
-        lane: str = "",
+        lane: str | None = None,
         keep: float | timedelta | None = None,
         every: float | timedelta | None = None,
         cron: str | None = None,
         zone: str | None = None,
+        **unknown: NoReturn,
     ) -> None:
+        if habits := unknown.keys() & _HABITS:
+            raise TypeError(
+                f"{min(habits)}: unknown option. For the kind of job, use a job type (vez.JobType). "
+                "To identify one job, use unique_key"
+            )
+        if unknown:
+            raise TypeError(
+                f"{min(unknown)}: unknown option. Expected one of: {', '.join(MessageOptions.__annotations__)}"
+            )
+        self._queue = _arguments.queue_name(queue)
+        self._handle = None if handle is None else _arguments.boolean("handle", handle)
         self._headers = {} if headers is None else _arguments.mapping("headers", headers)
         for key, each in self._headers.items():
             _arguments.text(f"headers[{key!r}]", each)
-        self._fields: dict[str, object] = {"payload": _payload(payload, self._headers)}
-        for field, text in (("tenant", tenant), ("idempotency_key", idempotency_key), ("name", name), ("lane", lane)):
+        self._fields: dict[str, Any] = {"payload": _payload(payload, self._headers)}
+        for field, text in (("tenant", tenant), ("idempotency_key", idempotency_key), ("unique_key", unique_key)):
             if text != "":
                 self._fields[field] = _arguments.text(field, text, bytes_max=NAME_BYTES_MAX)
+        if lane is not None:
+            self._fields["lane"] = _arguments.text("lane", lane, bytes_max=NAME_BYTES_MAX)
+        if type != "":
+            self._fields["type"] = type_name("type", type)
+        if on_conflict not in ("fail", "skip", "replace"):
+            raise ValueError(f"on_conflict must be 'fail', 'skip' or 'replace', but is {on_conflict!r}")
+        self._fields["on_conflict"] = f"ON_CONFLICT_{on_conflict.upper()}"
         for field, duration, least in (("delay", delay, -math.inf), ("ttl", ttl, 0), ("max_delay", max_delay, 0)):
             if duration is not None:  # Even 0 overrides the queue's setting.
                 self._fields[field + "_ms"] = _arguments.millis(field, duration, least)
@@ -120,77 +162,97 @@ class Message:
                 raise ValueError("at and delay cannot be combined")
             _arguments.until("at", at)
         self._at = at
+        self._check_keys(on_conflict)
+
+    @property
+    def queue(self) -> str:
+        """The name of the queue."""
+        return self._queue
+
+    def _check_keys(self, on_conflict: OnConflict) -> None:
+        """The broker checks this too, but for ``job.then`` only after the work is done, and never in a unit test."""
+        fields = self._fields
+        if fields.get("max_delay_ms") and on_conflict != "replace":
+            raise ValueError("max_delay is only allowed with on_conflict='replace'")
+        if "repeat" in fields and on_conflict == "skip":
+            raise ValueError("on_conflict must not be 'skip' for a schedule, which always updates the existing one")
+        if "unique_key" not in fields:
+            if "repeat" in fields or on_conflict != "fail":
+                raise ValueError("unique_key is required for a schedule, and for on_conflict")
+            if "idempotency_key" in fields and (self._handle or fields.get("keep_ms")):
+                raise ValueError("unique_key is required to combine idempotency_key with keep or handle")
 
 
 @dataclasses.dataclass(frozen=True)
 class Published:
-    """A message that the broker has accepted and made durable.
+    """The result of a publish, and a handle for ``lookup`` and ``cancel``.
 
     Attributes:
-        id: the ID of the message, a UUID.
-        duplicate: whether the broker already had a message with this idempotency key. If so, `id` is the ID of that
-            message, and nothing new was stored.
-        name: the name of the message, for ``lookup``; empty for none.
+        id: the ID of the message, a UUID. If nothing was stored, the ID of the existing message.
+        status: "created", or "replaced" if the message has replaced another. Nothing was stored if it is "skipped" (the
+            unique key is held) or "duplicate" (the idempotency key is known).
+        queue, tenant: as they were published.
+        unique_key: empty if the message has none. It then cannot be looked up or cancelled.
     """
 
     id: str
-    duplicate: bool
-    name: str = ""
+    status: PublishStatus
+    queue: str
+    tenant: str
+    unique_key: str
 
 
-def encode(payload: object, options: MessageOptions, *, are_shared: bool = False) -> service_pb2.NewMessage:
-    """If the options are shared by several messages, a `Message` may replace them."""
-    known = MessageOptions.__annotations__
-    if unknown := options.keys() - known.keys():
-        raise TypeError(f"{min(unknown)}: unknown option. Expected one of: {', '.join(known)}")
-    if not isinstance(payload, Message):
-        layers = [Message(payload, **options)]
-    elif options and not are_shared:
-        raise TypeError(f"{min(options)} must be passed to vez.Message when the payload is a vez.Message")
-    else:
-        layers = [Message(b"", **options), payload] if options else [payload]
-    headers: dict[str, str] = {}
-    fields: dict[str, Any] = {}
-    for each in layers:
-        headers.update(each._headers)
-        earlier_limits = fields.get("limits")
-        fields.update(each._fields)
-        if earlier_limits:
-            fields["limits"] = {**earlier_limits, **fields["limits"]}
-            _arguments.integer("number of limits", len(fields["limits"]), 0, _LIMITS_MAX)
-        if each._at:
-            fields["delay_ms"] = _arguments.millis("at", _arguments.until("at", each._at))
+def type_name(field: str, value: object) -> str:
+    name = _arguments.text(field, value, bytes_max=NAME_BYTES_MAX, required=True)
+    if re.search(r"[\s\x00-\x1f\x7f-\x9f\[\]]", name):
+        raise ValueError(f"{field} must not contain whitespace, control characters or square brackets, but is {name!r}")
+    return name
+
+
+def encode(message: Message, *, default_handle: bool = False) -> tuple[str, service_pb2.NewMessage]:
+    """Returns the queue, and a new copy of the message with the current trace."""
+    if not isinstance(message, Message):
+        raise _arguments.wrong_type("message", "a vez.Message(queue, payload) or come from JobType.message()", message)
+    headers = dict(message._headers)
     _tracing.inject(headers)
     if len(headers) > _HEADERS_MAX:
         raise ValueError(f"headers must have at most {_HEADERS_MAX} entries, but has {len(headers)}")
-    encoded = service_pb2.NewMessage(headers=headers, **fields)
-    if encoded.keep_ms and not encoded.name and not encoded.idempotency_key:
-        encoded.name = str(uuid.uuid4())
-    if not encoded.name and (encoded.keep_ms or "repeat" in fields):
-        raise ValueError("name is required for a schedule, and for a message with both keep and idempotency_key")
-    return encoded
+    encoded = service_pb2.NewMessage(headers=headers, **message._fields)
+    if message._at:
+        encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))
+    if not encoded.unique_key and not encoded.idempotency_key:
+        encoded.id_as_key = encoded.keep_ms > 0 or (default_handle if message._handle is None else message._handle)
+    return message.queue, encoded
 
 
-def is_identified(payload: object, options: MessageOptions) -> bool:
-    """Whether the program has given a message a name or an idempotency key. `encode` may add a random name."""
-    fields: Mapping[str, object] = payload._fields if isinstance(payload, Message) else options
-    return bool(fields.get("name") or fields.get("idempotency_key"))
+def encode_single(first: Message | str, payload: object, options: MessageOptions) -> tuple[str, service_pb2.NewMessage]:
+    """Encodes the arguments of ``publish``: a message, or a queue with a payload and options."""
+    if isinstance(first, Message):
+        if options or payload is not ABSENT:
+            raise TypeError(f"{min(options, default='payload')} must be passed where the message is created")
+        message = first
+    elif payload is ABSENT:
+        raise _arguments.wrong_type("message", "a vez.Message(queue, payload)", first)
+    else:
+        message = Message(first, payload, **options)
+    return encode(message, default_handle=True)
 
 
-def follow_up(payload: object, timeout: float | timedelta, options: MessageOptions) -> service_pb2.NewMessage:
-    """Returns the message that opens a batch."""
-    message = encode(payload, options)
+def make_follow_up(message: service_pb2.NewMessage, timeout: float | timedelta) -> None:
+    """Lets a message open a batch."""
     if message.idempotency_key:
-        raise ValueError(
-            "idempotency_key is not allowed for a batch. Use name, so that a new batch replaces the old one"
-        )
-    message.name = message.name or str(uuid.uuid4())
+        raise ValueError("idempotency_key is not allowed for a batch. Use unique_key with on_conflict='skip'")
+    if message.on_conflict == service_pb2.ON_CONFLICT_REPLACE:
+        raise ValueError("on_conflict must not be 'replace' for a batch. Cancel the old batch, and wait for it to end")
+    message.id_as_key = False
+    message.unique_key = message.unique_key or str(uuid.uuid4())
     message.batch_timeout_ms = _arguments.millis("timeout", timeout, least=1)
-    return message
 
 
 def within(tenant: str, message: service_pb2.NewMessage, batch: service_pb2.BatchRef | None) -> service_pb2.NewMessage:
     """Gives a message the tenant of its job or batch, and makes it a member."""
+    if message.idempotency_key:
+        raise ValueError("idempotency_key is not allowed in a job or batch, which publishes each message only once")
     if message.tenant not in ("", tenant):
         raise ValueError(f"tenant must be {tenant!r}, the tenant of the job or batch, but is {message.tenant!r}")
     message.tenant = tenant
@@ -204,6 +266,10 @@ def to_json(field: str, value: object, bytes_max: float = math.inf) -> bytes:
         encoded = json.dumps(_plain(field, value), ensure_ascii=False, separators=(",", ":")).encode()
     except RecursionError:
         raise ValueError(f"{field} has a circular reference or is nested too deeply") from None
+    return check_size(field, encoded, bytes_max)
+
+
+def check_size(field: str, encoded: bytes, bytes_max: float) -> bytes:
     if len(encoded) > bytes_max:
         raise ValueError(f"{field} must be at most {bytes_max} bytes of JSON, but is {len(encoded)}")
     return encoded
@@ -232,9 +298,15 @@ def _payload(value: object, headers: dict[str, str]) -> bytes:
         return bytes(value)
     if isinstance(value, str):
         return _arguments.text("payload", value).encode()
+    if isinstance(value, Message):
+        raise TypeError("payload must not be a vez.Message. A message contains its queue, so pass it alone")
+    mark_as_json(headers)
+    return to_json("payload", value)
+
+
+def mark_as_json(headers: dict[str, str]) -> None:
     if not any(key.lower() == "content-type" for key in headers):
         headers["content-type"] = "application/json"
-    return to_json("payload", value)
 
 
 def _plain(path: str, value: object) -> object:

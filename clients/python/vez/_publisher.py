@@ -14,10 +14,10 @@ from queue import SimpleQueue
 from typing import Callable, NamedTuple
 from weakref import WeakValueDictionary
 
-from . import _arguments, _errors, _process
+from . import _errors, _process
 from ._connection import REJECTED, Backoff, Nodes, Stream
-from ._errors import OUTCOME_UNKNOWN, VezError
-from ._message import Published
+from ._errors import BACKLOG_FULL, OUTCOME_UNKNOWN, VezError
+from ._message import Published, PublishStatus
 from ._proto import service_pb2
 
 _LOG = logging.getLogger("vez")
@@ -45,6 +45,13 @@ _RETRY_WINDOW_SECONDS_MAX = 3_600
 # If the broker keeps rejecting a message for this time, the client logs why, and again after the interval.
 _STALL_SECONDS = 1
 _STALL_INTERVAL_SECONDS = 10
+
+_STATUSES: dict[int, PublishStatus] = {
+    service_pb2.PUBLISH_STATUS_CREATED: "created",
+    service_pb2.PUBLISH_STATUS_DUPLICATE: "duplicate",
+    service_pb2.PUBLISH_STATUS_SKIPPED: "skipped",
+    service_pb2.PUBLISH_STATUS_REPLACED: "replaced",
+}
 
 
 class Outcome(Future[Published]):
@@ -117,10 +124,8 @@ class _Outgoing:
         self.first: _FirstAttempt | None = None
         self.position = 0  # Its index in the first attempt.
 
-    def published(self, result: service_pb2.PublishResult) -> Published:
-        # Without a retry key, the broker reports a batch member that was sent again as a duplicate.
-        is_own = self.is_unknown and self.first is None and self.message.HasField("batch")
-        return Published(result.message_id, result.duplicate and not is_own, self.message.name)
+    def published(self, queue: str, result: service_pb2.PublishResult) -> Published:
+        return Published(result.message_id, _STATUSES[result.status], queue, self.message.tenant, result.unique_key)
 
 
 class Publisher:
@@ -150,7 +155,6 @@ class Publisher:
 
     def send(self, queue: str, messages: list[service_pb2.NewMessage], *, may_block: bool = True) -> list[Outcome]:
         """Hands messages to the outbox of their queue, and then waits while too many are unanswered."""
-        queue = _arguments.queue_name(queue)
         _process.claim()
         with self.lock:
             if self._cell:
@@ -234,7 +238,7 @@ class Publisher:
         """Returns the same error with the name of the cell, if the client has several."""
         if not self._cell:
             return error
-        return VezError(error.code, f"Cell {self._cell}: {error}", error.reason, error.retry_after)
+        return type(error)(error.code, f"Cell {self._cell}: {error}", error.reason, error.retry_after)
 
     def _stalled(self, queue: str) -> Outcome:
         outcome = Outcome(queue)
@@ -372,12 +376,14 @@ class _Outbox:
         if response.HasField("failure"):
             return [_errors.of_failure(response.failure)] * len(batch)
         results = response.results
-        if len(results) != len(batch) or not all(each.message_id or each.HasField("failure") for each in results):
+        if len(results) != len(batch) or not all(
+            (each.message_id and each.status in _STATUSES) or each.HasField("failure") for each in results
+        ):
             stream.cancel()
             self._publisher.nodes.leave(stream.node)
-            return [_unknown(str(_errors.invalid_response("wrong number of results")))] * len(batch)
+            return [_unknown(str(_errors.invalid_response("missing or unknown results")))] * len(batch)
         return [
-            _errors.of_failure(each.failure) if each.HasField("failure") else outgoing.published(each)
+            _errors.of_failure(each.failure) if each.HasField("failure") else outgoing.published(self._queue, each)
             for outgoing, each in zip(batch, results)
         ]
 
@@ -411,9 +417,24 @@ class _Outbox:
                 else:
                     del self.messages[each]
                     answers.append((each, result))
+            answers += self._take_held_back(answers)
             if answers:
                 self._publisher.answered_at = time.monotonic()
         self._publisher.answer(answers)
+
+    def _take_held_back(
+        self, answers: list[tuple[_Outgoing, Published | VezError]]
+    ) -> list[tuple[_Outgoing, Published | VezError]]:
+        """Removes the members that would overtake one that has met a full backlog. Their batch sends all again."""
+        full = {}
+        for each, result in answers:
+            if isinstance(result, VezError) and result.reason == BACKLOG_FULL and each.message.HasField("batch"):
+                each.is_unknown = False  # The broker would have recognized the retry key of an accepted member.
+                full[each.message.batch.message_id] = result
+        later = [each for each in self.messages if each.message.batch.message_id in full] if full else []
+        for each in later:
+            del self.messages[each]
+        return [(each, full[each.message.batch.message_id]) for each in later]
 
     def _close_stream(self) -> None:
         self._requests.put(None)  # Also ends the thread in which gRPC waits for requests.

@@ -1,4 +1,4 @@
-"""What the broker knows about a named message."""
+"""What the broker knows about a message with a unique key."""
 
 from __future__ import annotations
 
@@ -16,12 +16,16 @@ FINAL = {"SUCCEEDED", "DEAD", "CANCELLED", "EXPIRED", "UNKNOWN", "RECURRING"}
 
 @dataclass(frozen=True)
 class Counts:
-    """The members of a batch: `failed` became dead letters; `dropped` were cancelled, replaced, expired or purged."""
+    """The members of a batch: `failed` became dead letters; `dropped` were cancelled, replaced, expired or purged.
+
+    `all_succeeded` is true only if the batch was closed and every member has succeeded, including in nested batches.
+    """
 
     unfinished: int = 0
     succeeded: int = 0
     failed: int = 0
     dropped: int = 0
+    all_succeeded: bool = False
 
 
 @dataclass(frozen=True)
@@ -30,7 +34,8 @@ class Status:
 
     Attributes:
         state: "SCHEDULED", "PENDING", "RUNNING", "RETRYING", "WAITING_FOR_BATCH" or "RECURRING". A message with
-            ``keep`` ends as "SUCCEEDED", "DEAD", "CANCELLED" or "EXPIRED". Any other name is "UNKNOWN".
+            ``keep`` ends as "SUCCEEDED", "DEAD", "CANCELLED" or "EXPIRED". Any other key is "UNKNOWN". A cancelled
+            batch is "CANCELLING" until its last member has ended.
         id: the ID of the message; empty if it is unknown.
         attempts: the number of failed attempts.
         due_in: the time until the message is due, its batch times out, or the schedule runs.
@@ -60,8 +65,9 @@ class Status:
 
 def counts_of(source: service_pb2.Delivery | service_pb2.LookupResponse) -> Counts | None:
     counts = source.counts
-    known = source.HasField("counts")
-    return Counts(counts.unfinished, counts.succeeded, counts.failed, counts.dropped) if known else None
+    if not source.HasField("counts"):
+        return None
+    return Counts(counts.unfinished, counts.succeeded, counts.failed, counts.dropped, counts.all_succeeded)
 
 
 def name_of(enum: Any, value: int, prefix: str) -> str:

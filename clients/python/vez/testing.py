@@ -15,19 +15,16 @@ import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from . import _handler, _message
+from . import _handler, _message, _route
 from ._async import AsyncClient
 from ._client import Client
 from ._handler import Handler, Outcome
 from ._job import Job, StopReason, StopSignal, job_of
-from ._message import MessageOptions
+from ._message import Message
 from ._proto import service_pb2
 from ._status import Counts
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __all__ = ["Broker", "Outcome", "broker", "job", "run", "run_async"]
 
@@ -36,53 +33,53 @@ _DRAIN_SECONDS = 60
 
 
 def job(
-    payload: object,
+    message: Message,
     *,
     attempts: int = 0,
     is_last_attempt: bool = False,
     stop_reason: StopReason | None = None,
     counts: Counts | None = None,
     progress: object = None,
-    **options: Unpack[MessageOptions],
 ) -> Job:
-    """Returns the job that a handler would get. The payload, the options and the errors are as for ``publish``.
+    """Returns the job that a handler would get for a message.
 
     With a `stop_reason`, the job has already been told to stop. To tell it later, call ``job.stop.set()``. With
     `counts`, it is the follow-up of a batch. `progress` is what an earlier attempt has reported.
     """
-    first = _delivered("test", _message.encode(payload, options), "default", StopSignal(stop_reason))
+    first = _delivered(*_message.encode_single(message, _message.ABSENT, {}), "default", "", StopSignal(stop_reason))
     if progress is not None:
         first.set_progress(progress)
     return replace(first, attempts=attempts, is_last_attempt=is_last_attempt, counts=counts)
 
 
-def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, signal: StopSignal) -> Job:
-    delivery = service_pb2.Delivery(name=sent.name, keeps_result=sent.keep_ms > 0)
+def _delivered(queue: str, sent: service_pb2.NewMessage, tenant: str, lane: str, signal: StopSignal) -> Job:
+    delivery = service_pb2.Delivery(keeps_result=sent.keep_ms > 0)
     message = delivery.message
     message.id, message.tenant, message.payload = str(uuid.uuid4()), sent.tenant or tenant, sent.payload
-    message.metadata.queue, message.metadata.lane = queue, sent.lane
+    message.metadata.queue, message.metadata.lane = queue, sent.lane if sent.HasField("lane") else lane
+    message.type, delivery.unique_key = sent.type, message.id if sent.id_as_key else sent.unique_key
     message.headers.update(sent.headers)
     message.timestamps.published_at.GetCurrentTime()
     return job_of(delivery, signal)
 
 
-def run(handler: Handler, payload: object, **options: Unpack[MessageOptions]) -> Outcome:
+def run(handler: Handler, message: Message | Job) -> Outcome:
     """Calls a handler as a worker does, without a broker. What the handler raises is in the outcome.
 
-    The payload and the options are as for ``publish``; or pass the result of `job` alone. An ``async def`` handler runs
-    on a new event loop: in an async test, use `run_async`.
+    Takes a message, or the result of `job`. An ``async def`` handler runs on a new event loop: in an async test, use
+    `run_async`. Timeouts do not apply.
     """
     if _handler.is_coroutine_function(handler):
-        return asyncio.run(run_async(handler, payload, **options))
+        return asyncio.run(run_async(handler, message))
     _handler.validate(handler, is_async=False)
-    given = _job(payload, options)
+    given = message if isinstance(message, Job) else job(message)
     return _completed(_handler.run(handler, given), given)
 
 
-async def run_async(handler: Handler, payload: object, **options: Unpack[MessageOptions]) -> Outcome:
+async def run_async(handler: Handler, message: Message | Job) -> Outcome:
     """Like `run`, for an ``async def`` handler on the running event loop."""
     _handler.validate(handler, is_async=True)
-    given = _job(payload, options)
+    given = message if isinstance(message, Job) else job(message)
     return _completed(await _handler.run_async(handler, given), given)
 
 
@@ -92,13 +89,15 @@ def _completed(outcome: Outcome, given: Job) -> Outcome:
     messages, effects.messages, effects.has_ended = effects.messages, [], False
     effects.open_batches = 0
     if outcome.verdict == "ack":
-        outcome.published = [_delivered(queue, each, given.tenant, StopSignal()) for queue, each in messages]
+        outcome.published = [
+            _delivered(queue, each, given.tenant, given.lane, StopSignal()) for queue, each in messages
+        ]
+    elif (
+        given._limits.is_last_of_type and outcome._uses_attempt and given.stop_reason not in ("shutdown", "lease_lost")
+    ):
+        outcome.verdict = "permanent"
     outcome.progress = given.progress
     return outcome
-
-
-def _job(payload: object, options: MessageOptions) -> Job:
-    return payload if isinstance(payload, Job) and not options else job(payload, **options)
 
 
 @contextmanager
@@ -178,6 +177,7 @@ class Broker:
         if _handler.is_coroutine_function(handler):
             return asyncio.run(self.drain_async(queue, handler))
         _handler.validate(handler, is_async=False)
+        _route.check_queue(queue, handler)
         jobs = _Jobs()
 
         def count(job: Job) -> object:
@@ -192,6 +192,7 @@ class Broker:
     async def drain_async(self, queue: str, handler: Handler) -> int:
         """Like `drain`, for an ``async def`` handler on the running event loop."""
         _handler.validate(handler, is_async=True)
+        _route.check_queue(queue, handler)
         jobs = _Jobs()
 
         async def count(job: Job) -> object:

@@ -8,6 +8,7 @@ import logging
 import os
 import socket
 import threading
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from traceback import format_exception
@@ -29,7 +30,7 @@ from django.utils.module_loading import autodiscover_modules, import_string
 from .._client import Client
 from .._errors import VezError
 from .._job import Job, Pause, Permanent, Snooze, Stopped
-from .._message import to_json
+from .._message import to_json, type_name
 
 _LOG = logging.getLogger("vez")
 
@@ -37,9 +38,9 @@ _KEYS = {"BACKEND", "QUEUES", "OPTIONS"}
 _OPTIONS = {"client": {}, "queues": {}, "tenant_argument": "tenant", "keep": 24 * 3600}
 
 # The broker does not return the payload of a message with its state. So the ID of a result has all that is needed to
-# look it up: a hash of its queue and task, the name of its message, and its tenant.
+# look it up: a hash of its queue and task, the unique key of its message, and its tenant.
 _HASH_LENGTH = 8
-_NAME_LENGTH = 16
+_KEY_LENGTH = 16
 
 # Leaves room for the times and the name of the worker in a result of 64 KiB.
 _VALUE_BYTES_MAX = 65_000
@@ -141,13 +142,15 @@ class Backend(BaseTaskBackend):
 
     def _publish(self, task: Task, args: Any, kwargs: Any) -> TaskResult:
         self.validate_task(task)
-        tenant, name = self._tenant(task, args, kwargs), get_random_string(_NAME_LENGTH)
-        result_id = _hash(task.queue_name, task) + name + tenant
+        tenant, key = self._tenant(task, args, kwargs), get_random_string(_KEY_LENGTH)
+        result_id = _hash(task.queue_name, task) + key + tenant
         result = self._result(task, result_id, args=args, kwargs=kwargs, enqueued_at=timezone.now())
         payload = {"task": task.module_path, "id": result_id, "args": result.args, "kwargs": result.kwargs}
-        options: Any = {"tenant": tenant, "at": task.run_after and task.run_after.astimezone()}
+        options: Any = {"tenant": tenant, "at": task.run_after and task.run_after.astimezone(), "handle": False}
+        with suppress(ValueError):  # The type is only for operators, so a path that is too long is omitted.
+            options["type"] = type_name("type", task.module_path)
         if self.supports_get_result:
-            options.update(name=name, keep=self.options["keep"])
+            options.update(unique_key=key, keep=self.options["keep"])
         try:
             self.client.publish(task.queue_name, payload, **options)
         except VezError as error:
@@ -189,10 +192,10 @@ class Backend(BaseTaskBackend):
         if task is None:
             autodiscover_modules("tasks")
             task = self._find(digest)
-        if task is None or len(rest) < _NAME_LENGTH:
+        if task is None or len(rest) < _KEY_LENGTH:
             raise TaskResultDoesNotExist(result_id)
         try:
-            status = self.client.lookup(task.queue_name, rest[:_NAME_LENGTH], tenant=rest[_NAME_LENGTH:])
+            status = self.client.lookup(task.queue_name, rest[:_KEY_LENGTH], tenant=rest[_KEY_LENGTH:])
         except ValueError:  # Such as an overlong ID from a URL.
             raise TaskResultDoesNotExist(result_id) from None
         except VezError as failure:
@@ -203,7 +206,8 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         run = status.result or status.progress or {}
         state = _STATUS.get(status.state, TaskResultStatus.READY)
-        error = status.error or (status.state.lower() if state == TaskResultStatus.FAILED else "")
+        error = status.error.removeprefix(f"[{task.module_path}] ")
+        error = error or (status.state.lower() if state == TaskResultStatus.FAILED else "")
         result = self._result(
             task,
             result_id,

@@ -1,0 +1,232 @@
+"""Typed payloads, routes, and the attempts and timeout of a job type."""
+
+import functools
+import math
+import re
+import sys
+from dataclasses import dataclass, replace
+from datetime import datetime, timezone
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+from uuid import UUID
+
+import pydantic
+import pytest
+from harness import PATIENCE, throw
+from typing_extensions import TypedDict
+
+import vez
+from vez import _message, _route, testing
+
+
+@dataclass
+class Invoice:
+    at: datetime
+    id: UUID
+    amounts: dict[str, Decimal]
+
+
+class Mail(TypedDict):
+    to: str
+
+
+class Model(pydantic.BaseModel):
+    any_value: Any = pydantic.Field(alias="anyValue")
+
+
+INVOICE = Invoice(datetime(2026, 1, 2, tzinfo=timezone.utc), UUID(int=1), {"net": Decimal("19.90")})
+INVOICE_JSON = {"at": "2026-01-02T00:00:00Z", "id": str(INVOICE.id), "amounts": {"net": "19.90"}}
+
+bill = vez.JobType("bill", Invoice, queue="q")
+ping = vez.JobType("ping", dict, queue="q", max_attempts=2)
+
+
+def echo(job, payload):
+    return payload
+
+
+async def echo_async(job, payload):
+    return payload
+
+
+@pytest.mark.parametrize("function", [echo, echo_async])
+@pytest.mark.parametrize(("kind", "payload"), [(Invoice, INVOICE), (Mail, {"to": "a"}), (Model, Model(anyValue=1))])
+def test_payload_arrives_with_its_types(function, kind, payload):
+    job_type = vez.JobType("t", kind, queue="q", keep=60)
+    handler = vez.route(ping.handler(function), job_type.handler(function))
+    assert testing.run(handler, job_type.message(payload)).result == payload
+
+
+def test_payload_and_result_are_portable_json(client, queue):
+    assert testing.job(bill.message(INVOICE)).json() == INVOICE_JSON
+    foreign = {**INVOICE_JSON, "amounts": {"net": 19.99}, "unknown": 1}
+    published = client.publish(queue, foreign, type="bill", keep=60)
+    client.consume(queue, bill.handler(echo))
+    assert client.lookup(published, wait=PATIENCE).result == {**INVOICE_JSON, "amounts": {"net": "19.99"}}
+
+
+@pytest.mark.parametrize(
+    ("kind", "payload", "text"),
+    [
+        (Mail, {}, "to (missing)"),
+        (Mail, {"to": 5}, "to (string_type)"),
+        (Invoice, "text", "invalid payload"),
+        (Invoice, replace(INVOICE, at=datetime(2026, 1, 2)), "naive datetime"),
+        (Model, Model(anyValue=[math.nan]), "not finite"),
+        (pydantic.SecretStr, pydantic.SecretStr("a"), "asterisks"),
+        (dict, [], "payload must be a mapping"),
+        (dict, {"at": INVOICE.at}, "payload['at']"),
+    ],
+)
+def test_producer_rejects_what_would_not_arrive(kind, payload, text):
+    with pytest.raises((TypeError, ValueError), match=re.escape(text)):
+        vez.JobType("t", kind, queue="q").message(payload)
+
+
+@pytest.mark.parametrize(
+    ("name", "payload"), [("bill", "s3cret"), ("bill", {"amounts": {"s3cret": "s3cret"}}), ("ping", ["s3cret"])]
+)
+def test_invalid_payload_is_permanent_and_not_logged(name, payload, caplog):
+    outcome = testing.run(vez.route(bill.handler(echo), ping.handler(echo)), vez.Message("q", payload, type=name))
+    assert outcome.verdict == "permanent"
+    assert f"[{name}]" in caplog.text
+    assert "s3cret" not in caplog.text + outcome._stack
+
+
+def test_only_dict_works_without_pydantic(monkeypatch):
+    monkeypatch.setitem(sys.modules, "pydantic", None)
+    plain = vez.JobType("t", dict, queue="q", keep=60)
+    assert testing.run(plain.handler(echo), plain.message({"a": 1})).result == {"a": 1}
+    with pytest.raises(ImportError, match="pip install pydantic"):
+        vez.JobType("t", Mail, queue="q")
+
+
+def test_options_replace_or_extend_the_defaults():
+    job_type = vez.JobType("t", dict, queue="q", ttl=1, keep=1, delay=1, limits={"a": 1, "b": 1})
+    _, sent = _message.encode(job_type.message({}, keep=2, at=INVOICE.at.replace(year=2000), limits={"b": 2}))
+    assert (sent.ttl_ms, sent.keep_ms, sent.delay_ms, sent.limits) == (1_000, 2_000, 0, {"a": 1, "b": 2})
+
+
+@pytest.mark.parametrize(
+    ("mistake", "text"),
+    [
+        (lambda: vez.JobType("a b", dict, queue="q"), "whitespace"),
+        (lambda: vez.JobType("t", dict, queue="q", unique_key="k"), "one message"),
+        (lambda: vez.JobType("t", dict, queue="q", max_attempts=0), "max_attempts"),
+        (lambda: vez.JobType("t", dict, queue="q", retries=3), "unknown option"),
+        (lambda: ping.message({}, type="other"), "type cannot be set"),
+        (lambda: ping.handler(lambda job: None), "two arguments"),
+        (lambda: vez.route(), "at least one"),
+        (lambda: vez.route(ping), "must be a function"),
+        (lambda: vez.route(print, repr), "one handler without"),
+        (lambda: vez.route(ping.handler(echo), vez.route(ping.handler(echo))), "one handler for job type ping"),
+        (lambda: vez.route(ping.handler(echo), bill.handler(echo_async)), "async def"),
+        (lambda: vez.Client().consume("q", ping.handler(echo_async)), "AsyncClient"),
+    ],
+)
+def test_mistake_is_an_error_at_the_call(mistake, text):
+    with pytest.raises((TypeError, ValueError), match=text):
+        mistake()
+
+
+def test_handler_of_another_queue_is_logged(client, caplog):
+    for queue in ("q", "q.dlq", "typo"):
+        client.consume(queue, vez.route(ping.handler(echo)))
+    assert re.findall(r"Queue (\S+): job type ping belongs to queue q", caplog.text) == ["typo"]
+
+
+def test_fallback_gets_all_other_jobs():
+    typed = ping.handler(echo)
+    handler = vez.route(lambda job: "fallback", functools.wraps(typed)(lambda job: [typed(job)]))
+    results = [testing.run(handler, vez.Message("q", {}, type=each)).result for each in ("ping", "new", "")]
+    assert results == [[{}], "fallback", "fallback"]
+
+
+def test_unknown_type_is_snoozed_for_15_minutes(monkeypatch, caplog):
+    def verdict(name, seconds):
+        monkeypatch.setattr(_route, "monotonic", lambda: seconds)
+        return testing.run(handler, vez.Message("q", {}, type=name)).verdict
+
+    handler = ping.handler(echo)
+    monkeypatch.setattr(_route, "_UNKNOWN_TYPES_MAX", 2)
+    assert [verdict("new", each) for each in (0, 10, 899)] == ["snooze"] * 3
+    assert caplog.text.count("unknown job type new") == 2
+    assert [verdict(each, 900) for each in ("", "new", "a", "b", "c")] == ["retry"] * 2 + ["snooze"] * 3
+    assert len(handler._vez_route._unknown) == 2
+
+
+@pytest.mark.parametrize(
+    ("error", "first", "last"),
+    [
+        (KeyError(), "retry", "permanent"),
+        (vez.RetryAfter(1), "retry_after", "permanent"),
+        (vez.Pause(1), "pause", "permanent"),
+        (vez.Pause(1, "limit"), "pause", "pause"),
+        (vez.Snooze(1), "snooze", "snooze"),
+    ],
+)
+def test_counted_failure_of_the_last_attempt_is_permanent(error, first, last):
+    handler = ping.handler(lambda job, _: throw(error))
+    jobs = [testing.job(ping.message({}), attempts=each) for each in range(3)]
+    assert [testing.run(handler, each).verdict for each in jobs] == [first, last, "permanent"]
+    assert [each.is_last_attempt for each in jobs] == [False, True, True]
+
+
+@pytest.mark.parametrize(
+    ("function", "error"),
+    [
+        (lambda job, _: job.stop.wait() and job.check_stop(), r"stopped \(timeout\)"),
+        (lambda job, _: throw(vez.Pause(1, "missing")), ".*Pause"),
+    ],
+)
+def test_worker_applies_the_limits_of_a_type(broker, client, queue, function, error):
+    job_type = vez.JobType("t", dict, queue=queue, max_attempts=2, timeout=0.05, keep=60)
+    client.declare_queue(queue, max_retry_delay=0)
+    client.consume(queue, job_type.handler(function))
+    status = client.lookup(client.publish(job_type.message({})), wait=PATIENCE)
+    assert (status.state, status.attempts) == ("DEAD", 2)
+    assert re.match(rf"\[t\] {error}", status.error)
+    dead = []
+    broker.temporary.drain(queue + ".dlq", job_type.handler(lambda job, payload: dead.append(payload)))
+    assert dead == [{}]
+
+
+@pytest.mark.parametrize("setting", ["max_attempts", "timeout"])
+def test_higher_limit_is_logged_once(broker, client, queue, caplog, setting):
+    job_type = vez.JobType("t", dict, queue=queue, **{setting: 60})
+    client.declare_queue(queue, **{setting: 30})
+    client.publish_all([job_type.message({})] * 2)
+    assert broker.temporary.drain(queue, job_type.handler(echo)) == 2
+    assert caplog.text.count(f"t cannot raise the queue's {setting}") == 1
+
+
+MISTAKES = """\
+import vez
+from mail import Welcome, client, handle_welcome, send_receipt, send_welcome
+async def greet(job: vez.Job, welcome: Welcome) -> int: return 1
+async def fallback(job: vez.Job) -> None: pass
+vez.AsyncClient().consume("mail", vez.route(send_welcome.handler(greet), fallback))
+client.consume("mail", vez.route(handle_welcome, lambda job: 1))
+vez.JobType("plain", dict, queue="mail").message({"a": 1})
+send_receipt.message(Welcome("ann"))  # wrong
+send_welcome.message({"to": "ann"})  # wrong
+send_receipt.handler(greet)  # wrong
+client.publish(Welcome("ann"))  # wrong
+vez.Message("mail", "x", name="send-mail")  # wrong
+"""
+
+
+def test_documented_examples_run_and_mypy_rejects_wrong_payloads(python, tmp_path):
+    page = (Path(__file__).parents[3] / "docs/job-types.md").read_text()
+    examples = {each.split()[1]: each for each in re.findall("```python\n(.*?)```", page, re.DOTALL)}
+    for file, example in examples.items():
+        (tmp_path / file).write_text(example)
+    assert [python("", each).finish() for each in examples] == [
+        "Welcome, ann\nann has paid 19.90\nSUCCEEDED\n",
+        "SCHEDULED CANCELLED\n",
+        "created skipped\n",
+    ]
+    output = python(MISTAKES, "-m", "mypy", "--strict", "app.py", *examples, prelude=False).finish(1)
+    wrong = [f"app.py:{number}" for number, line in enumerate(MISTAKES.splitlines(), 1) if line.endswith("# wrong")]
+    assert re.findall(r"(\S+): error", output) == wrong, output
