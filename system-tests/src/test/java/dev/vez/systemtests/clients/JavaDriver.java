@@ -11,6 +11,7 @@ import dev.vez.client.CancelResult;
 import dev.vez.client.ClientOptions;
 import dev.vez.client.ConsumeOptions;
 import dev.vez.client.Counts;
+import dev.vez.client.HandlerTester;
 import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import dev.vez.client.JobStatus;
@@ -276,9 +277,7 @@ final class JavaDriver {
             .withConcurrency((int) command.getFieldsOrThrow("concurrency").getNumberValue())
             .withShutdownTimeout(millis(System.getenv(), "DRIVER_SHUTDOWN_MS", 20_000));
     JobHandler handler =
-        flag(command, "typed")
-            ? JobHandler.route(JobHandler.returning(Invoice.class, JavaDriver::handleInvoice))
-            : JobHandler.returning(JavaDriver::handleText);
+        flag(command, "typed") ? typedRoute() : JobHandler.returning(JavaDriver::handleText);
     var _ =
         client
             .consume(queue, options, handler)
@@ -289,6 +288,14 @@ final class JavaDriver {
                     say(Map.of("ended", reasonOf(failure)));
                   }
                 });
+  }
+
+  private static JobHandler typedRoute() {
+    // On a busy machine, loading Jackson would use up the timeout of the first job.
+    var _ =
+        new HandlerTester()
+            .run(JobHandler.of(Invoice.class, (_, _) -> {}), Message.of(Invoice.of("")));
+    return JobHandler.route(JobHandler.returning(Invoice.class, JavaDriver::handleInvoice));
   }
 
   private static Object handleInvoice(Job job, Invoice invoice) throws InterruptedException {

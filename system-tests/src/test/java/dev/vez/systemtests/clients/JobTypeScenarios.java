@@ -21,9 +21,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,8 +28,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What the client of each language must do with job types. The job type of the drivers has a fixed
  * queue, so the scenarios take turns, each with a new queue and a new worker.
  */
-@Execution(ExecutionMode.CONCURRENT)
-@ResourceLock("typed")
 abstract class JobTypeScenarios {
 
   private static final String QUEUE = "typed";
