@@ -368,6 +368,38 @@ test('skips a job whose lease has expired while another handler blocked the even
   assert.equal(worker.out, 'blocking\n');
 });
 
+test('keeps extending the lease of a job that is redelivered while it runs', async (t) => {
+  const client = clientOf(t);
+  const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
+  const published = await client.publish(queue, 'x');
+  const worker = program(
+    t,
+    `import { execSync } from 'node:child_process';
+    const handler = async () => {
+      console.log('started');
+      execSync('read line', { stdio: 'inherit' });
+      await new Promise(() => {});
+    };
+    new Client().consume('${queue}', handler, { concurrency: 2 });`,
+  );
+  const runningAttempt = async () => {
+    const { state, attempts } = await client.lookup(published);
+    return state === 'RUNNING' ? attempts : undefined;
+  };
+  await until(async () => worker.out.includes('started') && (await runningAttempt()) > 0);
+  worker.stdin.write('\n');
+  let lease = {};
+  await until(async () => {
+    const askedAt = performance.now();
+    const attempt = await runningAttempt();
+    if (attempt === undefined || attempt !== lease.attempt) {
+      lease = { attempt, seenAt: performance.now() };
+    }
+    return askedAt - lease.seenAt > 2_500; // One extension is not enough for this.
+  });
+  assert.equal(worker.out, 'started\n');
+});
+
 for (const [request, afterwards] of [
   ['ack', ''],
   ['extension', 'await new Promise(() => {})'],
