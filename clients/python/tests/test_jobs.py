@@ -160,6 +160,27 @@ def test_async_batch_needs_no_await_for_its_members(broker, queue):
     assert (status.is_closed, status.counts) == (True, vez.Counts(unfinished=3_001))
 
 
+def test_task_that_is_cancelled_while_it_opens_a_batch_frees_the_key(client, proxy, queue):
+    async def fill(producer):
+        async with producer.batch(vez.Message(queue, "follow-up", unique_key="k")):
+            pytest.fail("The block must not begin")
+
+    async def main():
+        async with vez.AsyncClient(proxy.address) as producer:
+            await producer.publish(queue, "opens the stream")
+            proxy.drops_answers = True
+            task = asyncio.create_task(fill(producer))
+            await asyncio.to_thread(wait_until, lambda: client.lookup(queue, "k").counts is not None)
+            task.cancel()
+            with pytest.raises(asyncio.CancelledError):
+                await task
+            proxy.reset()
+            proxy.drops_answers = False
+            wait_until(lambda: client.lookup(queue, "k").counts is None)
+
+    asyncio.run(main())
+
+
 def test_progress_of_many_jobs_fits_into_requests(client, queue):
     handles = client.publish_all(messages_for(queue, ["x"] * 100, keep=60))
     finish = threading.Event()

@@ -127,8 +127,22 @@ class AsyncBatch:
         return asyncio.gather(*([asyncio.wrap_future(room)] if room else []))
 
     async def __aenter__(self) -> AsyncBatch:
-        await asyncio.to_thread(self._batch.__enter__)
+        thread = ThreadPoolExecutor(1)
+        opening = thread.submit(self._batch.__enter__)
+        try:
+            await asyncio.wrap_future(opening)
+        except asyncio.CancelledError as error:
+            thread.submit(self._abandon, opening, error)
+            raise
+        finally:
+            thread.shutdown(wait=False)
         return self
+
+    def _abandon(self, opening: Future[Batch], error: BaseException) -> None:
+        """Cancels a batch whose block never began. Otherwise, it would hold its key until its timeout."""
+        self._batch._is_unused = False
+        if not opening.cancelled() and opening.exception() is None:
+            self._batch.__exit__(None, error, None)
 
     async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         thread = ThreadPoolExecutor(1)  # The members may wait for handlers that need the loop's executor.
