@@ -73,8 +73,9 @@ class ShrinkingTest {
 
   private record Losing(Messaging messaging) implements Messaging {
     @Override
-    public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
-      return messaging.closeBatch(tenant, batch);
+    public CompletionStage<Result<Done>> closeBatch(
+        String tenant, BatchKey batch, boolean isCancelled) {
+      return messaging.closeBatch(tenant, batch, isCancelled);
     }
 
     @Override

@@ -48,6 +48,7 @@ public enum AuditedAnswer {
           Rejection.ResourceExhausted _,
           Rejection.TenantBacklogFull _,
           Rejection.BatchClosed _,
+          Rejection.UniqueKeyConflict _,
           Rejection.NodeBehind _,
           Rejection.NodeFailed _,
           Rejection.NotLeader _,

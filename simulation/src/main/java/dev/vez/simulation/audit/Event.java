@@ -80,7 +80,7 @@ public sealed interface Event {
       Publication.Message publication)
       implements Called {}
 
-  /** Cancels messages by name. */
+  /** Cancels messages by unique key. */
   record CancelCalled(long call, int incarnation, String queue, List<String> names)
       implements Called {}
 

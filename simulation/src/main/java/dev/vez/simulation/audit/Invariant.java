@@ -29,9 +29,15 @@ public enum Invariant {
   EXPIRED_NOT_DELIVERED(
       "In log time, no lease of a message begins after its time to live has ended, even after a"
           + " leader change."),
-  NAME_OF_NEWEST(
-      "A name belongs to the newest message that its tenant has published with it. A message that"
-          + " was replaced or cancelled is not leased again, even after a leader change."),
+  KEY_OF_NEWEST(
+      "A unique key belongs to the newest message that its tenant has stored with it. A message that"
+          + " was replaced or cancelled is not leased again, even after a leader change. A redriven"
+          + " message regains its key, unless another message has it."),
+
+  CONFLICTS_EXACT(
+      "A publish ends a live message only if it asks to replace it. Messages, schedules and batches"
+          + " never replace or skip one of another kind. The answer says what has happened, and a"
+          + " conflict or skip names the holder of the key."),
   DEAD_LETTERS_MOVE(
       "A message with too many failed attempts, or one that its worker or script gives up on,"
           + " moves to the dead-letter queue and returns only through a redrive."),
@@ -45,7 +51,8 @@ public enum Invariant {
       "A nack is rejected if its duration is out of range, or if it pauses a shared limit that"
           + " its message does not have."),
   ORDER_KEPT(
-      "In a queue with keep_order, a message that is retried or snoozed keeps its position."),
+      "In a queue with keep_order, a message that is retried or snoozed keeps its position,"
+          + " unless it has no lane and the queue has per_lane limits."),
   LANE_ORDER_KEPT(
       "A message joins the end of the lane that its producer or its script has chosen. It keeps"
           + " its position when it is released or replaced. Each delivery is the oldest pending"
@@ -62,26 +69,31 @@ public enum Invariant {
       "A purge removes the pending, scheduled and retrying messages that it matches, even after a"
           + " leader change, and no others."),
   STOPPED_JOB_ENDS(
-      "The worker of a stopped or cancelled job gets the stop signal when it extends the lease,"
+      "The worker of a stopped or cancelled job, and no other, gets a notice at once. It also gets"
+          + " the stop signal when it extends the lease,"
           + " and the lease ends within 30 seconds of log time. No message of a cancelled tenant"
           + " is leased again, even after a leader change."),
 
   CHAINS_EXACT(
-      "An ack succeeds if and only if all of its messages are published, once and under the"
-          + " current lease. A cancelled job publishes nothing, and a replaced job does not take"
-          + " its name back."),
+      "An ack succeeds if and only if each of its messages is published once or has a reason to be"
+          + " skipped, even if the ack is late. They inherit the lane and tenant of the job. A"
+          + " cancelled job publishes nothing, and a replaced job does not take its key back."),
 
   BATCHES_EXACT(
       "A follow-up is released once, after the close and all members, with exact counts. No"
           + " complete batch waits after an entry, and none times out early or after its"
-          + " cancellation."),
+          + " cancellation. A close succeeds if and only if it or an earlier one found the batch open."),
+
+  CANCELLED_BATCH_ENDS(
+      "The follow-up of a cancelled batch never runs. Until its last member ends or it times out,"
+          + " the batch holds its key and no member is leased, even after a purge."),
   SCHEDULES_ON_TIME(
       "In log time, the runs of a schedule are never early, doubled, overlapping or postponed,"
           + " even if it is published again. Each has the newest content, and none starts after a"
           + " cancellation."),
 
   OUTCOME_KEPT(
-      "A lookup shows the newest message of a name, with its own progress and result. An outcome is"
+      "A lookup shows the newest message of a key, with its own progress and result. An outcome is"
           + " kept for as long as its producer requested, and no longer."),
 
   ONE_MESSAGE_PER_KEY(
@@ -92,7 +104,7 @@ public enum Invariant {
   FIFO_WITHIN_TENANT(
       "Messages of one connection to one queue are stored in the order of their calls, except"
           + " those with an unknown outcome. Messages of one tenant are first delivered in the"
-          + " order in which they are stored, except those with a delay or a name."),
+          + " order in which they are stored, except those with a delay or a unique key."),
   FAIRNESS_BOUND(
       "While two tenants of a queue have pending messages, their service per weight differs by"
           + " at most the quantum, even after a leader change."),

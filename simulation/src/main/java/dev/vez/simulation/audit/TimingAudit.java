@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks messages that have a delay, an expiry or a name, as far as their producers can know what
+ * Checks messages that have a delay, an expiry or a key, as far as their producers can know what
  * must happen to them.
  */
 final class TimingAudit {
 
-  private record NameOf(String queue, String name) {}
+  private record QueueKey(String queue, String uniqueKey) {}
 
-  /** A publish or cancellation of a name that has ended the earlier messages, or may have. */
+  /** A publish or cancellation of a key that has ended the earlier messages, or may have. */
   private static final class Change {
     final long call;
     final long calledAt;
@@ -34,17 +34,17 @@ final class TimingAudit {
 
   private final QueueStories queues;
   private final Findings findings;
-  private final Map<NameOf, List<Change>> changes = new HashMap<>();
+  private final Map<QueueKey, List<Change>> changes = new HashMap<>();
 
   TimingAudit(QueueStories queues, Findings findings) {
     this.queues = queues;
     this.findings = findings;
   }
 
-  /** A call starts that publishes or cancels a name. */
-  void called(Event.Called call, String name, long at) {
-    if (!name.isEmpty()) {
-      of(call.queue(), name).add(new Change(call.call(), at));
+  /** A call starts that publishes or cancels a key. */
+  void called(Event.Called call, String key, long at) {
+    if (!key.isEmpty()) {
+      of(call.queue(), key).add(new Change(call.call(), at));
     }
   }
 
@@ -53,11 +53,11 @@ final class TimingAudit {
    *
    * @param lastIndex index of the last entry in the log
    */
-  void over(Event.Called call, String name, AuditedAnswer answer, long at, long lastIndex) {
+  void over(Event.Called call, String key, AuditedAnswer answer, long at, long lastIndex) {
     if (answer.isFailure()) {
-      of(call.queue(), name).removeIf(each -> each.call == call.call());
+      of(call.queue(), key).removeIf(each -> each.call == call.call());
     } else if (answer == AuditedAnswer.ACCEPTED) {
-      for (Change each : of(call.queue(), name)) {
+      for (Change each : of(call.queue(), key)) {
         if (each.call == call.call()) {
           each.overAt = at;
           each.lastIndex = lastIndex;
@@ -81,7 +81,7 @@ final class TimingAudit {
               .formatted(
                   message, lease.id, message.calledMicros + delayMicros - lease.beginMicros));
     }
-    // Dead letters have neither an expiry nor a name, even after a redrive.
+    // A dead letter loses its expiry, and cannot be replaced or cancelled until its redrive.
     if (message.answer != AuditedAnswer.ACCEPTED
         || queues.mayBeRedriven(message, message.calledAt)) {
       return;
@@ -99,7 +99,7 @@ final class TimingAudit {
     for (Change each : of(message.call.queue(), publication.uniqueKey())) {
       if (each.calledAt > message.answeredAt && lease.id.index() > each.lastIndex) {
         findings.breach(
-            Invariant.NAME_OF_NEWEST,
+            Invariant.KEY_OF_NEWEST,
             "%s was replaced or cancelled by call %d, and then leased as %s"
                 .formatted(message, each.call, lease.id));
       }
@@ -113,7 +113,7 @@ final class TimingAudit {
             .anyMatch(each -> each.call != message.call.call() && each.overAt > message.calledAt);
   }
 
-  private List<Change> of(String queue, String name) {
-    return changes.computeIfAbsent(new NameOf(queue, name), _ -> new ArrayList<>());
+  private List<Change> of(String queue, String key) {
+    return changes.computeIfAbsent(new QueueKey(queue, key), _ -> new ArrayList<>());
   }
 }

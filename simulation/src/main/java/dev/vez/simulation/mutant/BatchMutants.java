@@ -1,26 +1,24 @@
 package dev.vez.simulation.mutant;
 
+import static dev.vez.simulation.mutant.ClassPatch.returning;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_void;
 
-import dev.vez.ports.api.Messaging;
-import dev.vez.ports.delivery.SettleInput;
-import dev.vez.ports.delivery.Settled;
-import dev.vez.ports.delivery.Settlement;
-import dev.vez.ports.result.Rejection;
-import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.workload.Feature;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Defects in acks that publish, and in batches. */
 final class BatchMutants {
   private static final String ACKS = "queue.PublishingAcks";
+  private static final String ACK_STAGE = "dev.vez.engine.messaging.PublishingAckStage$Call";
+  private static final String PUBLISHER = "queue.Publisher";
+  private static final String WAITING = "queue.lifecycle.WaitingMessages";
   private static final String MEMBERS = "queue.lifecycle.BatchMembers";
   private static final String SETTLEMENTS = "queue.lifecycle.Settlements";
   private static final String MESSAGE = "message.MessageMetadata";
@@ -31,6 +29,10 @@ final class BatchMutants {
   private BatchMutants() {}
 
   static List<Mutant> all() {
+    return Stream.of(counting(), closing(), cancelling(), chains()).flatMap(List::stream).toList();
+  }
+
+  private static List<Mutant> counting() {
     return List.of(
         ofBatches(
             "follow-up-released-at-once",
@@ -51,12 +53,12 @@ final class BatchMutants {
                 "atNewPosition")),
         ofBatches(
             "old-member-counts-for-new-batch",
-            "The end of a member counts for a newer batch with the same name.",
+            "The end of a member counts for a newer batch with the same key.",
             changing(MEMBERS, "ended", MESSAGE, "inNewest")),
         ofBatches(
             "old-producer-closes-new-batch",
-            "Closing a batch closes a newer batch with the same name.",
-            changing(MEMBERS, "close", "message.BatchRef", "newest")),
+            "Closing a batch closes a newer batch with the same key.",
+            changing(PUBLISHER, "close", "command.CloseBatch", "closeNewest")),
         ofBatches(
             "producer-joins-closed-batch",
             "A producer can add members to a batch that is not open.",
@@ -98,10 +100,7 @@ final class BatchMutants {
         ofBatches(
             "cancelled-follow-up-times-out",
             "A follow-up becomes a dead letter while its tenant is being cancelled.",
-            ClassPatch.body(
-                "queue.lifecycle.WaitingMessages",
-                "endIfCancelled",
-                code -> code.iconst_0().ireturn())),
+            ClassPatch.body(WAITING, "endIfCancelled", code -> code.iconst_0().ireturn())),
         ofBatches(
             "discarded-ack-succeeds",
             "A job counts as succeeded, although the messages of its ack were discarded.",
@@ -120,6 +119,77 @@ final class BatchMutants {
                                 ClassPatch.domain(LEASE),
                                 ClassPatch.domain("message.WorkReport")))
                         .return_())),
+        ofBatches(
+            "nested-failure-forgotten",
+            "A batch has fully succeeded, although a member of a nested batch has failed.",
+            returning(MEMBERS, "hasFailedMembers", false)),
+        ofBatches(
+            "open-batch-succeeds",
+            "A batch that was never closed has fully succeeded.",
+            ClassPatch.call("record.KeyState$Batch", "reportedCounts", "asPartial", _ -> {})));
+  }
+
+  private static List<Mutant> closing() {
+    return List.of(
+        ofBatches(
+            "aborted-batch-closes",
+            "A close succeeds, although the batch has timed out, or was cancelled or purged.",
+            returning(MEMBERS, "isActive", true)),
+        ofBatches(
+            "repeated-close-fails",
+            "A repeated close fails once the follow-up was released.",
+            ClassPatch.constant(PUBLISHER, "close", 3_600_000, 1)));
+  }
+
+  private static List<Mutant> cancelling() {
+    return List.of(
+        patched(
+            "cancelled-member-starts",
+            "The members of a cancelled batch are delivered.",
+            Invariant.CANCELLED_BATCH_ENDS,
+            returning(WAITING, "isFirstOfCancelledBatch", false)),
+        patched(
+            "purge-revives-members",
+            "A purge removes a cancelled batch, so its members run after all.",
+            Invariant.CANCELLED_BATCH_ENDS,
+            returning(WAITING, "isPurgeable", true)),
+        patched(
+            "cancelled-batch-frees-key",
+            "A cancelled batch ends before its members, so a restart can overlap them.",
+            Invariant.CANCELLED_BATCH_ENDS,
+            ClassPatch.call(
+                "queue.lifecycle.Publications",
+                "cancelBatch",
+                "unfinished",
+                code -> code.pop().lconst_0())),
+        patched(
+            "cancelled-batch-lingers",
+            "A cancelled batch holds its key until its timeout, although all members have ended.",
+            Invariant.CANCELLED_BATCH_ENDS,
+            ClassPatch.body("queue.lifecycle.FollowUps", "timeOutNow", code -> code.return_())),
+        patched(
+            "cancelled-follow-up-runs",
+            "The follow-up of a cancelled batch is released after the last member.",
+            Invariant.CANCELLED_BATCH_ENDS,
+            ClassPatch.call(
+                "queue.lifecycle.FollowUps",
+                "releaseComplete",
+                "isCancelled",
+                code -> code.pop().iconst_0())),
+        patched(
+            "old-producer-cancels-new-batch",
+            "A failed producer drops the members of a newer batch with the same key.",
+            Invariant.NO_ACCEPTED_MESSAGE_LOST,
+            changing(PUBLISHER, "close", "command.CloseBatch", "cancelNewest")),
+        patched(
+            "ack-joins-cancelled-batch",
+            "An ack adds members to a cancelled batch, which may replace other messages.",
+            Invariant.CHAINS_EXACT,
+            ClassPatch.call(ACKS, "findConflict", "isCancelled", code -> code.pop2().iconst_0())));
+  }
+
+  private static List<Mutant> chains() {
+    return List.of(
         patched(
             "cancelled-job-publishes",
             "The ack of a cancelled job continues its chain.",
@@ -127,34 +197,41 @@ final class BatchMutants {
             ClassPatch.body(ACKS, "isCancelled", code -> code.iconst_0().ireturn())),
         patched(
             "replaced-job-takes-name",
-            "The ack of a replaced job replaces the newer message with its name.",
+            "The ack of a replaced job replaces the newer message with its key.",
             Invariant.CHAINS_EXACT,
             ClassPatch.body(ACKS, "renewsLostKey", code -> code.iconst_0().ireturn())),
-        new Mutant(
-                "late-ack-loses-messages",
-                "An ack that arrives after its lease has expired succeeds without its messages.",
-                "",
-                Patches.messaging(BatchMutants::ackingLate))
-            .foundBy(Invariant.CHAINS_EXACT)
-            .needing(Feature.BATCHES));
-  }
-
-  private static Messaging ackingLate(Messaging messaging) {
-    return new ForwardingMessaging(messaging) {
-      @Override
-      public CompletionStage<Result<List<Result<Settled>>>> settle(SettleInput input) {
-        CompletionStage<Result<List<Result<Settled>>>> first = super.settle(input);
-        return input.settlements().getFirst() instanceof Settlement.AckAndPublish ack
-            ? first.thenCompose(
-                result ->
-                    Result.single(result)
-                            instanceof Result.Rejected<Settled>(Rejection.LeaseNotFound _)
-                        ? super.settle(
-                            SettleInput.of(input.queue(), new Settlement.Ack(ack.message())))
-                        : first)
-            : first;
-      }
-    };
+        patched(
+            "late-ack-loses-messages",
+            "An ack that arrives after its lease has expired succeeds without its messages.",
+            Invariant.CHAINS_EXACT,
+            changing(ACKS, "runLate", "command.AckAndPublish", "withoutMessages")),
+        patched(
+            "late-ack-refused",
+            "An ack with messages fails after its lease has expired, so the job is done twice.",
+            Invariant.CHAINS_EXACT,
+            ClassPatch.call(ACKS, "runLate", "findReturned", code -> code.pop2().aconst_null())),
+        patched(
+            "skipped-batch-keeps-members",
+            "An ack stores the members of a batch whose follow-up it has skipped.",
+            Invariant.CHAINS_EXACT,
+            ClassPatch.call(ACKS, "findConflict", "contains", code -> code.pop2().iconst_0())),
+        patched(
+            "tenant-not-inherited",
+            "The messages of an ack ignore the tenant that the script of their job has chosen.",
+            Invariant.CHAINS_EXACT,
+            ClassPatch.callOf(ACK_STAGE, "inherit", "withInheritedTenant", code -> code.pop())),
+        patched(
+                "lane-not-inherited",
+                "The messages of an ack leave the lane of their job.",
+                Invariant.CHAINS_EXACT,
+                ClassPatch.callOf(ACK_STAGE, "inherit", "withLane", code -> code.pop()))
+            .needing(Feature.BATCHES, Feature.LANES),
+        patched(
+                "lane-always-inherited",
+                "The messages of an ack cannot choose another lane, or none.",
+                Invariant.CHAINS_EXACT,
+                ClassPatch.callOf(ACK_STAGE, "inherit", "hasLane", code -> code.pop().iconst_0()))
+            .needing(Feature.BATCHES, Feature.LANES));
   }
 
   /** Passes the first argument of a method through a rule of {@code WrongBatches}. */

@@ -29,6 +29,11 @@ record ClassPatch(String className, String method, CodeTransform code) {
     return bodyOf(DOMAIN + domainClass, method, body);
   }
 
+  /** Makes a method of a domain class return a constant. */
+  static ClassPatch returning(String domainClass, String method, boolean value) {
+    return body(domainClass, method, code -> code.loadConstant(value ? 1 : 0).ireturn());
+  }
+
   /** Replaces the body of a method in any class of the broker, given its full name. */
   static ClassPatch bodyOf(String className, String method, Consumer<CodeBuilder> body) {
     return new ClassPatch(

@@ -54,7 +54,8 @@ class ForwardingMessaging implements Messaging {
   }
 
   @Override
-  public CompletionStage<Result<Done>> closeBatch(String tenant, BatchKey batch) {
-    return messaging.closeBatch(tenant, batch);
+  public CompletionStage<Result<Done>> closeBatch(
+      String tenant, BatchKey batch, boolean isCancelled) {
+    return messaging.closeBatch(tenant, batch, isCancelled);
   }
 }

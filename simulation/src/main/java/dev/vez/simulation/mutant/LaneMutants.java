@@ -32,7 +32,7 @@ final class LaneMutants {
             .foundBy(Invariant.LANES_ADVANCE),
         lanes(
                 "cancel-keeps-front",
-                "A lane is not notified that its front was cancelled by name, purged or acked"
+                "A lane is not notified that its front was cancelled by key, purged or acked"
                     + " late.",
                 ClassPatch.call(LANES, "remove", "clearFront", CodeBuilder::pop))
             .foundBy(Invariant.LANES_ADVANCE),
@@ -191,6 +191,11 @@ final class LaneMutants {
                 "retry-frees-lane",
                 "A retry in order does not pause its lane.",
                 ClassPatch.body(LANE, "pauseUntil", CodeBuilder::return_))
+            .foundBy(Invariant.DELAY_KEPT),
+        lanes(
+                "retry-without-lane-pauses-tenant",
+                "With keep_order and per_lane, the retry of a message without a lane pauses all lanes.",
+                ClassPatch.call(QUEUE, "keepsOrder", "isActive", code -> code.pop().iconst_1()))
             .foundBy(Invariant.DELAY_KEPT));
   }
 

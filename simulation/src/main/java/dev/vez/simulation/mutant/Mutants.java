@@ -26,6 +26,7 @@ public final class Mutants {
             IdempotencyMutants.all(),
             TimingMutants.all(),
             ClockMutants.all(),
+            ConflictMutants.all(),
             BatchMutants.all(),
             ScheduleMutants.all(),
             TenantMutants.all(),

@@ -1,5 +1,6 @@
 package dev.vez.simulation.mutant;
 
+import static dev.vez.simulation.mutant.ClassPatch.returning;
 import static java.lang.constant.ConstantDescs.CD_long;
 
 import dev.vez.simulation.audit.Invariant;
@@ -48,7 +49,7 @@ final class ScheduleMutants {
         ofSchedules(
             "cancelled-schedule-runs",
             "A schedule starts a run while its tenant is being cancelled.",
-            returning(SCHEDULES, "isCancelled", false)),
+            returning("queue.lifecycle.WaitingMessage", "isCancelledWithTenant", false)),
         ofSchedules(
             "timer-misses-new-rows",
             "The timer of a tenant ignores the rows that the current log entry has written.",
@@ -59,17 +60,13 @@ final class ScheduleMutants {
                     code.aload(0).lload(1).putfield(FLOW, "delayedFromMicros", CD_long).return_())),
         ofResults(
             "old-lease-writes-result",
-            "A job that was replaced while it ran writes its progress and result under the name.",
+            "A job that was replaced while it ran writes its progress and result under the key.",
             returning("queue.lifecycle.Results", "isNewest", true)),
         ofResults(
             "late-ack-loses-result",
             "An ack that arrives after its lease has expired stores no result.",
             ClassPatch.body(
                 "command.AckReturnedMessage", "with", code -> code.aload(0).areturn())));
-  }
-
-  private static ClassPatch returning(String domainClass, String method, boolean value) {
-    return ClassPatch.body(domainClass, method, code -> code.loadConstant(value ? 1 : 0).ireturn());
   }
 
   private static Mutant ofSchedules(String name, String what, ClassPatch... patches) {

@@ -2,7 +2,6 @@ package dev.vez.simulation.mutant;
 
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
-import static java.lang.constant.ConstantDescs.CD_void;
 
 import dev.vez.simulation.audit.Invariant;
 import java.lang.classfile.Opcode;
@@ -20,6 +19,14 @@ final class StopMutants {
 
   static List<Mutant> all() {
     return List.of(
+        new Mutant(
+                "stop-notice-lost",
+                "A worker learns of a stop only when it extends its lease.",
+                "",
+                new PatchedBroker(
+                    ClassPatch.bodyOf(
+                        "dev.vez.engine.delivery.ConsumerOutput", "stop", code -> code.return_())))
+            .foundBy(Invariant.STOPPED_JOB_ENDS),
         new Mutant(
                 "stop-unreported",
                 "The extension of a stopped job carries no stop signal.",
@@ -68,7 +75,8 @@ final class StopMutants {
                                 .invokevirtual(
                                     ClassPatch.domain(LEASE),
                                     "stop",
-                                    MethodTypeDesc.of(CD_void, CD_boolean)))))
+                                    MethodTypeDesc.of(CD_boolean, CD_boolean))
+                                .pop())))
             .foundBy(Invariant.NO_LEASE_TAKEN_BEFORE_DEADLINE),
         new Mutant(
                 "cancelled-message-starts",

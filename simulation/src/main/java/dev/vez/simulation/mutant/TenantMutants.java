@@ -50,7 +50,7 @@ final class TenantMutants {
                 "A tenant replaces and cancels the messages of other tenants.",
                 "",
                 unscoped())
-            .foundBy(Invariant.NAME_OF_NEWEST),
+            .foundBy(Invariant.KEY_OF_NEWEST),
         new Mutant(
                 "idempotency-keys-shared-by-tenants",
                 "The idempotency key of one tenant suppresses the message of another.",

@@ -29,10 +29,10 @@ final class TimingMutants {
                 "oban#635",
                 new PatchedBroker(
                     ClassPatch.body("queue.state.Lease", "supersede", code -> code.return_())))
-            .foundBy(Invariant.NAME_OF_NEWEST),
+            .foundBy(Invariant.KEY_OF_NEWEST),
         new Mutant(
             "name-keeps-old-place",
-            "When a message has moved within its queue, its name refers to the old place.",
+            "When a message has moved within its queue, its key refers to the old place.",
             "",
             new PatchedBroker(
                 ClassPatch.before(
@@ -57,7 +57,7 @@ final class TimingMutants {
                             code.aload(0)
                                 .getfield(
                                     ClassPatch.domain("queue.lifecycle.Publications"),
-                                    "names",
+                                    "uniqueKeys",
                                     NAMES)
                                 .aload(1)
                                 .aload(2)
@@ -66,7 +66,7 @@ final class TimingMutants {
                                     "isFromThisEntry",
                                     MethodTypeDesc.of(CD_boolean, NAMES, QUEUE, CD_String))
                                 .ifThen(Opcode.IFNE, found -> found.aconst_null().areturn()))))
-            .foundBy(Invariant.NAME_OF_NEWEST),
+            .foundBy(Invariant.KEY_OF_NEWEST),
         new Mutant(
                 "purge-takes-replacement",
                 "A purge also removes messages that have replaced older ones since it started.",
@@ -97,7 +97,8 @@ final class TimingMutants {
                                     it.uniqueKey(),
                                     0,
                                     it.keepMillis(),
-                                    it.batch()))
+                                    it.batch(),
+                                    it.onConflict()))
                             : message))
             .foundBy(Invariant.DELAY_KEPT));
   }

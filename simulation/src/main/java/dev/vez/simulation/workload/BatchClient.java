@@ -7,6 +7,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.LeasedMessage;
+import dev.vez.domain.message.OnConflict;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.ports.api.CancelRequest;
 import dev.vez.ports.api.PublishInput;
@@ -21,8 +22,8 @@ import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
 import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
 import dev.vez.ports.delivery.Verdict;
+import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
-import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.cluster.SimulatedCluster;
@@ -31,18 +32,21 @@ import dev.vez.simulation.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens, fills and closes batches under a few shared names, and works on their jobs with acks that
+ * Opens, fills and closes batches under a few shared keys, and works on their jobs with acks that
  * publish further jobs and batches. It also cancels, replaces, purges and redrives them. It has its
- * own queues. The ledgers check the log entries; this client checks the answers to its acks.
+ * own queues. The ledgers check the log entries; this client checks its answers and what its jobs
+ * inherit.
  */
 final class BatchClient {
   private static final String PREFIX = "batched-";
@@ -51,17 +55,27 @@ final class BatchClient {
   /** Nobody purges or cancels the messages of this tenant, so they must be delivered. */
   private static final String CALM = "calm";
 
+  /** The tenant that the script chooses for some messages. */
+  private static final String BULK = "bulk";
+
+  /** Header that marks the messages with an explicitly empty lane. */
+  private static final String NO_LANE = "no-lane";
+
   private static final List<String> TENANTS = List.of("acme", "acme", CALM);
-  private static final List<String> JOB_NAMES = List.of("j", "k");
-  private static final List<String> BATCH_NAMES = List.of("x", "y", "z");
+  private static final List<String> JOB_KEYS = List.of("j", "k");
+  private static final List<String> BATCH_KEYS = List.of("v", "w", "x", "y", "z");
   private static final long LEASE_MILLIS = 2_000;
   private static final long PAUSE_MICROS_MAX = 400_000;
 
   private record Opened(String tenant, BatchKey batch) {}
 
+  /** Whose turns a message takes. */
+  private record Turn(String tenant, String lane) {}
+
   private final World world;
   private final Scenario scenario;
   private final ShortCalls calls;
+  private final CheckedPublishes publishes;
   private final Set<String> created = new HashSet<>();
   private final List<Opened> opened = new ArrayList<>();
 
@@ -71,10 +85,14 @@ final class BatchClient {
   private final Set<Bytes> promised = new HashSet<>();
   private final Set<Bytes> refused = new HashSet<>();
 
+  /** The expected turns of the messages of acks, by payload. */
+  private final Map<Bytes, Turn> turns = new HashMap<>();
+
   BatchClient(World world, SimulatedCluster cluster, Scenario scenario) {
     this.world = world;
     this.scenario = scenario;
     this.calls = new ShortCalls(world, cluster);
+    this.publishes = new CheckedPublishes(world, calls);
   }
 
   /** Whether other consumers must leave a queue to this client. */
@@ -128,15 +146,17 @@ final class BatchClient {
     String queue = chance().any(QUEUES);
     int dice = chance().between(0, 99);
     if (dice < 35 || opened.isEmpty()) {
-      open(queue, tenant);
+      open(queue, tenant, batchKey());
     } else if (dice < 60) {
       addMember(recent());
-    } else if (dice < 75) {
+    } else if (dice < 73) {
       close(recent());
+    } else if (dice < 78) {
+      cancel(recent());
     } else if (dice < 90) {
       publish(tenant, job(queue), _ -> {});
-    } else if (dice < 96) {
-      cancel(queue, tenant, chance().any(chance().percent(70) ? JOB_NAMES : BATCH_NAMES));
+    } else if (dice < 95) {
+      cancel(queue, tenant, chance().any(chance().percent(70) ? JOB_KEYS : BATCH_KEYS));
     } else if (dice < 98) {
       calls.call(node -> node.admin().redrive(Redrive.ofFila(queue + ".dlq", 0)), _ -> {});
     } else {
@@ -158,10 +178,10 @@ final class BatchClient {
     return opened.get(opened.size() - chance().between(1, Math.min(4, opened.size())));
   }
 
-  private void open(String queue, String tenant) {
+  private void open(String queue, String tenant, String key) {
     Opened outer = opened.isEmpty() || chance().percent(80) ? null : recent();
     boolean isNested = outer != null && outer.tenant().equals(tenant);
-    Draft followUp = followUp(queue).in(outer != null && isNested ? outer.batch() : null);
+    Draft followUp = followUp(queue, key).in(outer != null && isNested ? outer.batch() : null);
     publish(
         tenant,
         followUp,
@@ -173,6 +193,9 @@ final class BatchClient {
           IntStream.range(0, chance().between(0, 3)).forEach(_ -> addMember(batch));
           if (chance().percent(60)) {
             whileFaulty(chance().skewed(1, 500_000), () -> close(batch));
+          }
+          if (chance().percent(15)) {
+            whileFaulty(chance().skewed(1, 500_000), () -> cancel(batch));
           }
         });
     if (chance().percent(25)) {
@@ -190,12 +213,43 @@ final class BatchClient {
     if (chance().percent(15)) {
       remove(batch.batch().queue(), batch.tenant()); // The release may happen during the purge.
     }
-    calls.call(node -> node.messaging().closeBatch(batch.tenant(), batch.batch()), _ -> {});
+    MessageId id = MessageId.parse(batch.batch().messageId()).orElseThrow();
+    calls.ask(
+        node -> node.messaging().closeBatch(batch.tenant(), batch.batch(), false),
+        result -> {
+          boolean isClosed = result instanceof Result.Accepted<?>;
+          boolean isAborted = result instanceof Result.Rejected<?>(Rejection.BatchClosed _);
+          if ((isClosed || isAborted) && !world.expected().allowsClose(id, isClosed)) {
+            world.happened(
+                new Event.Breached(
+                    Invariant.BATCHES_EXACT,
+                    "The close of " + batch + " was answered with " + result));
+          }
+        });
   }
 
-  private void cancel(String queue, String tenant, String name) {
+  /** Cancels a batch, and often purges or restarts it while its members are still there. */
+  private void cancel(Opened batch) {
+    BatchKey key = batch.batch();
+    if (chance().percent(50)) {
+      cancel(key.queue(), batch.tenant(), key.uniqueKey());
+    } else {
+      calls.call(node -> node.messaging().closeBatch(batch.tenant(), key, true), _ -> {});
+    }
+    whileFaulty(
+        chance().skewed(1, 200_000),
+        () -> {
+          if (chance().percent(30)) {
+            remove(key.queue(), batch.tenant());
+          } else if (chance().percent(50)) {
+            open(key.queue(), batch.tenant(), key.uniqueKey());
+          }
+        });
+  }
+
+  private void cancel(String queue, String tenant, String key) {
     calls.call(
-        node -> node.messaging().cancel(new CancelRequest(queue, tenant, List.of(name))), _ -> {});
+        node -> node.messaging().cancel(new CancelRequest(queue, tenant, List.of(key))), _ -> {});
   }
 
   private void remove(String queue, String tenant) {
@@ -211,9 +265,21 @@ final class BatchClient {
 
   private void work(Delivery job) {
     delivered.add(job.content().payload());
+    Turn expected = turns.get(job.content().payload());
+    if (expected != null && !expected.equals(new Turn(job.tenant(), job.message().lane().name()))) {
+      world.happened(
+          new Event.Breached(
+              Invariant.CHAINS_EXACT,
+              "The message of an ack should have "
+                  + expected
+                  + ", but has tenant "
+                  + job.tenant()
+                  + " and "
+                  + job.message().lane()));
+    }
     LeasedMessage lease = new LeasedMessage(job.message().id(), job.lease());
     if (world.faults().areOver()) {
-      settle(job, new Settlement.Ack(lease), _ -> {});
+      settle(job, new Settlement.Ack(lease));
       return;
     }
     String tenant = job.content().requestedTenant();
@@ -221,7 +287,7 @@ final class BatchClient {
       if (chance().percent(50)) {
         cancel(job.queue(), tenant, job.uniqueKey());
       } else {
-        publish(tenant, named(job.queue(), job.uniqueKey()), _ -> {});
+        publish(tenant, keyed(job.queue(), job.uniqueKey()), _ -> {});
       }
     }
     // Sometimes the lease expires first, so that the ack is late.
@@ -232,13 +298,17 @@ final class BatchClient {
         () -> {
           int dice = world.faults().areOver() ? 0 : chance().between(0, 99);
           if (dice < 40) {
-            settle(job, new Settlement.Ack(lease), _ -> {});
+            settle(job, new Settlement.Ack(lease));
           } else if (dice < 60) {
             Verdict verdict =
                 dice < 50
                     ? new Verdict.Permanent()
                     : new Verdict.RetryAfter(chance().skewed(0L, 500L));
-            settle(job, new Settlement.Nack(lease, "failed", WorkReport.NONE, verdict), _ -> {});
+            settle(job, new Settlement.Nack(lease, "failed", WorkReport.NONE, verdict));
+            if (chance().percent(40)) {
+              // This ack is late too, or the job returns while the scripts run.
+              whileFaulty(chance().skewed(0, 100_000), () -> ackAndPublish(job, lease));
+            }
           } else {
             IntStream.range(0, dice < 90 ? 1 : 2).forEach(_ -> ackAndPublish(job, lease));
           }
@@ -250,11 +320,11 @@ final class BatchClient {
     BatchKey batch = job.batch();
     do {
       String queue = chance().any(QUEUES);
-      boolean keepsName = JOB_NAMES.contains(job.uniqueKey()) && chance().percent(40);
+      boolean keepsKey = JOB_KEYS.contains(job.uniqueKey()) && chance().percent(40);
       Draft draft =
-          keepsName
-              ? named(job.queue(), job.uniqueKey())
-              : chance().percent(20) ? followUp(queue) : job(queue);
+          keepsKey
+              ? keyed(job.queue(), job.uniqueKey())
+              : chance().percent(20) ? followUp(queue, batchKey()) : job(queue);
       drafts.add(draft.in(chance().percent(80) ? batch : null));
       if (draft.options().batchTimeoutMillis() > 0) {
         batch = new BatchKey(queue, draft.options().uniqueKey(), "");
@@ -265,40 +335,43 @@ final class BatchClient {
         drafts.stream()
             .map(each -> new Next(each.queue(), content(tenant), "", each.options()))
             .toList();
-    settle(
-        job,
+    publish.forEach(each -> turns.put(each.content().payload(), turnOf(each, job)));
+    publishes.ack(
+        job.queue(),
         new Settlement.AckAndPublish(lease, WorkReport.NONE, publish, /* denial= */ null),
-        answer -> {
+        hasSucceeded -> {
           for (Next each : publish) {
-            boolean lasts =
-                tenant.equals(CALM)
-                    && each.options().uniqueKey().isEmpty()
-                    && each.options().ttlMillis() == 0;
-            if (answer.isFailure()) {
+            if (!hasSucceeded) {
               refused.add(each.content().payload());
-            } else if (answer == AuditedAnswer.ACCEPTED && lasts) {
+            } else if (tenant.equals(CALM) && lasts(each.options())) {
               promised.add(each.content().payload());
             }
           }
         });
   }
 
-  private void settle(Delivery job, Settlement settlement, Consumer<AuditedAnswer> onAnswer) {
-    SettleInput input = SettleInput.of(job.queue(), settlement);
-    calls.ask(
-        node -> node.messaging().settle(input).thenApply(Result::single),
-        result -> onAnswer.accept(AuditedAnswer.of(result)));
+  private static boolean lasts(PublishOptions options) {
+    return options.uniqueKey().isEmpty() && options.ttlMillis() == 0 && options.batch() == null;
   }
 
-  private void publish(String tenant, Draft draft, Consumer<MessageId> onAccepted) {
+  private static Turn turnOf(Next next, Delivery job) {
+    Map<String, String> headers = next.content().headers();
+    String lane = next.content().lane();
+    return new Turn(
+        next.queue().equals(QUEUES.getFirst())
+            ? headers.getOrDefault(Scripts.KEY, "")
+            : job.tenant(),
+        lane.isEmpty() && !headers.containsKey(NO_LANE) ? job.message().lane().name() : lane);
+  }
+
+  private void settle(Delivery job, Settlement settlement) {
+    calls.call(node -> node.messaging().settle(SettleInput.of(job.queue(), settlement)), _ -> {});
+  }
+
+  private void publish(String tenant, Draft draft, Consumer<MessageId> onStored) {
     PublishInput.Message message =
         new PublishInput.Message(content(tenant).withRequestedTenant(tenant), "", draft.options());
-    calls.call(
-        node ->
-            node.messaging()
-                .publish(PublishInput.of(draft.queue(), message, 0))
-                .thenApply(Result::single),
-        published -> onAccepted.accept(published.id()));
+    publishes.publish(draft.queue(), message, published -> onStored.accept(published.id()));
   }
 
   /** A message without its content. */
@@ -309,38 +382,50 @@ final class BatchClient {
   }
 
   private Draft job(String queue) {
-    return named(queue, chance().percent(30) ? chance().any(JOB_NAMES) : "");
+    return keyed(
+        queue,
+        chance().percent(30) ? chance().any(chance().percent(85) ? JOB_KEYS : BATCH_KEYS) : "");
   }
 
-  private Draft named(String queue, String name) {
+  private String batchKey() {
+    return chance().any(chance().percent(90) ? BATCH_KEYS : JOB_KEYS);
+  }
+
+  private Draft keyed(String queue, String key) {
     long delayMillis = chance().percent(20) ? chance().skewed(1L, 2_000L) : 0;
     long ttlMillis = chance().percent(10) ? chance().skewed(1L, 2_000L) : 0;
-    return new Draft(
-        queue, new PublishOptions(delayMillis, ttlMillis, name, 0).with(keepMillis(name), null));
+    boolean isIdKey = chance().percent(15);
+    long keepMillis = isIdKey || !key.isEmpty() ? keepMillis() : 0;
+    PublishOptions options =
+        new PublishOptions(
+            delayMillis, ttlMillis, "", 0, keepMillis, null, null, 0, OnConflict.FAIL, isIdKey);
+    return new Draft(queue, key.isEmpty() ? options : publishes.withKey(options, key));
   }
 
-  private Draft followUp(String queue) {
-    String name = chance().any(BATCH_NAMES);
+  private Draft followUp(String queue, String key) {
     long timeoutMillis =
         chance().percent(30) ? chance().between(50L, 500L) : chance().between(500L, 10_000L);
     return new Draft(
         queue,
-        new PublishOptions(0, 0, name, 0)
-            .with(keepMillis(name), null)
-            .withBatch(null, timeoutMillis));
+        publishes.withKey(
+            PublishOptions.NONE.with(keepMillis(), null).withBatch(null, timeoutMillis), key));
   }
 
-  private long keepMillis(String name) {
-    return scenario.has(Feature.RESULTS) && !name.isEmpty() ? chance().skewed(0L, 3_000L) : 0;
+  private long keepMillis() {
+    return scenario.has(Feature.RESULTS) ? chance().skewed(0L, 3_000L) : 0;
   }
 
   /** Each payload is unique, even if an ack is repeated. */
   private MessageContent content(String tenant) {
     byte[] payload = ("step " + world.nextNumber()).getBytes(StandardCharsets.UTF_8);
+    Map<String, String> headers = new TreeMap<>();
+    headers.put(Scripts.KEY, chance().percent(15) ? BULK : tenant);
+    if (chance().percent(10)) {
+      headers.put(NO_LANE, "");
+      return MessageContent.of(headers, Bytes.wrap(payload)).withLane("");
+    }
     return LaneAdministrator.inAnyLane(
-        MessageContent.of(Map.of(Scripts.KEY, tenant), Bytes.wrap(payload)),
-        scenario,
-        world.chance());
+        MessageContent.of(headers, Bytes.wrap(payload)), scenario, chance());
   }
 
   private void whileFaulty(long afterMicros, Runnable task) {

@@ -86,7 +86,7 @@ final class Gateway {
                 onAnswer));
   }
 
-  /** Cancels messages by name. */
+  /** Cancels messages by unique key. */
   void cancel(Connection connection, String queue, String tenant, List<String> names) {
     Called called =
         new Event.CancelCalled(

@@ -22,6 +22,7 @@ import dev.vez.ports.delivery.MessageContent;
 import dev.vez.ports.delivery.PublishOptions;
 import dev.vez.ports.delivery.SettleInput;
 import dev.vez.ports.delivery.Settlement;
+import dev.vez.ports.delivery.Settlement.AckAndPublish.Next;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.Event;
 import dev.vez.simulation.audit.Invariant;
@@ -35,15 +36,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Publishes schedules and jobs that keep their outcome under a few shared names, works on them, and
- * looks them up. It has its own queue, because the runs of a schedule share their content. It
- * checks the answers of lookups itself; the ledgers check the log entries.
+ * Publishes schedules, empty batches, and jobs that keep their outcome under a few shared keys,
+ * works on them, and looks them up. It has its own queue, because the runs of a schedule share
+ * their content. It checks the answers of lookups itself; the ledgers check the log entries.
  */
 final class KeyedJobClient {
 
   private static final String QUEUE = "named-jobs";
   private static final List<String> TENANTS = List.of("acme", "zenith");
-  private static final List<String> NAMES = List.of("a", "b", "c");
+  private static final List<String> KEYS = List.of("a", "b", "c", "d");
   private static final List<Recurrence> RULES =
       List.of(
           Recurrence.every(1_000),
@@ -56,9 +57,10 @@ final class KeyedJobClient {
 
   private final World world;
   private final ShortCalls calls;
+  private final CheckedPublishes publishes;
   private final Scenario scenario;
 
-  /** The accepted messages of each name that no later one has certainly replaced. */
+  /** The accepted messages of each key that no later one has certainly replaced. */
   private final Map<String, List<MessageId>> accepted = new HashMap<>();
 
   /** When the client learned that a message was replaced, or acked, in nanoseconds. */
@@ -70,6 +72,7 @@ final class KeyedJobClient {
   KeyedJobClient(World world, SimulatedCluster cluster, Scenario scenario) {
     this.world = world;
     this.calls = new ShortCalls(world, cluster);
+    this.publishes = new CheckedPublishes(world, calls);
     this.scenario = scenario;
   }
 
@@ -102,7 +105,7 @@ final class KeyedJobClient {
       }
     }
     if (world.hasSchedulesOrOutcomes()) {
-      TENANTS.forEach(tenant -> cancel(tenant, NAMES));
+      TENANTS.forEach(tenant -> cancel(tenant, KEYS));
     }
     return !world.hasSchedulesOrOutcomes();
   }
@@ -116,16 +119,16 @@ final class KeyedJobClient {
       calls.receive(QUEUE, this::work);
     }
     String tenant = chance().any(TENANTS);
-    String name = chance().any(NAMES);
+    String key = chance().any(KEYS);
     int dice = chance().between(0, 99);
     if (dice < 45) {
       for (int i = chance().skewed(1, 3); i > 0; i--) {
-        publish(tenant, chance().any(NAMES), drawOptions());
+        publish(tenant, withAnyKey(drawOptions()));
       }
     } else if (dice < 85) {
-      lookup(tenant, name);
+      lookup(tenant, key);
     } else if (dice < 94) {
-      cancel(tenant, List.of(name));
+      cancel(tenant, List.of(key));
     } else if (dice < 97) {
       calls.call(node -> node.maintenance().purge(new Purge(QUEUE, null, 0)), _ -> {});
     } else {
@@ -143,7 +146,16 @@ final class KeyedJobClient {
     calls.call(node -> node.settings().change(change, false), _ -> hasQueue = true);
   }
 
+  /** Schedules and jobs mostly use different keys, or the schedules would soon hold all of them. */
+  private PublishOptions withAnyKey(PublishOptions options) {
+    List<String> usual = options.recurrence() == null ? KEYS.subList(0, 2) : KEYS.subList(2, 4);
+    return publishes.withKey(options, chance().any(chance().percent(85) ? usual : KEYS));
+  }
+
   private PublishOptions drawOptions() {
+    if (scenario.has(Feature.BATCHES) && chance().percent(15)) {
+      return PublishOptions.NONE.withBatch(null, chance().between(50L, 3_000L));
+    }
     long ttlMillis = chance().percent(20) ? chance().skewed(1L, 3_000L) : PublishOptions.UNSET;
     if (scenario.has(Feature.SCHEDULES)
         && chance().percent(scenario.has(Feature.RESULTS) ? 40 : 90)) {
@@ -156,30 +168,29 @@ final class KeyedJobClient {
         .with(isKept ? chance().between(1L, 8_000L) : 0, null);
   }
 
-  private void publish(String tenant, String name, PublishOptions options) {
+  private MessageContent content(String tenant) {
     MessageContent content =
         MessageContent.of(Map.of(Scripts.KEY, tenant), bytes("job " + world.nextNumber()))
             .withRequestedTenant(tenant);
-    PublishInput.Message message =
-        new PublishInput.Message(
-            LaneAdministrator.inAnyLane(content, scenario, chance()),
-            "",
-            options.orElse(
-                new PublishOptions(PublishOptions.UNSET, PublishOptions.UNSET, name, 0)));
-    List<MessageId> ofName = accepted.computeIfAbsent(tenant + name, _ -> new ArrayList<>());
-    List<MessageId> older = List.copyOf(ofName);
-    calls.call(
-        node ->
-            node.messaging().publish(PublishInput.of(QUEUE, message, 0)).thenApply(Result::single),
+    return LaneAdministrator.inAnyLane(content, scenario, chance());
+  }
+
+  private void publish(String tenant, PublishOptions options) {
+    List<MessageId> ofKey =
+        accepted.computeIfAbsent(tenant + options.uniqueKey(), _ -> new ArrayList<>());
+    List<MessageId> older = List.copyOf(ofKey);
+    publishes.publish(
+        QUEUE,
+        new PublishInput.Message(content(tenant), "", options),
         published -> {
           older.forEach(id -> replacedAt.putIfAbsent(id, world.nowNanos()));
-          ofName.removeAll(older);
-          ofName.add(published.id());
+          ofKey.removeAll(older);
+          ofKey.add(published.id());
         });
   }
 
   /** Publishes a schedule again, or cancels its tenant, just as the schedule is due. */
-  private void interfere(String tenant, String name, Recurrence rule, long dueNanos) {
+  private void interfere(String tenant, String key, Recurrence rule, long dueNanos) {
     boolean isCancelling = chance().percent(30);
     for (int i = isCancelling ? 1 : 3; i > 0; i--) {
       world.afterMicros(
@@ -191,29 +202,29 @@ final class KeyedJobClient {
             if (isCancelling) {
               cancelAll(tenant);
             } else {
-              publish(tenant, name, PublishOptions.NONE.with(0, rule));
+              publish(tenant, publishes.withKey(PublishOptions.NONE.with(0, rule), key));
             }
           });
     }
   }
 
-  private void cancel(String tenant, List<String> names) {
-    calls.call(node -> node.messaging().cancel(new CancelRequest(QUEUE, tenant, names)), _ -> {});
+  private void cancel(String tenant, List<String> keys) {
+    calls.call(node -> node.messaging().cancel(new CancelRequest(QUEUE, tenant, keys)), _ -> {});
   }
 
   private void cancelAll(String tenant) {
     calls.call(node -> node.maintenance().cancelAll(QUEUE, tenant), _ -> {});
   }
 
-  private void lookup(String tenant, String name) {
+  private void lookup(String tenant, String key) {
     long calledAt = world.nowNanos();
-    Lookup request = new Lookup(QUEUE, tenant, name, chance().percent(70) ? 0 : 3_000);
+    Lookup request = new Lookup(QUEUE, tenant, key, chance().percent(70) ? 0 : 3_000);
     calls.call(
         node -> node.messaging().lookup(request),
         status -> {
           judge(status, calledAt);
           if (request.waitMillis() == 0 && status.details() instanceof KeyState.Schedule schedule) {
-            interfere(tenant, name, schedule.rule(), calledAt + status.dueInMillis() * 1_000_000);
+            interfere(tenant, key, schedule.rule(), calledAt + status.dueInMillis() * 1_000_000);
           }
         });
   }
@@ -258,17 +269,33 @@ final class KeyedJobClient {
           if (!isCalm && chance().percent(30)) {
             settle(job, new Settlement.Nack(lease, "failed"), () -> {});
           } else {
-            WorkReport report = new WorkReport(WorkReport.UNKNOWN, List.of(), reportOf(id));
-            settle(
-                job,
-                new Settlement.Ack(lease, report),
-                () -> {
-                  if (job.queue().equals(QUEUE)) {
-                    ackedAt.putIfAbsent(id, world.nowNanos());
-                  }
-                });
+            ack(job, lease);
           }
         });
+  }
+
+  private void ack(Delivery job, LeasedMessage lease) {
+    WorkReport report = new WorkReport(WorkReport.UNKNOWN, List.of(), reportOf(lease.id()));
+    Runnable onSuccess =
+        () -> {
+          if (job.queue().equals(QUEUE)) {
+            ackedAt.putIfAbsent(lease.id(), world.nowNanos());
+          }
+        };
+    if (scenario.has(Feature.BATCHES) && !world.faults().areOver() && chance().percent(25)) {
+      Next next =
+          new Next(QUEUE, content(job.content().requestedTenant()), "", withAnyKey(drawOptions()));
+      publishes.ack(
+          job.queue(),
+          new Settlement.AckAndPublish(lease, report, List.of(next), /* denial= */ null),
+          hasSucceeded -> {
+            if (hasSucceeded) {
+              onSuccess.run();
+            }
+          });
+    } else {
+      settle(job, new Settlement.Ack(lease, report), onSuccess);
+    }
   }
 
   private void settle(Delivery job, Settlement settlement, Runnable onAccepted) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Sends messages in bursts and with pauses. A message that was not accepted is sent again as a new
  * message, so it can arrive twice, as with any retry. A message with an idempotency key is repeated
  * with the same key if its outcome is unknown, and sometimes even if the outcome is known. In some
- * runs, there are messages with a delay, an expiry or a name. Producers share the names. In some
- * queues without a script, messages have tenants and limits.
+ * runs, there are messages with a delay, an expiry or a unique key. Producers share the keys. In
+ * some queues without a script, messages have tenants and limits.
  */
 final class ProducerClient {
 
@@ -53,7 +53,7 @@ final class ProducerClient {
 
   private static final int AMOUNT_MAX = 40;
 
-  /** Share of messages with a delay, an expiry or a name, in runs that have them. */
+  /** Share of messages with a delay, an expiry or a unique key, in runs that have them. */
   private static final int SCHEDULED_PERCENT = 40;
 
   private static final long SCHEDULE_MILLIS_MAX = 20_000;

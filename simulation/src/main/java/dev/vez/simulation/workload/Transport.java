@@ -1,5 +1,7 @@
 package dev.vez.simulation.workload;
 
+import dev.vez.domain.id.LeaseId;
+import dev.vez.domain.message.LeasedMessage;
 import dev.vez.ports.delivery.Delivery;
 import dev.vez.ports.delivery.DeliverySink;
 import dev.vez.ports.delivery.SubscribeRequest;
@@ -8,12 +10,15 @@ import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.simulation.audit.AuditedAnswer;
 import dev.vez.simulation.audit.Event;
+import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.Amounts;
 import dev.vez.simulation.world.Connection;
 import dev.vez.simulation.world.World;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +49,8 @@ final class Transport implements DeliverySink {
   private final Consumer<ConsumerMessage> onMessage;
   private final Runnable onEnd;
   private final ArrayDeque<Delivery> untaken = new ArrayDeque<>();
+  private final Set<LeaseId> leases = new HashSet<>();
+  private final Set<LeaseId> stopNotices = new HashSet<>();
   private @Nullable Subscription subscription;
 
   /** Requests that have arrived before the subscription was open. */
@@ -140,6 +147,18 @@ final class Transport implements DeliverySink {
   }
 
   @Override
+  public void stop(LeasedMessage job) {
+    if (isAtNode()
+        && !(stopNotices.add(job.lease()) && world.expected().allowsStopNotice(job.lease()))) {
+      breach("A stop notice was repeated or has no reason", job.lease());
+    }
+  }
+
+  private void breach(String what, LeaseId lease) {
+    world.happened(new Event.Breached(Invariant.STOPPED_JOB_ENDS, what + ": lease " + lease));
+  }
+
+  @Override
   public void end(Rejection reason) {
     world.guarded(
         () -> {
@@ -226,6 +245,12 @@ final class Transport implements DeliverySink {
             Amounts.of(delivery.message()),
             delivery.message().lane().isActive(),
             delivery.isLastAttempt()));
+    leases.add(delivery.lease());
+    world
+        .expected()
+        .stoppedBefore(delivery.lease().index())
+        .filter(lease -> leases.contains(lease) && !stopNotices.contains(lease))
+        .forEach(lease -> breach("A stop notice is missing", lease));
     untaken.add(delivery);
     takeNext();
   }

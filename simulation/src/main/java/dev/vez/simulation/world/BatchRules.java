@@ -3,13 +3,17 @@ package dev.vez.simulation.world;
 import dev.vez.domain.command.AckAndPublish;
 import dev.vez.domain.command.AckMessages;
 import dev.vez.domain.command.AckReturnedMessage;
+import dev.vez.domain.command.CancelMessages;
 import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.id.MessageId;
+import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.BatchCounts;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
+import dev.vez.domain.message.OnConflict;
+import dev.vez.domain.message.Place;
 import dev.vez.domain.message.Publication;
 import dev.vez.domain.message.RowKind;
 import dev.vez.domain.record.KeyState;
@@ -23,7 +27,9 @@ import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.world.CatalogueReading.Executed;
 import dev.vez.simulation.world.MessageLedger.Standing;
 import dev.vez.simulation.world.MessageLedger.State;
+import dev.vez.simulation.world.PublishReading.QueueKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,23 +47,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchRules {
 
-  /** What the {@link MessageLedger} knows about the current entry. */
-  interface Entry {
-    /** Returns the state of a message before the entry, or null if it was in no queue. */
-    @Nullable Standing before(MessageId message);
+  private static final long CLOSE_REPEATS_MICROS = 3_600_000_000L;
 
-    /** Returns the state of a message after the entry, or null if it is in no queue. */
-    @Nullable Standing now(MessageId message);
-
-    /** Whether an earlier entry has cancelled a message, or has begun to cancel its tenant. */
-    boolean wasCancelled(Standing before);
-
-    /** Whether the entry may have ended a message without an ack. */
-    boolean mayHaveDropped(Standing before);
-  }
-
-  /** A batch whose follow-up waits. */
+  /** A batch as the commands describe it. */
   private static final class Batch {
+    final QueueKey key;
     final Set<MessageId> unfinished = new LinkedHashSet<>();
     BatchCounts ended = BatchCounts.ZERO;
 
@@ -65,6 +59,25 @@ final class BatchRules {
     long uncertain;
 
     boolean isClosed;
+
+    /**
+     * Until when a repeated close must succeed, in log time; 0 unless one has certainly succeeded.
+     */
+    long closeRepeatsUntilMicros;
+
+    /** Whether a command has cancelled it. In the current entry, that may have come too late. */
+    boolean isCancelled;
+
+    /** Whether an earlier entry has cancelled it. */
+    boolean wasCancelled;
+
+    Batch(QueueKey key) {
+      this.key = key;
+    }
+
+    boolean isOpen() {
+      return !isClosed && !isCancelled;
+    }
 
     boolean isComplete() {
       return isClosed && unfinished.isEmpty();
@@ -75,7 +88,9 @@ final class BatchRules {
           && counts.total() == ended.total()
           && counts.failed() == ended.failed()
           && counts.succeeded() >= ended.succeeded()
-          && counts.succeeded() <= ended.succeeded() + uncertain;
+          && counts.succeeded() <= ended.succeeded() + uncertain
+          && (counts.isPartial() || !ended.isPartial())
+          && counts.allSucceeded() == (counts.succeeded() == counts.total() && !ended.isPartial());
     }
 
     @Override
@@ -85,12 +100,19 @@ final class BatchRules {
   }
 
   private final BiConsumer<Invariant, String> misstep;
+  private final LedgerEntry entry;
+  private final ExpectedAnswers answers;
 
   /** The waiting batches, by the ID of their follow-up. */
   private final Map<MessageId, Batch> batches = new LinkedHashMap<>();
 
-  BatchRules(BiConsumer<Invariant, String> misstep) {
+  /** The same, including those that have ended since the store was opened. */
+  private final Map<MessageId, Batch> known = new HashMap<>();
+
+  BatchRules(BiConsumer<Invariant, String> misstep, LedgerEntry entry, ExpectedAnswers answers) {
     this.misstep = misstep;
+    this.entry = entry;
+    this.answers = answers;
   }
 
   /**
@@ -118,18 +140,28 @@ final class BatchRules {
                     && payloads.contains(row.payload()));
   }
 
-  private static List<NewMessage> messagesOf(AckAndPublish ack) {
+  /** Whether an ack may succeed without storing anything. Its client checks the reasons. */
+  static boolean maySkipAll(AckAndPublish ack) {
+    return messagesOf(ack).stream()
+        .map(NewMessage::publication)
+        .allMatch(it -> it.onConflict() == OnConflict.SKIP || it.batch() != null);
+  }
+
+  static List<NewMessage> messagesOf(AckAndPublish ack) {
     return ack.publish().stream().flatMap(each -> each.messages().stream()).toList();
   }
 
   /** Starts from the contents of a store. */
   void restore(RecordImage image, Stream<Standing> messages) {
-    for (StateRecord record : image.all(RecordKey.Type.NAME)) {
+    for (StateRecord record : image.all(RecordKey.Type.UNIQUE_KEY)) {
       if (record instanceof UniqueKeyRecord name && name.place().kind() == RowKind.FOLLOW_UP) {
         KeyState.Batch stored = KeyState.Batch.of(name.state());
-        Batch batch = new Batch();
+        Batch batch = new Batch(new QueueKey(name.queue(), name.uniqueKey()));
         batch.ended = stored.counts().plus(new BatchCounts(-stored.counts().unfinished(), 0, 0, 0));
         batch.isClosed = stored.isClosed();
+        batch.isCancelled = stored.isCancelled();
+        batch.wasCancelled = stored.isCancelled();
+        known.put(name.message(), batch);
         batches.put(name.message(), batch);
       }
     }
@@ -146,27 +178,87 @@ final class BatchRules {
     return batches.containsKey(message.message().id());
   }
 
-  /** Evaluates an entry. */
-  void judge(List<Executed> commands, PublishReading published, Entry entry, long nowMicros) {
+  /** Whether this entry or an earlier one has cancelled a batch. False for null. */
+  boolean isCancelled(@Nullable BatchRef ref) {
+    return ref != null && isCancelledFollowUp(ref.id());
+  }
+
+  /** Whether a batch is cancelled from the start to the end of this entry. False for null. */
+  boolean staysCancelled(@Nullable BatchRef ref) {
+    return ref != null && wasCancelledFollowUp(ref.id()) && entry.now(ref.id()) != null;
+  }
+
+  boolean isCancelledFollowUp(MessageId id) {
+    Batch batch = batches.get(id);
+    return batch != null && batch.isCancelled;
+  }
+
+  boolean wasCancelledFollowUp(MessageId id) {
+    Batch batch = batches.get(id);
+    return batch != null && batch.wasCancelled;
+  }
+
+  /** Follows the commands of an entry that open, fill, close and cancel batches. */
+  void read(List<Executed> commands, PublishReading published) {
     Set<MessageId> fromAcks = new HashSet<>();
+    for (Executed executed : commands) {
+      switch (executed.command()) {
+        case AckAndPublish ack -> messagesOf(ack).forEach(each -> fromAcks.add(each.id()));
+        case PublishMessages publish ->
+            publish.messages().stream()
+                .filter(each -> published.accepted.containsKey(each.id()))
+                .forEach(each -> accept(publish.queue(), each, fromAcks.contains(each.id())));
+        case CloseBatch(var ref, var isCancelled) when !isCancelled -> close(ref.id());
+        case CloseBatch(var ref, _) when batches.containsKey(ref.id()) ->
+            Objects.requireNonNull(batches.get(ref.id())).isCancelled = true;
+        case CancelMessages(var queue, var keys) ->
+            batches.values().stream()
+                .filter(it -> it.key.queue().equals(queue) && keys.contains(it.key.uniqueKey()))
+                .forEach(it -> it.isCancelled = true);
+        default -> {}
+      }
+    }
+  }
+
+  private void close(MessageId id) {
+    Batch batch = known.get(id);
+    if (batch != null && batch.isOpen() && batches.containsKey(id)) {
+      batch.isClosed = true;
+      if (entry.now(id) != null && !mayHaveTimedOut(id)) {
+        batch.closeRepeatsUntilMicros = entry.nowMicros() + CLOSE_REPEATS_MICROS;
+      }
+    }
+    Set<Boolean> outcomes = answers.closes.computeIfAbsent(id, _ -> new HashSet<>());
+    if (batch == null || batch.isClosed) {
+      outcomes.add(true);
+    }
+    if (batch == null || entry.nowMicros() >= batch.closeRepeatsUntilMicros) {
+      outcomes.add(false);
+    }
+  }
+
+  private boolean mayHaveTimedOut(MessageId followUp) {
+    Standing before = entry.before(followUp);
+    return before != null && before.untilMicros() <= entry.nowMicros();
+  }
+
+  /** Evaluates an entry, after {@link #read}. */
+  void judge(List<Executed> commands, PublishReading published) {
     Set<MessageId> succeeded = new HashSet<>();
     Set<MessageId> acked = new HashSet<>();
     for (Executed executed : commands) {
       switch (executed.command()) {
+        case AckAndPublish ack when messagesOf(ack).stream().anyMatch(published::hasWritten) ->
+            judgePublished(ack, succeeded.add(ack.message().id()));
         case AckAndPublish ack -> {
-          List<MessageId> ids = messagesOf(ack).stream().map(NewMessage::id).toList();
-          if (ids.stream().anyMatch(published.accepted::containsKey)) {
-            fromAcks.addAll(ids);
-            boolean isAll = published.accepted.keySet().containsAll(ids);
-            judgePublished(ack, entry, isAll && succeeded.add(ack.message().id()));
+          Standing job = entry.before(ack.message().id());
+          if (job != null && !entry.wasCancelled(job)) {
+            judgeUnpublished(ack, job);
+            if (maySkipAll(ack)) {
+              acked.add(ack.message().id());
+            }
           }
         }
-        case PublishMessages publish ->
-            publish.messages().stream()
-                .filter(each -> published.accepted.containsKey(each.id()))
-                .forEach(each -> accept(each, fromAcks.contains(each.id())));
-        case CloseBatch(var ref) when batches.containsKey(ref.id()) ->
-            Objects.requireNonNull(batches.get(ref.id())).isClosed = true;
         case AckMessages ack -> ack.messages().forEach(each -> acked.add(each.id()));
         case AckReturnedMessage ack -> acked.add(ack.message());
         default -> {}
@@ -174,22 +266,38 @@ final class BatchRules {
     }
     for (Batch batch : batches.values()) {
       batch.unfinished.removeIf(
-          member ->
-              hasEnded(batch, member, entry, succeeded.contains(member), acked.contains(member)));
+          member -> hasEnded(batch, member, succeeded.contains(member), acked.contains(member)));
     }
-    batches
-        .entrySet()
-        .removeIf(each -> !judgeFollowUp(each.getKey(), each.getValue(), entry, nowMicros));
+    batches.entrySet().removeIf(each -> !judgeFollowUp(each.getKey(), each.getValue()));
+    batches.values().forEach(batch -> batch.wasCancelled = batch.isCancelled);
   }
 
-  private void judgePublished(AckAndPublish ack, Entry entry, boolean isAllOnce) {
+  /**
+   * A late ack must succeed if its job waits where the leader has found it, and no key can
+   * conflict.
+   */
+  private void judgeUnpublished(AckAndPublish ack, Standing job) {
+    AckReturnedMessage late = ack.returned();
+    if (late != null
+        && job.equals(entry.now(late.message()))
+        && job.position().equals(late.position())
+        && job.state() == (Place.isPending(late.place()) ? State.WAITING : State.DELAYED)
+        && !entry.mayBeRemovedByAdmin(job)
+        && messagesOf(ack).stream().allMatch(it -> it.publication().uniqueKey().isEmpty())) {
+      misstep.accept(Invariant.CHAINS_EXACT, "a late ack was refused for " + job);
+    }
+  }
+
+  private void judgePublished(AckAndPublish ack, boolean isFirst) {
     Standing job = entry.before(ack.message().id());
-    if (!isAllOnce
+    boolean isLate = ack.returned() != null && entry.mayHaveEndedWaiting(ack.message().id());
+    if (!isFirst
         || job == null
-        || !job.lease().equals(ack.message().lease())
+        || !(isLate || job.lease().equals(ack.message().lease()))
         || entry.now(ack.message().id()) != null) {
       misstep.accept(
-          Invariant.CHAINS_EXACT, "an ack has published partly, twice or without ending " + job);
+          Invariant.CHAINS_EXACT,
+          "an ack has published twice, with a lost lease or without ending " + job);
     } else if (entry.wasCancelled(job)) {
       misstep.accept(Invariant.CHAINS_EXACT, "a cancelled job has published: " + job);
     } else if (job.isLast()
@@ -197,22 +305,23 @@ final class BatchRules {
             .filter(each -> each.queue().equals(job.queue()))
             .flatMap(each -> each.messages().stream())
             .anyMatch(each -> each.publication().uniqueKey().equals(job.traits().uniqueKey()))) {
-      misstep.accept(Invariant.CHAINS_EXACT, "a replaced job has taken its name back: " + job);
+      misstep.accept(Invariant.CHAINS_EXACT, "a replaced job has taken its key back: " + job);
     }
   }
 
-  private void accept(NewMessage message, boolean isFromAck) {
+  private void accept(QueueId queue, NewMessage message, boolean isFromAck) {
     BatchRef ref = message.publication().batch();
     Batch joined = ref == null ? null : batches.get(ref.id());
-    if (ref != null && !isFromAck && (joined == null || joined.isClosed)) {
+    if (ref != null && !isFromAck && (joined == null || !joined.isOpen())) {
       misstep.accept(
           Invariant.BATCHES_EXACT, "a producer has joined a batch that is not open: " + ref);
     }
     join(message.id(), ref);
     if (message.publication() instanceof Publication.FollowUp) {
-      Batch opened = new Batch();
+      Batch opened = new Batch(new QueueKey(queue, message.publication().uniqueKey()));
       opened.isClosed = isFromAck;
       batches.put(message.id(), opened);
+      known.put(message.id(), opened);
     }
   }
 
@@ -224,8 +333,7 @@ final class BatchRules {
   }
 
   /** Counts a member if it has ended. */
-  private static boolean hasEnded(
-      Batch batch, MessageId member, Entry entry, boolean hasPublished, boolean isAcked) {
+  private boolean hasEnded(Batch batch, MessageId member, boolean hasPublished, boolean isAcked) {
     Standing before = entry.before(member);
     Standing now = entry.now(member);
     if (now != null) {
@@ -233,6 +341,10 @@ final class BatchRules {
           now.isDeadLetter() || (before != null && !before.queue().equals(now.queue()));
       batch.ended = batch.ended.plus(new BatchCounts(0, 0, isDead ? 1 : 0, 0));
       return isDead;
+    }
+    BatchCounts nested = before == null ? null : before.traits().counts();
+    if (nested != null && (nested.isPartial() || nested.succeeded() < nested.total())) {
+      batch.ended = batch.ended.asPartial();
     }
     if (hasPublished || (isAcked && before != null && !entry.mayHaveDropped(before))) {
       batch.ended = batch.ended.plus(new BatchCounts(0, 1, 0, 0));
@@ -244,22 +356,35 @@ final class BatchRules {
   }
 
   /** Returns whether the follow-up still waits. */
-  private boolean judgeFollowUp(MessageId id, Batch batch, Entry entry, long nowMicros) {
+  private boolean judgeFollowUp(MessageId id, Batch batch) {
     Standing before = entry.before(id);
     Standing now = entry.now(id);
+    boolean isWaiting =
+        now != null && now.traits().counts() == null && now.state() == State.DELAYED;
+    // A timeout precedes the commands of its entry.
+    if (batch.wasCancelled || (batch.isCancelled && (isWaiting || !mayHaveTimedOut(id)))) {
+      judgeCancelled(id, batch, isWaiting);
+
+      return isWaiting;
+    }
     if (now == null) {
       return false; // The ledger checks the cause.
     }
     BatchCounts counts = now.traits().counts();
     if (before != null && !before.queue().equals(now.queue())) {
-      if (counts == null || nowMicros < before.untilMicros() || entry.wasCancelled(before)) {
+      if (counts == null
+          || counts.allSucceeded()
+          || !mayHaveTimedOut(id)
+          || entry.wasCancelled(before)
+          || staysCancelled(before.traits().batch())) {
         misstep.accept(
             Invariant.BATCHES_EXACT,
-            "a follow-up has timed out early, without counts or after its cancellation: " + before);
+            "a follow-up has timed out early, with wrong counts or after its cancellation: "
+                + before);
       }
       return false;
     }
-    boolean isWaiting = counts == null && now.state() == State.DELAYED;
+
     if (isWaiting
         ? batch.isComplete()
         : counts == null || !batch.isComplete() || !batch.matches(counts)) {
@@ -267,5 +392,42 @@ final class BatchRules {
           Invariant.BATCHES_EXACT, "the batch is " + batch + ", but its follow-up is " + now);
     }
     return isWaiting;
+  }
+
+  private void judgeCancelled(MessageId id, Batch batch, boolean isWaiting) {
+    Standing before = entry.before(id);
+    Standing now = entry.now(id);
+    boolean isValid;
+    if (now == null) {
+      isValid =
+          batch.unfinished.isEmpty()
+              || mayHaveTimedOut(id)
+              || (!batch.wasCancelled && (before == null || entry.mayBeRemovedByAdmin(before)));
+    } else if (batch.unfinished.isEmpty()) {
+      isValid = isWaiting && now.untilMicros() <= entry.nowMicros();
+    } else {
+      isValid = isWaiting && (before == null || now.untilMicros() == before.untilMicros());
+    }
+    if (!isValid) {
+      misstep.accept(
+          Invariant.CANCELLED_BATCH_ENDS,
+          "the cancelled batch is "
+              + batch
+              + ", but its follow-up went from "
+              + before
+              + " to "
+              + now);
+    } else if (isWaiting && batch.unfinished.stream().anyMatch(this::hasStarted)) {
+      misstep.accept(
+          Invariant.CANCELLED_BATCH_ENDS, "a member was leased after the cancellation of " + now);
+    }
+  }
+
+  private boolean hasStarted(MessageId member) {
+    Standing before = entry.before(member);
+    Standing now = entry.now(member);
+    return now != null
+        && now.state() == State.LEASED
+        && (before == null || !before.lease().equals(now.lease()));
   }
 }

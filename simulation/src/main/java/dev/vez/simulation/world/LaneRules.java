@@ -82,6 +82,7 @@ final class LaneRules {
   }
 
   private final BiConsumer<Invariant, String> misstep;
+  private final BatchRules batches;
   private final Map<OfLane, Lane> lanes = new LinkedHashMap<>();
 
   /** The lane of each stored front and lease, because their record keys do not name the lane. */
@@ -109,8 +110,9 @@ final class LaneRules {
   private long nowIndex;
   private long nowMicros;
 
-  LaneRules(BiConsumer<Invariant, String> misstep) {
+  LaneRules(BiConsumer<Invariant, String> misstep, BatchRules batches) {
     this.misstep = misstep;
+    this.batches = batches;
   }
 
   void restore(RecordImage image) {
@@ -396,6 +398,7 @@ final class LaneRules {
     for (MessageMetadata earlier : before.pending()) {
       if (earlier.traits().uniqueKey().equals(message.publication().uniqueKey())
           && !earlier.traits().hasExpired(nowMicros)
+          && !batches.isCancelled(earlier.traits().batch())
           && Stream.concat(lane(key).pending(), begun.stream().map(LeaseRecord::message))
               .anyMatch(
                   each -> each.id().equals(message.id()) && !each.lane().equals(earlier.lane()))) {

@@ -20,7 +20,7 @@ final class LogWatch {
   private final TreeMap<Long, List<Command>> commands = new TreeMap<>();
 
   private MessageLedger ledger = new MessageLedger(new RecordImage());
-  private UniqueKeyLedger names = new UniqueKeyLedger(new RecordImage());
+  private UniqueKeyLedger names = new UniqueKeyLedger(new RecordImage(), ledger);
   private CatalogueReading catalogue = new CatalogueReading(new RecordImage());
 
   /** A standalone node opened its store. Entries above {@code index} are lost. */
@@ -28,7 +28,7 @@ final class LogWatch {
     reportedIndex = index;
     commands.clear();
     ledger = new MessageLedger(image);
-    names = new UniqueKeyLedger(image);
+    names = new UniqueKeyLedger(image, ledger);
     catalogue = new CatalogueReading(image);
   }
 

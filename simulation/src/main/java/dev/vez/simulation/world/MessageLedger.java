@@ -46,7 +46,7 @@ import dev.vez.simulation.audit.FailurePlan;
 import dev.vez.simulation.audit.Invariant;
 import dev.vez.simulation.audit.RunFacts;
 import dev.vez.simulation.world.CatalogueReading.Executed;
-import dev.vez.simulation.world.PublishReading.NameOf;
+import dev.vez.simulation.world.PublishReading.QueueKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -125,11 +125,11 @@ final class MessageLedger {
       return message.traits();
     }
 
-    /** Returns its name in its queue, or null if it has none, or a newer message may have it. */
-    @Nullable NameOf name() {
+    /** Returns its key in its queue, or null if it has none, or a newer message may have it. */
+    @Nullable QueueKey key() {
       return isLast() || traits().uniqueKey().isEmpty()
           ? null
-          : new NameOf(queue, traits().uniqueKey());
+          : new QueueKey(queue, traits().uniqueKey());
     }
   }
 
@@ -167,13 +167,17 @@ final class MessageLedger {
 
   private int maxAttemptsOfGroup;
 
-  /** The tenant that first used each name in the log. */
-  private final Map<String, String> tenantsOfNames = new HashMap<>();
+  /** The tenant that first used each key in the log. */
+  private final Map<String, String> tenantsOfKeys = new HashMap<>();
 
   private final Purges purges = new Purges();
-  private final LaneRules lanes = new LaneRules(this::misstep);
-  private final StopRules stops = new StopRules(this::misstep);
-  private final BatchRules batches = new BatchRules(this::misstep);
+  private final ExpectedAnswers answers = new ExpectedAnswers();
+  private final LedgerEntry entry = new CurrentEntry();
+  private final StopRules stops = new StopRules(this::misstep, answers);
+  private final BatchRules batches = new BatchRules(this::misstep, entry, answers);
+  private final LaneRules lanes = new LaneRules(this::misstep, batches);
+  private final ConflictRules conflicts =
+      new ConflictRules(this::misstep, entry, batches, stops, answers);
 
   /** State of the entry that is being followed; cleared after each one. */
   private final Map<MessageId, Step> steps = new LinkedHashMap<>();
@@ -183,6 +187,7 @@ final class MessageLedger {
   private final Map<QueueId, Sweep> earlierRedrives = new HashMap<>();
   private final Map<QueueId, Sweep> told = new HashMap<>();
   private final Map<QueueId, List<Integer>> earlierAttemptsMax = new HashMap<>();
+  private final Set<MessageId> endedWaiting = new HashSet<>();
   private final Set<QueueId> deleted = new HashSet<>();
   private final List<Misstep> missteps = new ArrayList<>();
   private List<Executed> commands = List.of();
@@ -195,11 +200,15 @@ final class MessageLedger {
 
   private final List<Long> sharedDeadLetters = new ArrayList<>();
 
+  /** The dead letters that the last entry may have redriven, by the key that they once had. */
+  private final Map<String, List<Standing>> regaining = new HashMap<>();
+
   /** Starts from the contents of a store. */
   MessageLedger(RecordImage image) {
     image.all().forEach(this::put);
     batches.restore(image, standings.values().stream().flatMap(each -> each.values().stream()));
     lanes.restore(image);
+    conflicts.restore(image);
     redrives.values().forEach(redrive -> moved.put(redrive.id(), redrive.changed()));
     steps.clear();
     told.clear();
@@ -248,20 +257,24 @@ final class MessageLedger {
     }
     stops.read(index, nowMicros, commands, published);
     lanes.follow(index, nowMicros, mutations, commands, published);
+    batches.read(commands, published);
+    noteRegaining();
     if (!steps.isEmpty()) {
       judge();
     }
-    judgeNames();
+    judgeKeys();
     judgeAccepted();
     judgePauses();
-    batches.judge(commands, published, new ForBatches(), nowMicros);
+    conflicts.judge(commands, published, mutations);
+    batches.judge(commands, published);
 
     purges.follow();
     stops.judgeEntry(
         this::leased, () -> standings.values().stream().flatMap(each -> each.values().stream()));
     for (Sweep redrive : told.values()) {
-      if (stops.hasBegunCancellation()) {
-        // The cancellation may have removed messages as soon as they had moved.
+      if (stops.hasBegunCancellation()
+          || regaining.keySet().stream().anyMatch(published::hasUsed)) {
+        // A cancellation or a replacement may have removed messages as soon as they had moved.
         moved.put(redrive.id(), redrive.changed());
       }
       if (moved.getOrDefault(redrive.id(), 0L) != redrive.changed()) {
@@ -282,6 +295,7 @@ final class MessageLedger {
     earlierQueues.clear();
     interimQueues.clear();
     deleted.clear();
+    endedWaiting.clear();
     missteps.clear();
     return result;
   }
@@ -294,6 +308,15 @@ final class MessageLedger {
   /** Returns the numbers of the messages that the last entry may have moved to the shared queue. */
   List<Long> sharedDeadLetters() {
     return List.copyOf(sharedDeadLetters);
+  }
+
+  /** Whether the last entry may have returned this key to a dead letter, in any queue. */
+  boolean mayHaveRegained(String uniqueKey) {
+    return regaining.containsKey(uniqueKey);
+  }
+
+  ExpectedAnswers answers() {
+    return answers;
   }
 
   LaneRules lanes() {
@@ -518,6 +541,9 @@ final class MessageLedger {
         release.messages().forEach(each -> released.add(each.lease()));
       } else if (command instanceof AckAndPublish ack) {
         released.add(ack.message().lease()); // It ends a cancelled job without success.
+        if (BatchRules.maySkipAll(ack)) {
+          acked.add(ack.message().id());
+        }
       } else if (command instanceof DetachConsumer detach) {
         detached.add(detach);
       }
@@ -527,6 +553,7 @@ final class MessageLedger {
           noteLeft(message, step);
           Standing after = step.now.values().stream().findFirst().orElse(null);
           noteShared(step.before, after);
+          stops.noteStep(step.before, after);
           if (after != null || !acked.contains(message) || nacked.containsKey(message)) {
             lanes.noteStep(step.before, after);
           }
@@ -539,6 +566,9 @@ final class MessageLedger {
             boolean mayHaveReturned =
                 nacked.containsKey(message)
                     || mayHaveReturned(step.before, counted, released, detached);
+            if (mayHaveReturned) {
+              endedWaiting.add(message);
+            }
             if (!acked.contains(message)
                 && !(mayHaveReturned
                     && (ackedLate.contains(message) || mayHaveEnded(step.before)))) {
@@ -558,6 +588,21 @@ final class MessageLedger {
             lanes.judgeStep(step.before, now, nacked.containsKey(message));
           }
         });
+  }
+
+  private void noteRegaining() {
+    regaining.clear();
+    for (Step step : steps.values()) {
+      Standing before = step.before;
+      if (before != null
+          && before.traits().released() != null
+          && (told.containsKey(before.queue()) || deleted.contains(before.queue()))
+          && step.now.values().stream().noneMatch(now -> now.queue().equals(before.queue()))) {
+        regaining
+            .computeIfAbsent(before.traits().released().uniqueKey(), _ -> new ArrayList<>())
+            .add(before);
+      }
+    }
   }
 
   private void noteLeft(MessageId message, Step step) {
@@ -610,21 +655,33 @@ final class MessageLedger {
         && (before.isLast()
             || stops.mayDrop(before)
             || before.traits().hasExpired(nowMicros)
-            || published.names.containsKey(before.name()));
+            || batches.isCancelled(before.traits().batch())
+            || batches.isCancelledFollowUp(before.message().id())
+            || mayHaveLostRegainedKey(before)
+            || published.keys.containsKey(before.key()));
   }
 
-  /** Checks that no other message has kept a name that was published again or cancelled. */
-  private void judgeNames() {
-    if (published.names.isEmpty()) {
+  private boolean mayHaveLostRegainedKey(Standing letter) {
+    MessageTraits.ReleasedKey key = letter.traits().released();
+    return key != null
+        && published.hasUsed(key.uniqueKey())
+        && entry.mayRegain(key.uniqueKey()).contains(letter);
+  }
+
+  /** Checks that no other message has kept a key that was published again or cancelled. */
+  private void judgeKeys() {
+    if (published.keys.isEmpty()) {
       return;
     }
     standings.forEach(
         (message, places) -> {
           for (Standing standing : places.values()) {
-            if (published.names.containsKey(standing.name())
-                && !message.equals(published.names.get(standing.name()))) {
+            if (published.keys.containsKey(standing.key())
+                && !message.equals(published.keys.get(standing.key()))
+                && !(batches.isCancelledFollowUp(message)
+                    && published.keys.get(standing.key()) == null)) {
               misstep(
-                  Invariant.NAME_OF_NEWEST,
+                  Invariant.KEY_OF_NEWEST,
                   "a message was replaced or cancelled, but remains: " + standing);
             }
           }
@@ -637,6 +694,7 @@ final class MessageLedger {
       if (!standings.containsKey(message.id())) {
         left.add(new KeyStep.Left(message.id(), false));
         if (!published.isOver(message)
+            && !batches.isCancelled(message.publication().batch())
             && deleted.isEmpty()
             && !stops.hasBegunCancellation(message.tenant())) {
           misstep(
@@ -725,10 +783,10 @@ final class MessageLedger {
       return;
     }
     if (before.isLast() && !now.lease().equals(before.lease())) {
-      misstep(Invariant.NAME_OF_NEWEST, before, now);
+      misstep(Invariant.KEY_OF_NEWEST, before, now);
     } else if (now.isLast()
         && !before.isLast()
-        && !published.names.containsKey(before.name())
+        && !published.keys.containsKey(before.key())
         && !stops.mayDrop(before)) {
       misstep(Invariant.NO_ACCEPTED_MESSAGE_LOST, before, now);
     }
@@ -736,12 +794,14 @@ final class MessageLedger {
       judgeStay(before, now, nacks);
     } else if (now.attempts() > 0 ? !isRedrivenTo(before, now) : isTarget(before, now)) {
       judgeDeadLetter(before, now);
+      conflicts.judgeDeadLetter(before, now);
     } else {
       judgeRedriven(before, now);
+      conflicts.judgeRedriven(before, now);
     }
   }
 
-  /** Checks that a new message has the delay, expiry and name that its producer wants. */
+  /** Checks that a new message has the delay, expiry and key that its producer wants. */
   private void judgeNew(Standing now) {
     if (now.attempts() != 0) {
       misstep(Invariant.ATTEMPTS_ONLY_GROW, "a new message has the state " + now);
@@ -774,12 +834,12 @@ final class MessageLedger {
           "a new message should expire at " + expiresMicros + " us, but has the state " + now);
     }
     if (!now.traits().uniqueKey().equals(publication.uniqueKey())) {
-      misstep(Invariant.NAME_OF_NEWEST, "a new message has another name: " + now);
+      misstep(Invariant.KEY_OF_NEWEST, "a new message has another key: " + now);
     }
     if (sent != null && !publication.uniqueKey().isEmpty()) {
       String tenant = new MessageContent(sent.payload()).requestedTenant();
-      if (!tenantsOfNames.computeIfAbsent(publication.uniqueKey(), _ -> tenant).equals(tenant)) {
-        misstep(Invariant.NAME_OF_NEWEST, "a new message has the name of another tenant: " + now);
+      if (!tenantsOfKeys.computeIfAbsent(publication.uniqueKey(), _ -> tenant).equals(tenant)) {
+        misstep(Invariant.KEY_OF_NEWEST, "a new message has the key of another tenant: " + now);
       }
     }
   }
@@ -791,7 +851,7 @@ final class MessageLedger {
   private long firstMicros(Standing now) {
     Standing earlier = null;
     for (Step step : steps.values()) {
-      if (step.before != null && Objects.equals(step.before.name(), now.name())) {
+      if (step.before != null && Objects.equals(step.before.key(), now.key())) {
         earlier = step.before;
       }
     }
@@ -804,7 +864,7 @@ final class MessageLedger {
     // Depends on what the entry has done first.
     boolean isOpen =
         earlier.state() == State.LEASED
-            || published.cancelled.contains(now.name())
+            || published.cancelled.contains(now.key())
             || purges.mayRemove(earlier)
             || stops.mayDrop(earlier)
             || commands.stream()
@@ -839,7 +899,7 @@ final class MessageLedger {
     }
     if (before.state() == State.LEASED
         && !now.isDeadLetter()
-        && versionsOf(now.queue()).allMatch(MessageLedger::keepsOrder)
+        && settingsOf(now.queue()).allMatch(it -> keepsOrder(it, before))
         && !now.position().equals(before.position())) {
       misstep(Invariant.ORDER_KEPT, before, now);
     }
@@ -850,8 +910,24 @@ final class MessageLedger {
     return Stream.of(earlierQueues, queues).map(all -> all.get(queue)).filter(Objects::nonNull);
   }
 
-  private static boolean keepsOrder(QueueRecord queue) {
-    return queue.settings().flag(Setting.KEEP_ORDER);
+  /** Returns all settings that a queue has had during this entry. */
+  private Stream<Settings> settingsOf(QueueId queue) {
+    return Stream.concat(
+        versionsOf(queue).map(QueueRecord::settings),
+        commands.stream()
+            .flatMap(each -> each.changes().stream())
+            .flatMap(
+                change ->
+                    change instanceof CatalogueChange.SetQueueSettings(var id, var settings)
+                            && id.equals(queue)
+                        ? Stream.of(settings)
+                        : Stream.empty()));
+  }
+
+  private static boolean keepsOrder(Settings queue, Standing message) {
+    boolean limitsLanes =
+        queue.has(Setting.PER_LANE_CONCURRENCY) || queue.has(Setting.PER_LANE_RATE);
+    return queue.flag(Setting.KEEP_ORDER) && (!limitsLanes || message.message().lane().isActive());
   }
 
   /**
@@ -859,7 +935,7 @@ final class MessageLedger {
    */
   private boolean isHeldInOrder(Standing before, Standing now) {
     return now.position().equals(before.position())
-        && versionsOf(now.queue()).anyMatch(MessageLedger::keepsOrder);
+        && settingsOf(now.queue()).anyMatch(it -> keepsOrder(it, before));
   }
 
   /**
@@ -1079,8 +1155,21 @@ final class MessageLedger {
     missteps.add(new Misstep(index, invariant, what));
   }
 
-  /** The current entry, for {@link BatchRules}. */
-  private final class ForBatches implements BatchRules.Entry {
+  private final class CurrentEntry implements LedgerEntry {
+    @Override
+    public long nowMicros() {
+      return nowMicros;
+    }
+
+    @Override
+    public Stream<Standing> allBefore() {
+      return Stream.concat(
+          steps.values().stream().flatMap(step -> Stream.ofNullable(step.before)),
+          standings.entrySet().stream()
+              .filter(each -> !steps.containsKey(each.getKey()))
+              .flatMap(each -> each.getValue().values().stream()));
+    }
+
     @Override
     public @Nullable Standing before(MessageId message) {
       Step step = steps.get(message);
@@ -1089,7 +1178,10 @@ final class MessageLedger {
 
     @Override
     public @Nullable Standing now(MessageId message) {
-      return standings.getOrDefault(message, Map.of()).values().stream().findFirst().orElse(null);
+      Step step = steps.get(message);
+      Map<RecordKey, Standing> places =
+          step == null ? standings.getOrDefault(message, Map.of()) : step.now;
+      return places.values().stream().findFirst().orElse(null);
     }
 
     @Override
@@ -1104,6 +1196,21 @@ final class MessageLedger {
     @Override
     public boolean mayHaveDropped(Standing before) {
       return mayHaveEnded(before) || purges.mayRemove(before);
+    }
+
+    @Override
+    public boolean mayBeRemovedByAdmin(Standing before) {
+      return stops.mayDrop(before) || purges.mayRemove(before);
+    }
+
+    @Override
+    public boolean mayHaveEndedWaiting(MessageId message) {
+      return endedWaiting.contains(message);
+    }
+
+    @Override
+    public List<Standing> mayRegain(String uniqueKey) {
+      return regaining.getOrDefault(uniqueKey, List.of());
     }
   }
 
@@ -1159,7 +1266,8 @@ final class MessageLedger {
           toRemove.put(purge.id(), messagesOf(each.getKey(), purge));
         }
         Set<MessageId> left = toRemove.getOrDefault(purge.id(), new HashSet<>());
-        left.removeIf(message -> hasLeft(message, each.getKey()));
+        left.removeIf(
+            message -> hasLeft(message, each.getKey()) || batches.isCancelledFollowUp(message));
         if (!purge.isRunning() && toRemove.remove(purge.id()) != null && !left.isEmpty()) {
           misstep(Invariant.PURGE_EXACT, "a purge has left " + left.size() + " messages: " + purge);
         }

@@ -22,26 +22,26 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts from an entry which messages it has accepted, and which names it has cancelled. */
+/** Extracts from an entry which messages it has accepted, and which keys it has cancelled. */
 final class PublishReading {
 
-  /** A name of messages in a queue. */
-  record NameOf(QueueId queue, String name) {}
+  /** A key of messages in a queue. */
+  record QueueKey(QueueId queue, String uniqueKey) {}
 
   /** The messages that the entry has added to their queues, in order. */
   final Map<MessageId, NewMessage> accepted = new LinkedHashMap<>();
 
   /**
-   * The names that it has published or cancelled. The value is the newest message with that name,
-   * or null if it was cancelled.
+   * The keys that it has published or cancelled. The value is the newest message with that key, or
+   * null if it was cancelled.
    */
-  final Map<NameOf, @Nullable MessageId> names = new HashMap<>();
+  final Map<QueueKey, @Nullable MessageId> keys = new HashMap<>();
 
-  /** The names that it has cancelled, maybe before it published them again. */
-  final Set<NameOf> cancelled = new HashSet<>();
+  /** The keys that it has cancelled, maybe before it published them again. */
+  final Set<QueueKey> cancelled = new HashSet<>();
 
   private final Set<Bytes> payloads = new HashSet<>();
-  private final Set<NameOf> published = new HashSet<>();
+  private final Set<QueueKey> published = new HashSet<>();
 
   PublishReading(long index, List<Executed> commands, List<Mutation> mutations) {
     Set<MessageId> placed = new HashSet<>();
@@ -66,9 +66,9 @@ final class PublishReading {
               accepted.put(message.id(), message);
             }
             if (!message.publication().uniqueKey().isEmpty()) {
-              names.put(
-                  new NameOf(publish.queue(), message.publication().uniqueKey()), message.id());
-              published.add(new NameOf(publish.queue(), message.publication().uniqueKey()));
+              keys.put(
+                  new QueueKey(publish.queue(), message.publication().uniqueKey()), message.id());
+              published.add(new QueueKey(publish.queue(), message.publication().uniqueKey()));
             }
           }
         }
@@ -79,10 +79,10 @@ final class PublishReading {
             accepted.put(run.id(), run);
           }
         }
-      } else if (each.command() instanceof CancelMessages(var queue, var cancelledNames)) {
-        for (String name : cancelledNames) {
-          names.put(new NameOf(queue, name), null);
-          cancelled.add(new NameOf(queue, name));
+      } else if (each.command() instanceof CancelMessages(var queue, var cancelledKeys)) {
+        for (String key : cancelledKeys) {
+          keys.put(new QueueKey(queue, key), null);
+          cancelled.add(new QueueKey(queue, key));
         }
       }
     }
@@ -90,7 +90,12 @@ final class PublishReading {
 
   /** Whether the entry has replaced or cancelled a message that it has accepted. */
   boolean isOver(NewMessage message) {
-    return !message.publication().uniqueKey().isEmpty() && !names.containsValue(message.id());
+    return !message.publication().uniqueKey().isEmpty() && !keys.containsValue(message.id());
+  }
+
+  /** Whether the entry has published or cancelled this key in any queue. */
+  boolean hasUsed(String uniqueKey) {
+    return keys.keySet().stream().anyMatch(each -> each.uniqueKey().equals(uniqueKey));
   }
 
   /** Whether the entry has accepted a message or a schedule. */
@@ -98,8 +103,8 @@ final class PublishReading {
     return payloads.contains(message.payload());
   }
 
-  /** Whether the entry has accepted a message or a schedule with this name. */
-  boolean hasPublished(QueueId queue, String name) {
-    return published.contains(new NameOf(queue, name));
+  /** Whether the entry has accepted a message or a schedule with this key. */
+  boolean hasPublished(QueueId queue, String key) {
+    return published.contains(new QueueKey(queue, key));
   }
 }

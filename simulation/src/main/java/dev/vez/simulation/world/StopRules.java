@@ -26,6 +26,7 @@ final class StopRules {
   private static final long GRACE_MICROS = 30_000_000;
 
   private final BiConsumer<Invariant, String> misstep;
+  private final ExpectedAnswers answers;
 
   /** The cancellations of tenants in progress, before and after the current entry. */
   private final Map<QueueId, Sweep> before = new LinkedHashMap<>();
@@ -47,8 +48,9 @@ final class StopRules {
   private long index;
   private long nowMicros;
 
-  StopRules(BiConsumer<Invariant, String> misstep) {
+  StopRules(BiConsumer<Invariant, String> misstep, ExpectedAnswers answers) {
     this.misstep = misstep;
+    this.answers = answers;
   }
 
   void put(QueueRecord queue) {
@@ -99,7 +101,30 @@ final class StopRules {
         .anyMatch(sweep -> sweep.id().index() == index && tenant.equals(sweep.tenant()));
   }
 
-  /** Whether the entry may have cancelled a message that had this state, other than by its name. */
+  /** Whether the cancellation of a tenant is in progress at any point of the entry. */
+  boolean mayCancel(QueueId queue, String tenant) {
+    Sweep earlier = before.get(queue);
+    return hasBegunCancellation(tenant) || (earlier != null && tenant.equals(earlier.tenant()));
+  }
+
+  /** Notes whether the consumer of a message that the entry has changed may or must be notified. */
+  void noteStep(@Nullable Standing earlier, @Nullable Standing later) {
+    if (earlier == null || earlier.state() != State.LEASED) {
+      return;
+    }
+    if (mayBeStopped(earlier) || mayDrop(earlier) || published.cancelled.contains(earlier.key())) {
+      answers.mayBeStopped.add(earlier.lease());
+    }
+    // An extension may report the cancellation of a tenant first, and then no notice follows.
+    if (later != null
+        && isStopped(later)
+        && !isStopped(earlier)
+        && !mayCancel(earlier.queue(), earlier.tenant())) {
+      answers.stops.put(later.lease(), index);
+    }
+  }
+
+  /** Whether the entry may have cancelled a message that had this state, other than by its key. */
   boolean mayDrop(Standing standing) {
     return stopped.getOrDefault(Job.of(standing), false)
         || cancellationOf(standing, before) != null
@@ -143,9 +168,9 @@ final class StopRules {
 
   /** Checks a lease that continues. */
   private void judgeLease(Standing earlier, Standing later) {
-    boolean isNameCancelled = published.cancelled.contains(earlier.name());
+    boolean isKeyCancelled = published.cancelled.contains(earlier.key());
     long earliestMicros = earlier.stopMicros();
-    if (isNameCancelled || stopped.containsKey(Job.of(earlier))) {
+    if (isKeyCancelled || stopped.containsKey(Job.of(earlier))) {
       earliestMicros = Math.min(earliestMicros, nowMicros + GRACE_MICROS);
     }
     for (Map<QueueId, Sweep> cancellations : List.of(before, now)) {
@@ -162,8 +187,8 @@ final class StopRules {
     if (later.stopMicros() > earlier.stopMicros()) {
       breach("a grace period was prolonged: " + later);
     }
-    // Unless the entry may have replaced the message before it cancelled the name.
-    if (isNameCancelled
+    // Unless the entry may have replaced the message before it cancelled the key.
+    if (isKeyCancelled
         && published.accepted.isEmpty()
         && !published.hasPublished(earlier.queue(), earlier.message().traits().uniqueKey())) {
       expectStopped(later, nowMicros, /* isCancelled= */ true);

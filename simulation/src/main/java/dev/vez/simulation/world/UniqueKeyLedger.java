@@ -60,11 +60,13 @@ final class UniqueKeyLedger {
   private final Map<MessageId, MessageMetadata> messages = new HashMap<>();
 
   private final List<Misstep> missteps = new ArrayList<>();
+  private final MessageLedger ledger;
   private long index;
   private long nowMicros;
 
   /** Starts from the contents of a store. */
-  UniqueKeyLedger(RecordImage image) {
+  UniqueKeyLedger(RecordImage image, MessageLedger ledger) {
+    this.ledger = ledger;
     image.all().forEach(this::put);
   }
 
@@ -292,7 +294,9 @@ final class UniqueKeyLedger {
           misstep(Invariant.SCHEDULES_ON_TIME, "a schedule was postponed: " + now);
         }
       }
-      if (earlier != null && !deleted.contains(key.queue())) {
+      if (earlier != null
+          && !deleted.contains(key.queue())
+          && !ledger.mayHaveRegained(key.uniqueKey())) {
         judgeOutcome(earlier, now);
       }
     }

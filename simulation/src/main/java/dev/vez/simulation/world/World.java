@@ -67,6 +67,11 @@ public final class World {
     return logWatch;
   }
 
+  /** Returns the answers and notices that the log justifies. */
+  public ExpectedAnswers expected() {
+    return logWatch.ledger().answers();
+  }
+
   /** Whether the log has left any follow-up waiting. */
   public boolean hasBatches() {
     return logWatch.ledger().hasBatches();

@@ -1,5 +1,7 @@
 package dev.vez.domain.queue.lifecycle;
 
+import dev.vez.domain.command.AckAndPublish;
+import dev.vez.domain.command.CloseBatch;
 import dev.vez.domain.command.PublishMessages;
 import dev.vez.domain.message.BatchRef;
 import dev.vez.domain.message.MessageMetadata;
@@ -10,6 +12,7 @@ import dev.vez.domain.queue.state.MessageQueue;
 import dev.vez.domain.queue.state.WrongFlows;
 import dev.vez.domain.record.KeyState;
 import java.lang.reflect.Field;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +30,11 @@ public final class WrongBatches {
     var _ =
         new FollowUps(
                 (GroupState) field(acks, "group"),
-                (UniqueKeys) field(members, "names"),
+                (UniqueKeys) field(members, "uniqueKeys"),
                 members,
                 (WaitingMessages) field(settlements, "waiting"),
-                (DeadLetters) field(field(settlements, "failedDeliveries"), "deadLetters"))
+                (DeadLetters) field(field(settlements, "failedDeliveries"), "deadLetters"),
+                (EndedMessages) field(settlements, "ended"))
             .releaseComplete();
     return next;
   }
@@ -48,9 +52,9 @@ public final class WrongBatches {
         row.flow(), row.place(), WrongFlows.nextPosition(row.flow()), row.message());
   }
 
-  /** Returns the newest batch with the same name. */
-  public static BatchRef newest(Object members, BatchRef ref) {
-    return ((GroupState) field(members, "group"))
+  /** Returns the newest batch with the same key. */
+  private static BatchRef newest(Object owner, BatchRef ref) {
+    return ((GroupState) field(owner, "group"))
         .reader
         .readUniqueKey(ref.queue(), ref.uniqueKey())
         .filter(name -> name.message().compareTo(ref.id()) > 0)
@@ -58,7 +62,26 @@ public final class WrongBatches {
         .orElse(ref);
   }
 
-  /** Moves a member to the newest batch with the same name. */
+  /** Closes the newest batch with the same key. */
+  public static CloseBatch closeNewest(Object publisher, CloseBatch command) {
+    return command.isCancelled()
+        ? command
+        : new CloseBatch(newest(publisher, command.batch()), false);
+  }
+
+  /** Cancels the newest batch with the same key. */
+  public static CloseBatch cancelNewest(Object publisher, CloseBatch command) {
+    return command.isCancelled()
+        ? new CloseBatch(newest(publisher, command.batch()), true)
+        : command;
+  }
+
+  /** Removes the messages of an ack. */
+  public static AckAndPublish withoutMessages(Object acks, AckAndPublish ack) {
+    return new AckAndPublish(ack.queue(), ack.message(), ack.report(), List.of(), ack.returned());
+  }
+
+  /** Moves a member to the newest batch with the same key. */
   public static MessageMetadata inNewest(Object members, MessageMetadata member) {
     BatchRef ref = member.traits().batch();
     return ref == null ? member : in(member, newest(members, ref));
@@ -72,7 +95,7 @@ public final class WrongBatches {
   /** Counts a member as dropped while it still runs. */
   public static void countRunning(
       Object publications, MessageQueue queue, String name, boolean isCancelled) {
-    UniqueKeys.Holder holder = ((UniqueKeys) field(publications, "names")).find(queue, name);
+    UniqueKeys.Holder holder = ((UniqueKeys) field(publications, "uniqueKeys")).find(queue, name);
     Lease lease = holder == null ? null : queue.lease(holder.record().message());
     if (isCancelled && lease != null) {
       ((BatchMembers) field(publications, "members")).ended(lease.message, Ending.CANCELLED);
