@@ -184,7 +184,28 @@ func (j *Job) Effects() (published []*Job, result json.RawMessage, err error) {
 			published = append(published, delivered(request.Queue, j.Tenant, j.Lane, message))
 		}
 	}
-	return published, own.result, own.err
+	return published, own.result, firstError(own.err, findConflict(own.publish))
+}
+
+// findConflict returns Permanent if the broker would reject an ack because its messages conflict with each other.
+func findConflict(requests []*proto.PublishRequest) error {
+	type kind struct{ isSchedule, isBatch bool }
+	kinds, skipped := map[Key]kind{}, map[Key]bool{}
+	for _, request := range requests {
+		for _, message := range request.Messages {
+			if message.UniqueKey == "" || skipped[Key{Queue: message.Batch.GetQueue(), UniqueKey: message.Batch.GetUniqueKey()}] {
+				continue
+			}
+			key, own := Key{Queue: request.Queue, UniqueKey: message.UniqueKey}, kind{message.Repeat != nil, message.BatchTimeoutMs > 0}
+			held, isHeld := kinds[key]
+			if isHeld && (held != own || !own.isSchedule && message.OnConflict == proto.OnConflict_ON_CONFLICT_FAIL) {
+				return Permanent(fmt.Errorf("cannot publish the job's messages: two of them have the unique key %s in queue %s",
+					key.UniqueKey, key.Queue))
+			}
+			kinds[key], skipped[key] = own, isHeld && own.isBatch
+		}
+	}
+	return nil
 }
 
 // own returns the job's effects. It creates them for a Job that a test has written as a struct literal.

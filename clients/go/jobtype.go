@@ -29,6 +29,7 @@ type JobType[T any] struct {
 	Timeout     time.Duration
 
 	// Defaults are options of every message, such as Keep or TTL. UniqueKey and IdempotencyKey are not allowed.
+	// A schedule or a follow-up omits those that it cannot have.
 	Defaults []Option
 }
 

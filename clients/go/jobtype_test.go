@@ -60,6 +60,39 @@ func queueWith(t *testing.T, settings vez.Settings) string {
 	return queue
 }
 
+func TestScheduleAndFollowUpOmitDefaultsButNotOptions(t *testing.T) {
+	keep, ttl, every := vez.Keep(time.Hour), vez.TTL(time.Hour), vez.Every(time.Hour)
+	number := vez.JobType[int]{Name: "number", Queue: queueWith(t, vez.Settings{})}
+	number.Defaults = []vez.Option{keep, ttl, vez.Delay(time.Hour), vez.MaxDelay(time.Hour), vez.OnConflict(vez.Replace)}
+	empty := func(*vez.Batch) error { return nil }
+
+	publishMessage(t, number.Message(1, vez.UniqueKey("s"), every))
+	_, err := broker.Client.Batch(background, number.Message(1), empty)
+	must(t, err)
+
+	_, err = broker.Client.Publish(background, number.Message(1, vez.UniqueKey("s"), every, keep))
+	assertContains(t, err, "keep_ms")
+	_, err = broker.Client.Batch(background, number.Message(1, ttl), empty)
+	assertContains(t, err, "ttl_ms")
+	_, err = broker.Client.Publish(background, number.Message(1, vez.IdempotencyKey("k")))
+	assertContains(t, err, "job type number sets Keep")
+}
+
+func TestRunDeadLettersAJobWhoseMessagesConflict(t *testing.T) {
+	key, skip, every := vez.UniqueKey("k"), vez.OnConflict(vez.Skip), vez.Every(time.Hour)
+	for i, each := range []struct {
+		first, second vez.Option
+		expected      vez.VerdictKind
+	}{{key, key, vez.KindPermanent}, {every, skip, vez.KindPermanent}, {key, skip, vez.KindAck}, {every, every, vez.KindAck}} {
+		handler := vez.HandlerFunc(func(_ context.Context, job *vez.Job) error {
+			return errors.Join(job.Then(vez.NewMessage("q", 1, key, each.first)), job.Then(vez.NewMessage("q", 2, key, each.second)))
+		})
+		if outcome := veztest.Run(t, handler, vez.NewMessage("q", 0)); outcome.Verdict != each.expected {
+			t.Errorf("Case %d: unexpected outcome %+v", i, outcome)
+		}
+	}
+}
+
 func TestWrongPayloadDoesNotCompile(t *testing.T) {
 	source, err := os.ReadFile("testdata/mistakes.go")
 	must(t, err)
@@ -173,4 +206,11 @@ func TestTypeCannotRaiseTheQueuesLimits(t *testing.T) {
 	if awaitDepth(t, queue+".dlq", 2); warnings(queue, "greedy cannot raise") != 2 {
 		t.Errorf("Expected one warning for each limit. The log:\n%s", logged.String())
 	}
+}
+
+func TestScheduleIgnoresOnlyTheDefaultKeep(t *testing.T) {
+	kept := vez.JobType[int]{Name: "kept", Queue: newQueue(t), Defaults: []vez.Option{vez.Keep(time.Hour)}}
+	lookup(t, publishMessage(t, kept.Message(1, vez.UniqueKey("k"), vez.Every(time.Hour))), 0, vez.StateRecurring)
+	_, err := broker.Client.Publish(background, kept.Message(1, vez.UniqueKey("k"), vez.Every(time.Hour), vez.Keep(time.Minute)))
+	assertContains(t, reason(err), "INVALID_ARGUMENT")
 }

@@ -62,7 +62,30 @@ func (m Message) draft() (*draft, error) {
 	if m.jobType != "" && encoded.Type != m.jobType {
 		return nil, invalid("Type cannot change the job type %s. Use NewMessage", m.jobType)
 	}
-	return encoded, m.err
+	return encoded, firstError(m.err, m.fitDefaults(encoded))
+}
+
+// fitDefaults removes the defaults that a schedule or follow-up cannot have, and explains a conflict with a default.
+func (m Message) fitDefaults(encoded *draft) error {
+	if len(m.defaults) == 0 {
+		return nil
+	}
+	own, err := Message{options: m.options}.draft()
+	switch {
+	case err != nil:
+		return err
+	case own.Repeat != nil:
+		encoded.DelayMs, encoded.MaxDelayMs, encoded.KeepMs = own.DelayMs, own.MaxDelayMs, own.KeepMs
+		encoded.OnConflict = own.OnConflict
+	case encoded.BatchTimeoutMs > 0:
+		encoded.DelayMs, encoded.MaxDelayMs, encoded.TtlMs = own.DelayMs, own.MaxDelayMs, own.TtlMs
+		if encoded.OnConflict == proto.OnConflict_ON_CONFLICT_REPLACE {
+			encoded.OnConflict = own.OnConflict
+		}
+	case encoded.KeepMs > own.KeepMs && own.IdempotencyKey != "" && own.UniqueKey == "":
+		return invalid("job type %s sets Keep, so IdempotencyKey requires a UniqueKey. Add one, or pass Keep(0)", m.jobType)
+	}
+	return nil
 }
 
 // check repeats rules of the broker, which a unit test would otherwise miss, and a job would learn only after its work.

@@ -3,7 +3,7 @@
 
 const { ATTEMPT } = require('./attempt.js');
 const { Permanent } = require('./job.js');
-const { Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
+const { INHERITED, Message, OPTIONS, checkOptions, labelAsJson } = require('./message.js');
 const { dispatcher } = require('./route.js');
 const validate = require('./validate.js');
 
@@ -50,8 +50,33 @@ const merge = (defaults, own) => {
   if (own.at !== undefined) {
     given.delayMs = own.delayMs;
   }
+  if (own.cron !== undefined || own.everyMs !== undefined) {
+    for (const field of ['delayMs', 'maxDelayMs', 'keepMs', 'onConflict']) {
+      given[field] = own[field]; // These defaults cannot apply to a schedule.
+    }
+  }
+  if (given.keepMs && own.keepMs === undefined && given.idempotencyKey && !given.uniqueKey) {
+    throw new TypeError(
+      `Job type ${given.type} sets keepMs, so idempotencyKey requires a uniqueKey. Add one, or pass keepMs: 0`,
+    );
+  }
   labelAsJson(given.headers);
   return given;
+};
+
+/** Otherwise, a handler that mistakes the job for the payload would read undefined, and succeed. */
+const guardPayloadFields = (job, payload) => {
+  for (const field of Object.keys(payload).filter((key) => !(key in job) && key !== 'toJSON')) {
+    Object.defineProperty(job, field, {
+      configurable: true,
+      get() {
+        throw new TypeError(`A job has no property ${field}. The payload is the second argument: (job, payload)`);
+      },
+      set(value) {
+        Object.defineProperty(this, field, { value, writable: true, enumerable: true });
+      },
+    });
+  }
 };
 
 const jobType = (name, definition, ...rest) => {
@@ -81,7 +106,10 @@ const jobType = (name, definition, ...rest) => {
     if (schema) {
       parse(name, schema, JSON.parse(encoded), TypeError);
     }
-    return new Message(queue, encoded, merge(defaults, options));
+    const built = new Message(queue, encoded, merge(defaults, options));
+    const inherited = Object.keys(defaults).filter((field) => options[field] === undefined);
+    INHERITED.set(built, inherited);
+    return built;
   };
 
   const handler = (work, ...extra) => {
@@ -94,7 +122,11 @@ const jobType = (name, definition, ...rest) => {
         throw new Permanent(`the job has used all ${maxAttempts} attempts of its type`);
       }
       job.isLastAttempt ||= attempt.remaining === 1;
-      return work(job, schema ? parse(name, schema, job.json(), Permanent) : job.json());
+      const payload = schema ? parse(name, schema, job.json(), Permanent) : job.json();
+      if (work.length === 1 && validate.isObject(payload)) {
+        guardPayloadFields(job, payload);
+      }
+      return work(job, payload);
     };
     return dispatcher([{ name, queue, handler: typed }]);
   };

@@ -124,7 +124,7 @@ class Stopped extends Error {
 /** With `data` undefined, a handler that was written for BullMQ could succeed without its payload. */
 const JOB = Object.defineProperty({}, 'data', {
   get() {
-    throw new TypeError('A job has no property data. Use job.json(), or job.payload');
+    throw new TypeError('A job has no property data. Use job.json(), or the second argument of a typed handler');
   },
 });
 

@@ -18,6 +18,9 @@ const ON_CONFLICT = ['fail', 'skip', 'replace'];
 // Unlike instanceof, this also recognizes a message from another copy of the package.
 const ENCODE = Symbol.for('vez-client.encode');
 
+// For the messages of job types: the options that come from the type's defaults.
+const INHERITED = new WeakMap();
+
 // Options of other job queues, and what to use instead.
 const HABITS = Object.entries({
   name: 'Use a job type (jobType) to choose the handler, or uniqueKey to identify a single job',
@@ -162,8 +165,12 @@ class Message {
     throw new TypeError('A Message cannot be a payload. It contains its queue, so call publish(message)');
   }
 
-  [ENCODE](handleByDefault) {
+  [ENCODE](handleByDefault, isFollowUp) {
     const encoded = { ...this.#fields };
+    if (isFollowUp) {
+      const unfit = ['delayMs', 'maxDelayMs', 'ttlMs', ON_CONFLICT[encoded.onConflict] === 'replace' && 'onConflict'];
+      unfit.filter((field) => INHERITED.get(this)?.includes(field)).forEach((field) => delete encoded[field]);
+    }
     const wantsKey = encoded.keepMs > 0 || (encoded.idAsKey ?? handleByDefault);
     encoded.idAsKey = (wantsKey && !encoded.uniqueKey && !encoded.idempotencyKey) || undefined;
     encoded.headers = { ...encoded.headers }; // Each publish adds its own trace.
@@ -175,11 +182,11 @@ class Message {
 }
 
 /** Returns the vez.v1.NewMessage for one publish of a Message. */
-const encode = (message, handleByDefault = false) => {
+const encode = (message, handleByDefault = false, isFollowUp = false) => {
   if (!message?.[ENCODE]) {
     throw new TypeError("A Message is required. Use a job type's message(payload), or new Message(queue, payload)");
   }
-  return message[ENCODE](handleByDefault);
+  return message[ENCODE](handleByDefault, isFollowUp);
 };
 
 /** Returns the Message for the arguments of `publish`: a message, or a queue, a payload and options. */
@@ -194,7 +201,7 @@ const messageOf = (first, ...rest) => {
 
 /** Returns the vez.v1.NewMessage that opens a batch. */
 const encodeFollowUp = (message, options = {}) => {
-  const encoded = encode(message);
+  const encoded = encode(message, false, true);
   const { timeoutMs } = validate.options('batch options', options, { timeoutMs: WEEK_MS });
   if (encoded.idempotencyKey || ON_CONFLICT[encoded.onConflict] === 'replace') {
     throw new TypeError(
@@ -220,4 +227,15 @@ const within = (tenant, encoded, batch) => {
     : fail('tenant', `${validate.show(tenant)}, the tenant of the job or batch`, encoded.tenant, RangeError);
 };
 
-module.exports = { Message, OPTIONS, checkOptions, encode, encodeFollowUp, labelAsJson, messageOf, within };
+module.exports = {
+  INHERITED,
+  Message,
+  ON_CONFLICT,
+  OPTIONS,
+  checkOptions,
+  encode,
+  encodeFollowUp,
+  labelAsJson,
+  messageOf,
+  within,
+};

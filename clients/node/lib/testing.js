@@ -11,8 +11,8 @@ const { Client } = require('./client.js');
 const { handle } = require('./consumer.js');
 const { warnerOf } = require('./errors.js');
 const { finished } = require('./finished.js');
-const { Effects, Stopped, jobOf, verdictOf } = require('./job.js');
-const { encode } = require('./message.js');
+const { Effects, Permanent, Stopped, jobOf, verdictOf } = require('./job.js');
+const { ON_CONFLICT, encode } = require('./message.js');
 const validate = require('./validate.js');
 
 const START_MS = 60_000;
@@ -45,6 +45,28 @@ const prepare = (message, state = {}) =>
 
 const createJob = (message, state) => prepare(message, state).job;
 
+/** Throws Permanent if the broker would reject an ack because its messages conflict with each other. */
+const checkConflicts = (requests) => {
+  const kinds = new Map();
+  const skipped = new Set();
+  for (const { queue, messages } of requests) {
+    for (const { uniqueKey, onConflict = 0, repeat, opens, batch } of messages) {
+      if (!uniqueKey || skipped.has(batch)) {
+        continue;
+      }
+      const key = `unique key ${uniqueKey} in queue ${queue}`;
+      const kind = repeat ? 'schedule' : opens ? 'batch' : 'message';
+      if (!kinds.has(key)) {
+        kinds.set(key, kind);
+      } else if (kinds.get(key) !== kind || (!repeat && ON_CONFLICT[onConflict] === 'fail')) {
+        throw new Permanent(`cannot publish the job's messages: two of them have the ${key}`);
+      } else if (opens) {
+        skipped.add(opens);
+      }
+    }
+  }
+};
+
 const run = async (handler, message, state) => {
   validate.handler(handler);
   const { job, effects, attempt } = prepare(message, state);
@@ -52,6 +74,7 @@ const run = async (handler, message, state) => {
   let outcome;
   try {
     const { result } = await handle(handler, job, effects);
+    checkConflicts(effects.publish);
     const published = effects.publish.flatMap(({ queue, messages }) =>
       messages.map((sent) => deliver(queue, { ...sent, tenant, lane: sent.lane ?? lane }, STATE).job),
     );

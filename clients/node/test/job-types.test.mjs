@@ -18,6 +18,16 @@ describe('a job type', () => {
     assert.equal((await run(sms.handler(echo), sms.message('text'))).result, 'text');
   });
 
+  it('does not apply its default keepMs to a schedule', async (t) => {
+    const client = clientOf(t);
+    const kept = jobType('kept', { queue: await createQueue(), keepMs: 60_000 });
+    for (const rule of [{ everyMs: 60_000 }, { cron: '0 2 * * *' }]) {
+      const published = await client.publish(kept.message({}, { uniqueKey: 'k', ...rule }));
+      assert.equal((await client.lookup(published)).state, 'RECURRING');
+      assert.throws(() => kept.message({}, { uniqueKey: 'k', keepMs: 1_000, ...rule }), /cannot have keepMs/);
+    }
+  });
+
   it('rejects mistakes at the call', () => {
     const define = (options) => jobType('t', { queue: 'q', ...options });
     for (const [mistake, text] of [
@@ -34,6 +44,7 @@ describe('a job type', () => {
       [() => mail.message(MAIL, { type: 'sms' }), /type must be omitted/],
       [() => mail.message(MAIL, { headers: new Map() }), /headers/],
       [() => mail.handler((job, payload, done) => done()), /callback/],
+      [() => define({ keepMs: 1_000 }).message(1, { idempotencyKey: 'k' }), /type t sets keepMs.*keepMs: 0/],
       [() => route(), /at least one/],
       [() => route(mail), /handler must be a function/],
       [() => route(mail.handler(echo), route(mail.handler(echo))), /one handler for job type mail/],
@@ -48,6 +59,26 @@ describe('a job type', () => {
     const job = createJob(type.message(1, { tenant: undefined, lane: 'b', at: new Date(), headers: { b: '2' } }));
     assert.deepEqual([job.type, job.tenant, job.lane], ['t', 'acme', 'b']);
     assert.deepEqual(job.headers, { a: '1', b: '2', 'content-type': 'application/json' });
+  });
+
+  it('omits defaults, but not options, that a schedule or follow-up cannot have', async (t) => {
+    const [client, queue] = [clientOf(t), await createQueue()];
+    const type = jobType('t', { queue, keepMs: 1_000, delayMs: 1, ttlMs: 1, maxDelayMs: 1, onConflict: 'replace' });
+    const schedule = (options) => client.publish(type.message(1, { uniqueKey: 's', everyMs: 60_000, ...options }));
+    const batch = (options) => client.batch(type.message(1, { uniqueKey: 'b', ...options }), () => {});
+    await assert.rejects(schedule({ delayMs: 1 }), /delay/);
+    await assert.rejects(batch({ ttlMs: 1 }), /ttl/);
+    assert.deepEqual([(await schedule()).status, (await batch()).status], ['created', 'created']);
+  });
+
+  it('fails a handler that mistakes the job for the payload', async () => {
+    const errorOf = async (work) => (await run(mail.handler(work), mail.message(MAIL))).error;
+    for (const work of [({ to }) => to, (payload) => payload.to, (job) => job.data]) {
+      assert.match(String(await errorOf(work)), /second argument/);
+    }
+    for (const work of [() => 1, ({ tenant }) => tenant, (job) => inspect({ ...job }), (job) => (job.to = 1)]) {
+      assert.equal(await errorOf(work), undefined);
+    }
   });
 
   it('dead-letters an invalid payload without quoting it', async () => {
@@ -100,6 +131,19 @@ describe('a job type', () => {
     assert.deepEqual(log().match(/(?<=cannot raise )\w+/g), ['timeoutMs', 'maxAttempts']);
     assert.match(log(), /sms belongs to queue q/);
   });
+});
+
+it('run dead-letters a job whose messages conflict', async () => {
+  const keyed = (options, queue = 'q') => new Message(queue, 1, { uniqueKey: 'k', ...options });
+  const schedule = keyed({ everyMs: 1_000 });
+  for (const [expected, ...messages] of [
+    ['permanent', keyed(), keyed()],
+    ['permanent', schedule, keyed({ onConflict: 'skip' })],
+    ['ack', keyed(), keyed({ onConflict: 'skip' }), keyed({}, 'other')],
+    ['ack', schedule, schedule],
+  ]) {
+    assert.equal((await run((job) => messages.forEach((each) => job.then(each)), keyed())).verdict, expected);
+  }
 });
 
 describe('a route', () => {

@@ -71,6 +71,9 @@ def test_payload_and_result_are_portable_json(client, queue):
     [
         (Mail, {}, "to (missing)"),
         (Mail, {"to": 5}, "to (string_type)"),
+        (Mail, {"to": "a", "ccc": "b"}, "unknown field ccc"),
+        (Model, {"anyValue": 1, "ccc": "b"}, "Pass Model(...)"),
+        (list[Invoice], [{**INVOICE_JSON, "ccc": "b"}], "Pass Invoice(...)"),
         (Invoice, "text", "invalid payload"),
         (Invoice, replace(INVOICE, at=datetime(2026, 1, 2)), "naive datetime"),
         (Model, Model(anyValue=[math.nan]), "not finite"),
@@ -102,6 +105,34 @@ def test_only_dict_works_without_pydantic(monkeypatch):
         vez.JobType("t", Mail, queue="q")
 
 
+def test_schedule_and_follow_up_omit_defaults_but_not_options(client, queue):
+    job_type = vez.JobType("t", dict, queue=queue, keep=1, delay=1, ttl=1, max_delay=1, on_conflict="replace")
+    assert client.publish(job_type.message({}, unique_key="s", every=60)).status == "created"
+    with client.batch(job_type.message({}, unique_key="b")) as batch:
+        assert batch.published.status == "created"
+    with pytest.raises(vez.VezError, match="keep"):
+        client.publish(job_type.message({}, unique_key="s", every=60, keep=1))
+    with pytest.raises(vez.VezError, match="ttl"), client.batch(job_type.message({}, unique_key="c", ttl=1)):
+        pass
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "verdict"),
+    [
+        ({}, {}, "permanent"),
+        ({"every": 1}, {"on_conflict": "skip"}, "permanent"),
+        ({}, {"on_conflict": "skip"}, "ack"),
+        ({"every": 1}, {"every": 1}, "ack"),
+    ],
+)
+def test_run_dead_letters_a_job_whose_messages_conflict(first, second, verdict):
+    def handler(job):
+        for queue, options in (("q", first), ("other", {}), ("q", second)):
+            job.then(vez.Message(queue, "", unique_key="k", **options))
+
+    assert testing.run(handler, ping.message({})).verdict == verdict
+
+
 def test_options_replace_or_extend_the_defaults():
     job_type = vez.JobType("t", dict, queue="q", ttl=1, keep=1, delay=1, limits={"a": 1, "b": 1})
     _, sent = _message.encode(job_type.message({}, keep=2, at=INVOICE.at.replace(year=2000), limits={"b": 2}))
@@ -114,7 +145,9 @@ def test_options_replace_or_extend_the_defaults():
         (lambda: vez.JobType("a b", dict, queue="q"), "whitespace"),
         (lambda: vez.JobType("t", dict, queue="q", unique_key="k"), "one message"),
         (lambda: vez.JobType("t", dict, queue="q", max_attempts=0), "max_attempts"),
-        (lambda: vez.JobType("t", dict, queue="q", retries=3), "unknown option"),
+        (lambda: vez.JobType("t", dict, queue="q", retries=3), "unknown option. Expected one of: max_attempts"),
+        (lambda: vez.JobType("t", dict, queue="q", keep=1).message({}, idempotency_key="k"), "type t sets keep"),
+        (lambda: vez.Client().lookup({"queue": "q", "unique_key": "k"}), "pass vez.Published"),
         (lambda: ping.message({}, type="other"), "type cannot be set"),
         (lambda: ping.handler(lambda job: None), "two arguments"),
         (lambda: vez.route(), "at least one"),
@@ -230,3 +263,11 @@ def test_documented_examples_run_and_mypy_rejects_wrong_payloads(python, tmp_pat
     output = python(MISTAKES, "-m", "mypy", "--strict", "app.py", *examples, prelude=False).finish(1)
     wrong = [f"app.py:{number}" for number, line in enumerate(MISTAKES.splitlines(), 1) if line.endswith("# wrong")]
     assert re.findall(r"(\S+): error", output) == wrong, output
+
+
+@pytest.mark.parametrize("rule", [{"every": 60}, {"cron": "0 2 * * *"}])
+def test_schedule_ignores_only_the_default_keep(client, queue, rule):
+    kept = vez.JobType("kept", dict, queue=queue, keep=60)
+    assert client.publish(kept.message({}, unique_key="k", **rule)).status == "created"
+    with pytest.raises(vez.VezError, match="keep"):
+        client.publish(kept.message({}, unique_key="k", keep=1, **rule))

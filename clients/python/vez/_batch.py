@@ -32,7 +32,7 @@ class Batch:
 
     def __init__(self, client: Client, follow_up: Message, timeout: float | timedelta) -> None:
         self._queue, self._follow_up = _message.encode(follow_up)
-        _message.make_follow_up(self._follow_up, timeout)
+        _message.make_follow_up(self._follow_up, follow_up, timeout)
         self._client = client
         self._cell = client._cells.of(self._queue, self._follow_up.tenant)
         self._members = Members(self._cell.publisher)

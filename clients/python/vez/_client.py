@@ -501,6 +501,11 @@ def _locate(target: Handle | str, unique_key: str, tenant: str) -> tuple[str, st
                 "set handle=True. With an idempotency key, set unique_key"
             )
         return target.queue, target.unique_key, target.tenant
+    if not isinstance(target, str):
+        raise TypeError(
+            f"queue must be a string or a handle, not {type(target).__name__}. For a stored handle, pass "
+            "vez.Published(**fields), or its queue, unique_key and tenant as separate arguments"
+        )
     if unique_key == "":
         raise ValueError("unique_key is missing. Pass the result of publish(), or a queue and a unique key")
     return (

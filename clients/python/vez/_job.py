@@ -180,7 +180,7 @@ class Job:
     def batch(self, follow_up: Message, *, timeout: float | timedelta = BATCH_TIMEOUT) -> JobBatch:
         """Like ``Client.batch``, but the ack publishes the follow-up and its members, as it does for `then`."""
         queue, encoded = self._effects.encode(follow_up)
-        _message.make_follow_up(encoded, timeout)
+        _message.make_follow_up(encoded, follow_up, timeout)
         self._effects.add(queue, self.tenant, encoded, self._effects.batch)
         self._effects.open_batches += 1
         return JobBatch(self, queue, encoded)

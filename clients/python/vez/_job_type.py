@@ -33,7 +33,8 @@ class JobType(Generic[_Payload]):
         queue: the queue of its messages.
         max_attempts: at least 1. It can only lower the queue's setting.
         timeout: for each attempt, in seconds or as a ``timedelta``. It can only lower the queue's setting.
-        defaults: options for each `Message`, except for ``unique_key`` and ``idempotency_key``.
+        defaults: options for each `Message`, except for ``unique_key`` and ``idempotency_key``. A schedule or a
+            follow-up omits those that it cannot have.
     """
 
     def __init__(
@@ -54,6 +55,11 @@ class JobType(Generic[_Payload]):
         self._timeout_ms = 0 if timeout is None else _arguments.millis("timeout", timeout, least=0.001)
         if keys := defaults.keys() & {"unique_key", "idempotency_key"}:
             raise TypeError(f"{min(keys)} identifies one message, not a job type. Pass it to message()")
+        if unknown := defaults.keys() - MessageOptions.__annotations__.keys():
+            known = sorted(MessageOptions.__annotations__.keys() - {"unique_key", "idempotency_key", "type"})
+            raise TypeError(
+                f"{min(unknown)}: unknown option. Expected one of: max_attempts, timeout, {', '.join(known)}"
+            )
         self._defaults = defaults
         self._build(b"", {"unique_key": "any"})  # Validates the defaults, some of which require a key.
         self._codec = DictCodec() if payload is dict else PydanticCodec(payload)
@@ -88,13 +94,29 @@ class JobType(Generic[_Payload]):
         merged: dict[str, Any] = {**self._defaults, **options}
         if "type" in merged:
             raise TypeError("type cannot be set, because it is the name of the job type")
+        inherited = MessageOptions.__annotations__.keys() - options.keys()
+        if options.get("cron") or options.get("every"):
+            for field in inherited & {"at", "delay", "max_delay", "keep", "on_conflict"}:
+                merged.pop(field, None)
+        if (
+            "keep" in inherited
+            and merged.get("keep")
+            and merged.get("idempotency_key")
+            and not merged.get("unique_key")
+        ):
+            raise ValueError(
+                f"Job type {self.name} sets keep, so idempotency_key requires a unique_key. Add one, or pass keep=0"
+            )
         if "at" in options or "delay" in options:
+            inherited.discard("delay")
             merged.update(at=options.get("at"), delay=options.get("delay"))
         for field in ("headers", "limits"):
             layers = [_arguments.mapping(field, each.get(field) or {}) for each in (self._defaults, options)]
             merged[field] = {**layers[0], **layers[1]}
         _message.mark_as_json(merged["headers"])
-        return Message(self.queue, payload, type=self.name, **merged)
+        message = Message(self.queue, payload, type=self.name, **merged)
+        message._inherited = inherited
+        return message
 
     def _apply_limits(self, job: Job) -> None:
         limits = job._limits

@@ -7,7 +7,7 @@ import json
 import math
 import re
 import uuid
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
 from typing import Any, Literal, NoReturn, TypedDict
 
@@ -91,7 +91,7 @@ class Message:
         zone: the time zone of `cron`, such as "Europe/Berlin"; UTC by default.
     """
 
-    __slots__ = ("_at", "_fields", "_handle", "_headers", "_queue")
+    __slots__ = ("_at", "_fields", "_handle", "_headers", "_inherited", "_queue")
 
     def __init__(
         self,
@@ -162,6 +162,7 @@ class Message:
                 raise ValueError("at and delay cannot be combined")
             _arguments.until("at", at)
         self._at = at
+        self._inherited: Collection[str] = ()  # The options that come from the defaults of a job type.
         self._check_keys(on_conflict)
 
     @property
@@ -238,8 +239,13 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
     return encode(message, default_handle=True)
 
 
-def make_follow_up(message: service_pb2.NewMessage, timeout: float | timedelta) -> None:
-    """Lets a message open a batch."""
+def make_follow_up(message: service_pb2.NewMessage, source: Message, timeout: float | timedelta) -> None:
+    """Lets an encoded message open a batch, without the defaults of its job type that cannot apply."""
+    for field in ("delay_ms", "max_delay_ms", "ttl_ms"):
+        if field.removesuffix("_ms") in source._inherited:
+            message.ClearField(field)
+    if "on_conflict" in source._inherited and message.on_conflict == service_pb2.ON_CONFLICT_REPLACE:
+        message.ClearField("on_conflict")
     if message.idempotency_key:
         raise ValueError("idempotency_key is not allowed for a batch. Use unique_key with on_conflict='skip'")
     if message.on_conflict == service_pb2.ON_CONFLICT_REPLACE:

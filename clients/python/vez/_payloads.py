@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import math
 from collections import deque
 from datetime import datetime
@@ -40,7 +41,8 @@ class PydanticCodec:
 
     def encode(self, payload: object) -> bytes:
         encoded = _dump("payload", self._payloads, payload)
-        self.decode(encoded)  # Otherwise, a missing key would only fail in the worker.
+        decoded = self.decode(encoded)  # Otherwise, a missing key would only fail in the worker.
+        _check_fields(payload, decoded)
         return encoded
 
     def encode_result(self, result: object) -> bytes:
@@ -65,6 +67,25 @@ def _dump(field: str, adapter: Any, value: object) -> bytes:
     encoded: bytes = adapter.dump_json(value, by_alias=True, round_trip=True, warnings=False)
     _check_portable(field, adapter.dump_python(value, round_trip=True, warnings=False))
     return encoded
+
+
+def _check_fields(given: Any, decoded: Any) -> None:
+    """Decoding ignores unknown keys, so a misspelt optional field in a dict would be lost."""
+    is_model = hasattr(decoded, "model_fields_set")
+    if is_model or dataclasses.is_dataclass(decoded):
+        if isinstance(given, dict):
+            name = type(decoded).__name__
+            raise TypeError(f"payload has a dict in place of {name}. Pass {name}(...)")
+        for field in vars(decoded) if is_model else [each.name for each in dataclasses.fields(decoded)]:
+            _check_fields(getattr(given, field, None), getattr(decoded, field, None))
+    elif isinstance(given, dict) and isinstance(decoded, dict):
+        if len(given) > len(decoded):
+            raise ValueError(f"payload has the unknown field {min(map(str, given.keys() - decoded.keys()))}")
+        for key, each in given.items():
+            _check_fields(each, decoded.get(key))
+    elif isinstance(given, (list, tuple)) and isinstance(decoded, (list, tuple)):
+        for pair in zip(given, decoded):
+            _check_fields(*pair)
 
 
 def _check_portable(field: str, value: object) -> None:

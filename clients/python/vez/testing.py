@@ -21,7 +21,7 @@ from . import _handler, _message, _route
 from ._async import AsyncClient
 from ._client import Client
 from ._handler import Handler, Outcome
-from ._job import Job, StopReason, StopSignal, job_of
+from ._job import Job, Permanent, StopReason, StopSignal, job_of
 from ._message import Message
 from ._proto import service_pb2
 from ._status import Counts
@@ -88,7 +88,9 @@ def _completed(outcome: Outcome, given: Job) -> Outcome:
     effects = given._effects
     messages, effects.messages, effects.has_ended = effects.messages, [], False
     effects.open_batches = 0
-    if outcome.verdict == "ack":
+    if outcome.verdict == "ack" and (conflict := _find_conflict(messages)):
+        outcome = Outcome("permanent", error=conflict, used=outcome.used)
+    elif outcome.verdict == "ack":
         outcome.published = [
             _delivered(queue, each, given.tenant, given.lane, StopSignal()) for queue, each in messages
         ]
@@ -98,6 +100,26 @@ def _completed(outcome: Outcome, given: Job) -> Outcome:
         outcome.verdict = "permanent"
     outcome.progress = given.progress
     return outcome
+
+
+def _find_conflict(messages: list[tuple[str, service_pb2.NewMessage]]) -> Permanent | None:
+    """Returns an error if the broker would reject an ack because its messages conflict with each other."""
+    kinds: dict[tuple[str, str], str] = {}
+    skipped: set[tuple[str, str]] = set()
+    for queue, each in messages:
+        if not each.unique_key or (each.batch.queue, each.batch.unique_key) in skipped:
+            continue
+        key = (queue, each.unique_key)
+        kind = "schedule" if each.HasField("repeat") else "batch" if each.batch_timeout_ms else "message"
+        if key not in kinds:
+            kinds[key] = kind
+        elif kinds[key] != kind or (kind != "schedule" and each.on_conflict == service_pb2.ON_CONFLICT_FAIL):
+            return Permanent(
+                f"cannot publish the job's messages: two of them have the unique key {each.unique_key} in queue {queue}"
+            )
+        elif kind == "batch":
+            skipped.add(key)
+    return None
 
 
 @contextmanager

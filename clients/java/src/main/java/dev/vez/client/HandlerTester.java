@@ -1,12 +1,16 @@
 package dev.vez.client;
 
+import static dev.vez.protos.vez.v1.OnConflict.ON_CONFLICT_FAIL;
+
 import dev.vez.protos.vez.v1.NewMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -89,12 +93,40 @@ public final class HandlerTester implements Publisher {
       }
       handler.handle(job);
       var unused = job.effects().done(); // Checks the result.
+      checkConflicts(job.effects().messages());
       return new Outcome(job, null);
     } catch (Exception failure) {
       return new Outcome(job, failure);
     } finally {
       if (isStopped) {
         boolean unused = Thread.interrupted();
+      }
+    }
+  }
+
+  /** Throws if the broker would reject an ack because its messages conflict with each other. */
+  private static void checkConflicts(List<Effects.Added> messages) {
+    record Key(String queue, String uniqueKey) {}
+    record Kind(boolean isSchedule, boolean isBatch) {}
+    Map<Key, Kind> kinds = new HashMap<>();
+    Set<Key> skipped = new HashSet<>();
+    for (Effects.Added each : messages) {
+      NewMessage sent = each.encoded();
+      Key key = new Key(each.message().queue(), sent.getUniqueKey());
+      Key batch = new Key(sent.getBatch().getQueue(), sent.getBatch().getUniqueKey());
+      Kind kind = new Kind(sent.hasRepeat(), sent.getBatchTimeoutMs() > 0);
+      Kind held =
+          key.uniqueKey().isEmpty() || skipped.contains(batch) ? null : kinds.put(key, kind);
+      if (held == null) {
+        continue;
+      }
+      if (!held.equals(kind) || (!kind.isSchedule() && sent.getOnConflict() == ON_CONFLICT_FAIL)) {
+        throw new Permanent(
+            "cannot publish the job's messages: two of them have the unique key %s in queue %s"
+                .formatted(key.uniqueKey(), key.queue()));
+      }
+      if (kind.isBatch()) {
+        skipped.add(key);
       }
     }
   }

@@ -37,7 +37,10 @@ public @interface JobType {
   /** The default for {@link Message#keep}, up to 7 days. Does not apply to schedules. */
   int keepSeconds() default 0;
 
-  /** The default for {@link Message#ttl}, up to ten years; 0 for the queue's value. */
+  /**
+   * The default for {@link Message#ttl}, up to ten years; 0 for the queue's value. Does not apply
+   * to the follow-up of a batch.
+   */
   int ttlSeconds() default 0;
 
   /** The default for {@link Message#lane}; empty for no default. */

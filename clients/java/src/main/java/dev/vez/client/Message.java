@@ -108,7 +108,6 @@ public final class Message {
 
   private Message typed(JobType type) {
     Message typed = type(type.name()).keep(Duration.ofSeconds(type.keepSeconds()));
-    typed = type.ttlSeconds() == 0 ? typed : typed.ttl(Duration.ofSeconds(type.ttlSeconds()));
     return type.lane().isEmpty() ? typed : typed.lane(type.lane());
   }
 
@@ -261,9 +260,15 @@ public final class Message {
   }
 
   private Message schedule(Repeat.Builder repeat) {
+    return with(
+        fields.toBuilder().setRepeat(repeat).setKeepMs(hasDefaultKeep() ? 0 : fields.getKeepMs()));
+  }
+
+  private boolean hasDefaultKeep() {
     JobType type = jobType();
-    boolean isDefault = type != null && fields.getKeepMs() == type.keepSeconds() * 1_000L;
-    return with(fields.toBuilder().setRepeat(repeat).setKeepMs(isDefault ? 0 : fields.getKeepMs()));
+    return type != null
+        && type.keepSeconds() > 0
+        && fields.getKeepMs() == type.keepSeconds() * 1_000L;
   }
 
   private static long secondOrMore(String name, Duration duration) {
@@ -291,7 +296,19 @@ public final class Message {
       return fields;
     }
     NewMessage.Builder encoded = fields.toBuilder();
+    JobType type = jobType();
+    if (type != null
+        && type.ttlSeconds() != 0
+        && !fields.hasTtlMs()
+        && fields.getBatchTimeoutMs() == 0) {
+      encoded.setTtlMs(millis("ttlSeconds", Duration.ofSeconds(type.ttlSeconds())));
+    }
     if (needsKey) {
+      if (hasDefaultKeep() && !fields.getIdempotencyKey().isEmpty()) {
+        throw new IllegalArgumentException(
+            "Job type %s sets keep, so idempotencyKey requires a uniqueKey. Add one, or call keep(Duration.ZERO)"
+                .formatted(fields.getType()));
+      }
       if (fields.hasRepeat() || !fields.getIdempotencyKey().isEmpty()) {
         throw new IllegalArgumentException(
             "uniqueKey is required for a schedule, and for idempotencyKey with keep or handle");
@@ -303,7 +320,7 @@ public final class Message {
         encoded.putHeaders("content-type", "application/json");
       }
       encoded.setPayload(Arguments.json("payload", json, codec));
-      if (jobType() != null) {
+      if (type != null) {
         try {
           var unused = Payloads.decode(encoded.getPayload().toByteArray(), json.getClass(), codec);
         } catch (Permanent | UnsupportedOperationException e) {

@@ -13,7 +13,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class JobTypeTest {
 
-  @JobType(name = "mail", queue = "mails", maxAttempts = 2, timeoutSeconds = 1, keepSeconds = 60)
+  @JobType(
+      name = "mail",
+      queue = "mails",
+      maxAttempts = 2,
+      timeoutSeconds = 1,
+      keepSeconds = 60,
+      ttlSeconds = 60)
   record Mail() {}
 
   private static final JsonCodec MAILS =
@@ -65,6 +71,38 @@ final class JobTypeTest {
   void shouldNotApplyTheDefaultKeepToASchedule() {
     assertThat(MAIL.encode(MAILS).getKeepMs()).isEqualTo(60_000);
     assertThat(MAIL.uniqueKey("k").every(Duration.ofHours(1)).encode(MAILS).getKeepMs()).isZero();
+  }
+
+  @Test
+  void shouldNotApplyTheDefaultTtlToAFollowUp() {
+    Duration minute = Duration.ofMinutes(1);
+
+    assertThat(List.of(MAIL, MAIL.followUp(minute), MAIL.ttl(minute).followUp(minute)))
+        .map(each -> each.encode(MAILS).getTtlMs())
+        .containsExactly(60_000L, 0L, 60_000L);
+  }
+
+  @Test
+  void shouldSayThatKeepComesFromTheType() {
+    assertThatThrownBy(() -> MAIL.idempotencyKey("k").encode(MAILS))
+        .hasMessageContaining("type mail sets keep");
+    assertThat(MAIL.idempotencyKey("k").keep(Duration.ZERO).encode(MAILS).getIdAsKey()).isFalse();
+  }
+
+  @Test
+  void shouldDeadLetterAJobWhoseMessagesConflict() {
+    Message keyed = MAIL.uniqueKey("k");
+    Message skip = keyed.onConflict(OnConflict.SKIP);
+    Message schedule = keyed.every(Duration.ofHours(1));
+
+    assertThat(chain(keyed, keyed).verdict()).isInstanceOf(Permanent.class);
+    assertThat(chain(schedule, skip).verdict()).isInstanceOf(Permanent.class);
+    assertThat(chain(keyed, skip, keyed.queue("other")).failure()).isNull();
+    assertThat(chain(schedule, schedule).failure()).isNull();
+  }
+
+  private Outcome chain(Message... messages) {
+    return tester.run(job -> List.of(messages).forEach(job::then), UNTYPED);
   }
 
   @Test
