@@ -35,7 +35,7 @@ const (
 type Counts struct {
 	Unfinished, Succeeded, Failed, Dropped int
 
-	// AllSucceeded is whether the batch was closed and every member has succeeded, including those of nested batches.
+	// AllSucceeded is whether the batch was closed and all members succeeded, including members of nested batches.
 	AllSucceeded bool
 }
 

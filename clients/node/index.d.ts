@@ -106,7 +106,7 @@ export interface Counts {
   failed: number;
   dropped: number;
 
-  /** Whether the batch was closed and every member succeeded, including those of nested batches. */
+  /** Whether the batch was closed and all members succeeded, including members of nested batches. */
   allSucceeded: boolean;
 }
 

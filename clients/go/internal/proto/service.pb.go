@@ -234,9 +234,9 @@ const (
 	PublishStatus_PUBLISH_STATUS_UNSPECIFIED PublishStatus = 0
 	// The message was stored. A retry with the same `RetryKey` reports this, even after a replacement.
 	PublishStatus_PUBLISH_STATUS_CREATED PublishStatus = 1
-	// Nothing was stored. `message_id` is that of an earlier message with the same idempotency key.
+	// Nothing was stored. `message_id` identifies the original message with this idempotency key.
 	PublishStatus_PUBLISH_STATUS_DUPLICATE PublishStatus = 2
-	// Nothing was stored. `message_id` is that of the message that holds the unique key.
+	// Nothing was stored. `message_id` identifies the existing message with this unique key.
 	PublishStatus_PUBLISH_STATUS_SKIPPED PublishStatus = 3
 	// The message was stored, and has replaced the one that held the unique key.
 	PublishStatus_PUBLISH_STATUS_REPLACED PublishStatus = 4
@@ -888,7 +888,7 @@ type BatchCounts struct {
 	Failed uint64 `protobuf:"varint,3,opt,name=failed,proto3" json:"failed,omitempty"`
 	// Cancelled, replaced, expired or purged.
 	Dropped uint64 `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
-	// Whether the batch was closed and every member has succeeded, including those of nested batches.
+	// Whether the batch was closed and all members succeeded, including members of nested batches.
 	AllSucceeded bool `protobuf:"varint,5,opt,name=all_succeeded,json=allSucceeded,proto3" json:"all_succeeded,omitempty"`
 }
 

@@ -16,9 +16,9 @@ public record Published(String id, Status status, String queue, String tenant, S
   public enum Status {
     /** The message was stored. */
     CREATED,
-    /** Nothing was stored. The ID is that of an earlier message with the same idempotency key. */
+    /** Nothing was stored. The ID identifies the original message with this idempotency key. */
     DUPLICATE,
-    /** Nothing was stored. The ID is that of the message that holds the unique key. */
+    /** Nothing was stored. The ID identifies the existing message with this unique key. */
     SKIPPED,
     /** The message has replaced the one that held the unique key. */
     REPLACED

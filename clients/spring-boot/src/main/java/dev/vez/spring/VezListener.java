@@ -28,8 +28,8 @@ import java.lang.annotation.Target;
 public @interface VezListener {
 
   /**
-   * The queue, which is created if it is missing; by default, that of the payload's job type. May
-   * contain {@code ${placeholders}}.
+   * The queue to consume, created if it is missing. Defaults to the job type's queue. May contain
+   * {@code ${placeholders}}.
    */
   String value() default "";
 }

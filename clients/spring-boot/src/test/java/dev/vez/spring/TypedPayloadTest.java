@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The JSON of job types, with the client's default codec and with those of the starter. */
+/** Tests typed payloads with the client's default JSON codec and the starter's codecs. */
 final class TypedPayloadTest {
 
   record Line(BigDecimal amount, @Nullable String note) {}

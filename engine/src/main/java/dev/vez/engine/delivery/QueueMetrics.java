@@ -17,6 +17,7 @@ import dev.vez.domain.effect.SchedulingRounds;
 import dev.vez.domain.effect.StoppedAttemptFailed;
 import dev.vez.domain.effect.SweepFinished;
 import dev.vez.domain.effect.ThrottleDecisions;
+import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.record.SweepTask;
@@ -30,6 +31,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -181,8 +183,9 @@ public final class QueueMetrics {
     } else if (command instanceof AckAndPublish ack
         && outcome instanceof AckAndPublish.Published(var skipped)) {
       add(of(ack.queue(), tallies), QueueEvent.ACKED, 1);
+      Set<MessageId> skippedIds = Set.copyOf(skipped);
       for (PublishMessages each : ack.publish()) {
-        long stored = each.messages().stream().filter(it -> !skipped.contains(it.id())).count();
+        long stored = each.messages().stream().filter(it -> !skippedIds.contains(it.id())).count();
         add(of(each.queue(), tallies), QueueEvent.PUBLISHED, stored);
       }
     } else if (command instanceof StopJob stop && outcome instanceof StopJob.Stopping) {

@@ -10,8 +10,8 @@ import dev.vez.domain.queue.state.MessageQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a unique key is held. A key can be free although it still has a record: that of a
- * kept outcome, or of a message that has expired or was cancelled, and has not been removed yet.
+ * Decides whether a unique key is held. A record does not imply a claim: kept outcomes, expired
+ * messages and cancelled messages have records until they are removed.
  */
 public final class KeyClaims {
 
