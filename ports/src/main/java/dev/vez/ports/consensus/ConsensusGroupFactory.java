@@ -6,7 +6,7 @@ import dev.vez.ports.storage.DamagedStoreException;
 import java.util.List;
 import java.util.Optional;
 
-/** Opens this node's replica of the group. */
+/** Opens this node's replicas of the groups. Thread-safe. */
 public interface ConsensusGroupFactory extends AutoCloseable {
 
   /**
@@ -22,6 +22,13 @@ public interface ConsensusGroupFactory extends AutoCloseable {
    *     log is missing, the group reports this as a failure after its start
    */
   ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers);
+
+  /**
+   * Deletes the log and the snapshots of a group, which must be stopped or not open. Afterwards,
+   * the group can be opened again, as a new replica. Blocks. Idempotent: another call completes a
+   * deletion that a crash has interrupted. The default is for groups without a log.
+   */
+  default void delete(int group) {}
 
   /**
    * Returns the handler for the library's requests from other nodes. Empty if the library needs no
