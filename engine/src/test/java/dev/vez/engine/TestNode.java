@@ -434,6 +434,21 @@ public final class TestNode {
     }
 
     @Override
+    public boolean exists(int group) {
+      return disk.exists(group);
+    }
+
+    @Override
+    public void delete(int group) {
+      disk.delete(group);
+    }
+
+    @Override
+    public void setAside(int group) {
+      disk.setAside(group);
+    }
+
+    @Override
     public AppliedPosition restore(int group, Path checkpoint) {
       return disk.restore(group, checkpoint);
     }

@@ -25,10 +25,16 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** Opens the store of a node, which is a RocksDB database. Thread-safe. */
+/** Opens the stores of a node: a RocksDB database for each group. Thread-safe. */
 public final class RocksDbStateStores implements StateStoreFactory {
 
-  private static final String GROUP_FOLDER_PREFIX = "group-";
+  static final String GROUP_FOLDER_PREFIX = "group-";
+
+  /** Subfolder for the stores that were {@linkplain #setAside set aside}. */
+  static final String SET_ASIDE = "set-aside";
+
+  /** Subfolder for the stores that are being deleted. Emptied at startup. */
+  private static final String DELETED = "deleted";
 
   private final Path dataFolder;
   private final RocksDbOptions options;
@@ -60,6 +66,7 @@ public final class RocksDbStateStores implements StateStoreFactory {
     try {
       Files.createDirectories(this.dataFolder);
       StoreFolders.deleteAll(checkpoints());
+      StoreFolders.deleteAll(this.dataFolder.resolve(DELETED));
     } catch (IOException e) {
       throw new StoreException("The folder " + this.dataFolder + " could not be prepared", e);
     }
@@ -67,7 +74,7 @@ public final class RocksDbStateStores implements StateStoreFactory {
     this.memory = new SharedMemory(options);
   }
 
-  /** Whether the store of a group exists. If not, {@link #open} would create it. */
+  @Override
   public boolean exists(int group) {
     try {
       return folder(group).current().isPresent();
@@ -108,6 +115,40 @@ public final class RocksDbStateStores implements StateStoreFactory {
     }
     IndexFile.createAll(path, 0);
     folder.complete();
+  }
+
+  @Override
+  public void delete(int group) {
+    reserve(group);
+    try {
+      Path moved = dataFolder.resolve(DELETED).resolve(GROUP_FOLDER_PREFIX + group);
+      StoreFolders.deleteAll(moved); // Left over if an earlier call has failed.
+      moveInto(DELETED, group);
+      StoreFolders.deleteAll(moved);
+    } catch (IOException e) {
+      throw new StoreException("The store of group " + group + " could not be deleted", e);
+    } finally {
+      release(group);
+    }
+  }
+
+  @Override
+  public void setAside(int group) {
+    reserve(group);
+    try {
+      moveInto(SET_ASIDE, group);
+    } catch (IOException e) {
+      throw new StoreException("The store of group " + group + " could not be set aside", e);
+    } finally {
+      release(group);
+    }
+  }
+
+  private void moveInto(String subfolder, int group) throws IOException {
+    Path folder = dataFolder.resolve(GROUP_FOLDER_PREFIX + group);
+    if (Files.exists(folder)) {
+      StoreFolders.moveInto(folder, dataFolder.resolve(subfolder));
+    }
   }
 
   @Override

@@ -15,8 +15,10 @@ import dev.vez.ports.storage.DamagedStoreException;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Checks and salvages the stores of a node that is not running. */
@@ -34,6 +36,34 @@ public final class StoreMaintenance implements AutoCloseable {
     this.dataFolder = dataFolder.toAbsolutePath();
     NativeLibrary.load(libraryFolder);
     this.memory = new SharedMemory(options);
+  }
+
+  /** Returns the numbers of the groups that have a store, in ascending order. */
+  public List<Integer> groups() {
+    return groupsIn(dataFolder);
+  }
+
+  /**
+   * As {@link #groups}, for the stores that were set aside. They can be checked and salvaged too.
+   */
+  public List<Integer> groupsSetAside() {
+    return groupsIn(dataFolder.resolve(RocksDbStateStores.SET_ASIDE));
+  }
+
+  private static List<Integer> groupsIn(Path folder) {
+    String prefix = RocksDbStateStores.GROUP_FOLDER_PREFIX;
+    try (var entries = Files.list(folder)) {
+      return entries
+          .map(entry -> entry.getFileName().toString())
+          .filter(name -> name.matches(prefix + "[0-9]+"))
+          .map(name -> Integer.valueOf(name.substring(prefix.length())))
+          .sorted()
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw new StoreException("The stores in " + folder + " cannot be listed", e);
+    }
   }
 
   /**
@@ -108,8 +138,12 @@ public final class StoreMaintenance implements AutoCloseable {
   }
 
   private Path store(int group) throws IOException {
+    Optional<Path> aside =
+        RocksDbStateStores.folder(dataFolder.resolve(RocksDbStateStores.SET_ASIDE), group)
+            .current();
     return RocksDbStateStores.folder(dataFolder, group)
         .current()
+        .or(() -> aside)
         .orElseThrow(
             () ->
                 new DamagedStoreException(

@@ -1,5 +1,6 @@
 package dev.vez.app.config;
 
+import dev.vez.ports.limit.GroupShares;
 import java.nio.file.Path;
 
 /** The complete, validated configuration of a server. */
@@ -56,5 +57,10 @@ public final class Config {
   /** Address at which clients reach this node, as the cluster reports it to them. */
   public HostAndPort advertisedClientAddress() {
     return ClusterKeys.advertisedToClients(values);
+  }
+
+  /** Returns how the groups divide the memory. */
+  public GroupShares groupShares() {
+    return new GroupShares(number(ConfigKeys.GROUPS_MAX));
   }
 }

@@ -10,6 +10,7 @@ import static dev.vez.app.config.ValueType.wholeNumber;
 
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.hooks.OnScriptError;
+import dev.vez.ports.limit.GroupShares;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
@@ -69,6 +70,15 @@ public final class ConfigKeys {
           wholeNumber(0, 1_000_000_000),
           (long) ENGINE.initialSettings().maxAttempts(),
           "Number of failed attempts after which a message moves to the dead-letter queue; 0 for no limit.");
+
+  public static final ConfigKey<Long> GROUPS_MAX =
+      new ConfigKey<>(
+          "groups.max",
+          wholeNumber(0, GroupShares.GROUPS_LIMIT),
+          0L,
+          "Maximum number of Raft groups besides `default`. If it is not 0, the groups"
+              + " [divide the memory](#memory-of-groups). In a cluster, the smallest value of all nodes"
+              + " applies.");
 
   public static final ConfigKey<Boolean> SCRIPTS_ENABLED =
       new ConfigKey<>(
@@ -211,6 +221,7 @@ public final class ConfigKeys {
           TlsKeys.AUTHORITIES,
           MAX_IN_FLIGHT,
           MAX_ATTEMPTS,
+          GROUPS_MAX,
           SCRIPTS_ENABLED,
           SCRIPT_TIMEOUT_MS,
           SCRIPT_MEMORY_BYTES,

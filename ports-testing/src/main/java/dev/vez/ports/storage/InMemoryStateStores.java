@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -14,6 +15,7 @@ public final class InMemoryStateStores implements StateStoreFactory {
 
   private final InMemoryCheckpoints checkpoints;
   private final Map<Integer, RecordImage> disk = new HashMap<>();
+  private final Map<Integer, RecordImage> aside = new HashMap<>();
   private final Map<Integer, InMemoryStateStore> open = new HashMap<>();
 
   public InMemoryStateStores() {
@@ -29,10 +31,7 @@ public final class InMemoryStateStores implements StateStoreFactory {
 
   @Override
   public synchronized InMemoryStateStore open(int group) {
-    if (open.containsKey(group)) {
-      throw new StoreException(
-          "Expected the store of group " + group + " to be closed, but it is open");
-    }
+    requireClosed(group);
     var synced = disk.computeIfAbsent(group, _ -> new RecordImage());
     var store = new InMemoryStateStore(group, synced, checkpoints, () -> onClosed(group));
     open.put(group, store);
@@ -41,13 +40,35 @@ public final class InMemoryStateStores implements StateStoreFactory {
 
   @Override
   public synchronized AppliedPosition restore(int group, Path checkpoint) {
-    if (open.containsKey(group)) {
-      throw new StoreException(
-          "Expected the store of group " + group + " to be closed, but it is open");
-    }
+    requireClosed(group);
     var image = checkpoints.get(checkpoint, group).copy();
     disk.put(group, image);
     return image.position();
+  }
+
+  @Override
+  public synchronized boolean exists(int group) {
+    return disk.containsKey(group);
+  }
+
+  @Override
+  public synchronized void delete(int group) {
+    requireClosed(group);
+    disk.remove(group);
+  }
+
+  @Override
+  public synchronized void setAside(int group) {
+    requireClosed(group);
+    RecordImage image = disk.remove(group);
+    if (image != null) {
+      aside.put(group, image);
+    }
+  }
+
+  /** Returns the content of a store that was {@linkplain #setAside set aside}. */
+  public synchronized Optional<RecordImage> salvageable(int group) {
+    return Optional.ofNullable(aside.get(group));
   }
 
   /** Simulates a power failure: all stores are closed, and unsynced data is lost. */
@@ -78,5 +99,11 @@ public final class InMemoryStateStores implements StateStoreFactory {
 
   private synchronized void onClosed(int group) {
     open.remove(group);
+  }
+
+  private void requireClosed(int group) {
+    if (open.containsKey(group)) {
+      throw new StoreException("The store of group " + group + " is open");
+    }
   }
 }

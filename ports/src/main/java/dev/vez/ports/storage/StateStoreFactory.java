@@ -3,7 +3,7 @@ package dev.vez.ports.storage;
 import dev.vez.domain.id.QueueId;
 import java.nio.file.Path;
 
-/** Opens the store of this node. */
+/** Opens the stores of this node, one for each group. Thread-safe. */
 public interface StateStoreFactory extends AutoCloseable {
 
   /**
@@ -14,6 +14,24 @@ public interface StateStoreFactory extends AutoCloseable {
    *     deleted
    */
   StateStore open(int group);
+
+  /** Whether the store of a group exists. If not, {@link #open} would create it. */
+  boolean exists(int group);
+
+  /**
+   * Deletes a store. Blocks. Idempotent. After a crash at any time, the store is either complete or
+   * does not exist.
+   *
+   * @throws StoreException if the store is open or cannot be deleted
+   */
+  void delete(int group);
+
+  /**
+   * As {@link #delete}, but keeps the data where {@code vez store salvage} can read it.
+   *
+   * @throws StoreException if the store is open or cannot be moved
+   */
+  void setAside(int group);
 
   /**
    * Replaces the state with a checkpoint. The store must be closed. The checkpoint is verified

@@ -197,6 +197,21 @@ final class Patches {
     }
 
     @Override
+    public boolean exists(int group) {
+      return stores.exists(group);
+    }
+
+    @Override
+    public void delete(int group) {
+      stores.delete(group);
+    }
+
+    @Override
+    public void setAside(int group) {
+      stores.setAside(group);
+    }
+
+    @Override
     public AppliedPosition restore(int group, Path checkpoint) {
       return stores.restore(group, checkpoint);
     }

@@ -75,6 +75,21 @@ final class FaultyStores implements StateStoreFactory {
   }
 
   @Override
+  public boolean exists(int group) {
+    return disk.exists(group);
+  }
+
+  @Override
+  public void delete(int group) {
+    disk.delete(group);
+  }
+
+  @Override
+  public void setAside(int group) {
+    disk.setAside(group);
+  }
+
+  @Override
   public AppliedPosition restore(int group, Path checkpoint) {
     AppliedPosition restored = disk.restore(group, checkpoint);
     try (InMemoryStateStore store = disk.open(group)) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,15 @@ public final class StoreFolders {
     if (parent != null) {
       sync(parent);
     }
+  }
+
+  /** Moves a folder into another one, which is created if missing. Atomic and durable. */
+  public static void moveInto(Path folder, Path parent) throws IOException {
+    Files.createDirectories(parent);
+    syncParent(parent);
+    Files.move(folder, parent.resolve(folder.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+    sync(parent);
+    syncParent(folder);
   }
 
   /** Hard-links a file, or copies it if it is on another file system. */
