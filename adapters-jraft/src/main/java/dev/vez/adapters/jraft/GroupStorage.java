@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
   private final long loggedIndex;
   private final PeerTransport peers;
   private final SnapshotCopyMeter meter;
+  private final LongUnaryOperator share;
   private @Nullable LogStorage log;
   private volatile boolean isIncomplete;
   private volatile long term;
@@ -50,7 +53,12 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
   private volatile boolean logOpened;
 
   private GroupStorage(
-      Path folder, long loggedIndex, PeerTransport peers, SnapshotCopyMeter meter) {
+      Path folder,
+      long loggedIndex,
+      PeerTransport peers,
+      SnapshotCopyMeter meter,
+      LongUnaryOperator share) {
+    this.share = share;
     this.folder = folder;
     this.loggedIndex = loggedIndex;
     this.peers = peers;
@@ -62,18 +70,24 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
    *
    * @param loggedIndex an index that the log has reached, 0 if it never had an entry
    * @param peers for copying the leader's snapshot
+   * @param share returns the group's share of a memory budget
    * @throws DamagedStoreException if there is a log but no vote file: without its votes, this node
    *     could vote twice in one term
    */
   static GroupStorage in(
-      Path folder, long loggedIndex, PeerTransport peers, SnapshotCopyMeter meter) {
-    GroupStorage storage = new GroupStorage(folder, loggedIndex, peers, meter);
+      Path folder,
+      long loggedIndex,
+      PeerTransport peers,
+      SnapshotCopyMeter meter,
+      LongUnaryOperator share) {
+    GroupStorage storage = new GroupStorage(folder, loggedIndex, peers, meter, share);
     try {
       Files.createDirectories(folder);
       if (storage.isFresh()) {
         if (!Files.exists(folder.resolve(UNVOTED))) {
           Files.createFile(folder.resolve(UNVOTED));
           SnapshotFolder.sync(folder);
+          SnapshotFolder.sync(folder.resolveSibling("."));
         }
       } else if (!Files.exists(folder.resolve(META).resolve(META_FILE))
           && !Files.exists(folder.resolve(UNVOTED))) {
@@ -84,6 +98,27 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
       throw new UncheckedIOException(e);
     }
     return storage;
+  }
+
+  /** Deletes a group's directory. Renames it first, so that a crash never leaves half a log. */
+  static void delete(Path folder) throws IOException {
+    Path deleted = folder.resolveSibling(folder.getFileName() + ".deleted");
+    deleteAll(deleted);
+    if (Files.exists(folder)) {
+      Files.move(folder, deleted, StandardCopyOption.ATOMIC_MOVE);
+      SnapshotFolder.sync(folder.resolveSibling("."));
+      deleteAll(deleted);
+    }
+  }
+
+  private static void deleteAll(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> found = Files.walk(folder)) {
+        for (Path path : found.toList().reversed()) {
+          Files.delete(path);
+        }
+      }
+    }
   }
 
   /** Whether the directory contains no log and no votes. */
@@ -148,7 +183,7 @@ final class GroupStorage extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    LogStorage created = super.createLogStorage(uri, options);
+    LogStorage created = new LogDatabase(uri, options, share);
     log = created;
     return created;
   }

@@ -294,7 +294,9 @@ final class JraftConsensusGroup implements ConsensusGroup {
       LOG.info("Group {}: stopping this replica: {}", node.getGroupId(), cause);
     }
     if (current == null) {
-      onStopped.run();
+      if (first) {
+        onStopped.run();
+      }
       return;
     }
     current.close();

@@ -4,12 +4,15 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
+import dev.vez.ports.consensus.FirstElection;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
+import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,26 +21,28 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Opens this node's group with SOFAJRaft. */
+/** Opens this node's replicas with SOFAJRaft, one JRaft node for each group. Thread-safe. */
 public final class JraftConsensusGroups implements ConsensusGroupFactory {
 
   private final JraftSettings settings;
   private final PeerTransport peers;
   private final SnapshotCopyMeter meter;
+  private final GroupShares shares;
   private final PeerRequests requests = new PeerRequests();
   private final Set<Integer> open = ConcurrentHashMap.newKeySet();
   private boolean closed;
 
   /**
    * @param peers sends requests to other nodes, whose {@link #peerService} answers them
-   * @param meter measures and limits the copying of the leader's snapshot
+   * @param meter measures and limits the copying of snapshots
+   * @param shares how the groups divide the memory, and the log size between snapshots
    */
   public JraftConsensusGroups(
-      JraftSettings settings, PeerTransport peers, SnapshotCopyMeter meter) {
+      JraftSettings settings, PeerTransport peers, SnapshotCopyMeter meter, GroupShares shares) {
     this.settings = settings;
     this.peers = peers;
     this.meter = meter;
-    JraftProcess.use(settings.groupId(0));
+    this.shares = shares;
     NodeManager.getInstance().addAddress(Address.parse(settings.address()).endpoint());
   }
 
@@ -89,7 +94,9 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
     String groupId = settings.groupId(group);
     Path folder = settings.groupFolder(group);
     PeerId self = Members.peer(settings.nodeId(), settings.address());
-    GroupStorage storage = GroupStorage.in(folder, logged.index(), peers, meter);
+    GroupStorage storage =
+        GroupStorage.in(
+            folder, logged.index(), peers, meter.forReplica(), budget -> shares.of(group, budget));
     boolean fresh = storage.isFresh();
     if (fresh && logged.index() > 0) {
       // JRaft would start a new log at index 1, and the store would skip its entries as already
@@ -99,19 +106,53 @@ public final class JraftConsensusGroups implements ConsensusGroupFactory {
     }
     boolean founder = !initialMembers.isEmpty();
     JoinGuard guard = JoinGuard.of(folder, fresh, founder);
-    JraftProcess.use(groupId);
+
     JraftGroupOptions options =
         new JraftGroupOptions(
             settings,
+            group,
+            shares,
             peers,
             Members.configuration(initialMembers),
             MemberNode.electionPriority(guard));
-    return new JraftConsensusGroup(
-        settings,
-        new MemberNode(groupId, self, guard, storage::term, storage::cancelDownload),
-        options,
-        storage,
-        () -> open.remove(group));
+    JraftProcess.use(groupId);
+    requests.add(groupId, group);
+    MemberNode node = new MemberNode(groupId, self, guard, storage::term, storage::cancelDownload);
+    ConsensusGroup opened =
+        new JraftConsensusGroup(
+            settings.withSnapshotAfter(
+                settings.snapshotEntries(), shares.of(group, settings.snapshotBytes())),
+            node,
+            options,
+            storage,
+            () -> release(group));
+    FirstElection election =
+        new FirstElection(
+            () -> storage.term() == 0 && node.getNodeState().isActive(),
+            other -> node.wouldGetFirstVote(other, peers),
+            () -> node.standForElection(/* gone= */ 0, /* term= */ 0));
+    opened.whenOpen().thenRun(() -> election.start(settings.nodeId(), initialMembers));
+    return opened;
+  }
+
+  private void release(int group) {
+    requests.remove(settings.groupId(group));
+    JraftProcess.release(settings.groupId(group));
+    open.remove(group);
+  }
+
+  @Override
+  public void delete(int group) {
+    if (!open.add(group)) {
+      throw new IllegalStateException("Group " + group + " is still open");
+    }
+    try {
+      GroupStorage.delete(settings.groupFolder(group));
+    } catch (IOException e) {
+      throw new StoreException("The Raft log of group " + group + " could not be deleted", e);
+    } finally {
+      open.remove(group);
+    }
   }
 
   @Override

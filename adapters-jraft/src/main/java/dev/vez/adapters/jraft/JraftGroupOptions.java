@@ -3,17 +3,28 @@ package dev.vez.adapters.jraft;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroup;
+import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.PeerTransport;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
 
 /**
- * JRaft's options for the group.
+ * JRaft's options for a group.
  *
+ * @param group number of the group
+ * @param shares how the groups divide the memory
  * @param peers sends requests to other nodes
  * @param founders initial members of a new group, empty if this node waits to be added
  * @param priority election priority of this node
  */
 record JraftGroupOptions(
-    JraftSettings settings, PeerTransport peers, Configuration founders, int priority) {
+    JraftSettings settings,
+    int group,
+    GroupShares shares,
+    PeerTransport peers,
+    Configuration founders,
+    int priority) {
 
   private static final int RING_SLOTS = 1024;
   private static final int SENT_AHEAD_MAX = 8;
@@ -27,6 +38,18 @@ record JraftGroupOptions(
   private static final long CACHED_BYTES =
       Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
+  /** JRaft keeps a third of these threads, which only handle votes and other rare responses. */
+  private static final int RPC_THREADS = 6;
+
+  /** Up to this many followers have a thread of their own for their responses. */
+  private static final int RESPONSE_THREADS = 16;
+
+  /**
+   * Heartbeats per election timeout in groups other than {@code default}, which sends ten. They are
+   * most of an idle group's cost.
+   */
+  private static final int HEARTBEATS = 5;
+
   NodeOptions nodeOptions(GroupStorage storage, JraftStateMachine machine) {
     NodeOptions options = new PeerRpcClient.Options(peers);
     storage.configure(options);
@@ -38,11 +61,13 @@ record JraftGroupOptions(
     options.setRpcDefaultTimeout(RPC_TIMEOUT_MS);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
-    options.setSharedElectionTimer(true);
-    options.setSharedVoteTimer(true);
-    options.setSharedStepDownTimer(true);
-    options.setSharedSnapshotTimer(true);
-    options.setSharedTimerPool(true);
+    options.setRpcProcessorThreadPoolSize(RPC_THREADS);
+    // By default, all groups share these threads, and a blocked group would block others.
+    options.setAppendEntriesExecutors(
+        new DefaultFixedThreadsExecutorGroup(
+            Stream.generate(() -> JraftProcess.serialExecutor("vez-jraft-replicate-" + group))
+                .limit(RESPONSE_THREADS)
+                .toArray(ExecutorService[]::new)));
     options.setEnableMetrics(false);
     options.setRaftOptions(raftOptions());
     return options;
@@ -61,7 +86,10 @@ record JraftGroupOptions(
     options.setDisruptorBufferSize(RING_SLOTS);
     // Each request can contain one entry of the maximum size.
     options.setMaxReplicatorInflightMsgs(SENT_AHEAD_MAX);
-    options.setMaxLogsInMemoryBytes(2L * settings.entryBytesMax() + CACHED_BYTES);
+    options.setMaxLogsInMemoryBytes(2L * settings.entryBytesMax() + shares.of(group, CACHED_BYTES));
+    if (group != 0) {
+      options.setElectionHeartbeatFactor(HEARTBEATS);
+    }
     return options;
   }
 }

@@ -226,7 +226,7 @@ final class JraftStateMachine extends StateMachineAdapter {
       @Nullable Throwable failed) {
     awaited.set(null);
     if (position == null) {
-      LOG.warn("Could not take a checkpoint for a snapshot", failed);
+      LOG.warn("Could not take a checkpoint for the snapshot {}", writer.getPath(), failed);
       return status(
           failed == null ? new IllegalStateException("The listener returned no position") : failed);
     }
@@ -242,7 +242,7 @@ final class JraftStateMachine extends StateMachineAdapter {
       SnapshotFolder.finish(writer, position, previous);
       return Status.OK();
     } catch (IOException | RuntimeException | Error e) {
-      LOG.warn("Could not store a snapshot", e);
+      LOG.warn("Could not store the snapshot {}", writer.getPath(), e);
       return status(e);
     }
   }

@@ -21,7 +21,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.TermCheck;
+import dev.vez.ports.peers.PeerResponse;
+import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.telemetry.LogThrottle;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -163,6 +166,32 @@ final class MemberNode extends NodeImpl {
       return TimeoutNowResponse.newBuilder().setTerm(request.getTerm()).setSuccess(false).build();
     }
     return super.handleTimeoutNowRequest(request, done);
+  }
+
+  /** Asks another founder whether it would vote for this node in the first term. Blocks. */
+  boolean wouldGetFirstVote(GroupMember founder, PeerTransport peers) {
+    RequestVoteRequest request =
+        RequestVoteRequest.newBuilder()
+            .setPreVote(true)
+            .setGroupId(getGroupId())
+            .setServerId(getServerId().toString())
+            .setPeerId(Members.peer(founder.nodeId(), founder.address()).toString())
+            .setTerm(1)
+            .setLastLogIndex(0)
+            .setLastLogTerm(0)
+            .build();
+    PeerResponse response =
+        peers
+            .ask(
+                founder.address(),
+                PeerTransport.Lane.HEARTBEATS,
+                RpcMessage.encode(request),
+                getOptions().getElectionTimeoutMs())
+            .toCompletableFuture()
+            .join();
+    return response instanceof PeerResponse.Answered(var answer)
+        && RpcMessage.decode(answer) instanceof RequestVoteResponse vote
+        && vote.getGranted();
   }
 
   /**

@@ -19,12 +19,11 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.peers.PeerService;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Passes requests from other nodes to JRaft's processors. Rejects requests with a forged sender,
@@ -38,17 +37,17 @@ final class PeerRequests implements PeerService {
         Thread _ = Thread.ofVirtual().name("vez-jraft-heartbeat").start(answer);
       };
 
-  private static final long IDLE_SECONDS = 10;
+  /**
+   * The threads of one group, so that a busy or blocked replica delays no other.
+   *
+   * @param appends appends entries in the order in which the leader has sent them
+   */
+  private record GroupThreads(Executor appends, Executor elections) {}
 
-  /** Appends entries in the order in which the leader has sent them. The thread ends when idle. */
-  private final Executor appends =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().daemon().name("vez-jraft-append").factory());
+  /** For groups that are not open, whose requests JRaft rejects at once. */
+  private static final GroupThreads NOT_OPEN = new GroupThreads(HEARTBEATS, HEARTBEATS);
+
+  private final Map<String, GroupThreads> groups = new ConcurrentHashMap<>();
 
   private final AppendEntriesRequestProcessor appendEntries =
       new AppendEntriesRequestProcessor(null);
@@ -59,21 +58,41 @@ final class PeerRequests implements PeerService {
   private final GetFileRequestProcessor files = new GetFileRequestProcessor(null);
   private final PingRequestProcessor pings = new PingRequestProcessor(null);
 
+  /** Gives a group its own threads, until it is {@linkplain #remove removed}. */
+  void add(String groupId, int group) {
+    groups.put(
+        groupId,
+        new GroupThreads(
+            JraftProcess.serialExecutor("vez-jraft-append-" + group),
+            JraftProcess.serialExecutor("vez-jraft-vote-" + group)));
+  }
+
+  void remove(String groupId) {
+    groups.remove(groupId);
+  }
+
+  private GroupThreads threads(String groupId) {
+    return groups.getOrDefault(groupId, NOT_OPEN);
+  }
+
   @Override
   public CompletionStage<Bytes> asked(long node, Bytes request) {
     return switch (RpcMessage.decode(request)) {
       case AppendEntriesRequest append -> {
         check(node, append.getServerId());
         yield run(
-            node, appendEntries, append, RpcMessage.isHeartbeat(append) ? HEARTBEATS : appends);
+            node,
+            appendEntries,
+            append,
+            RpcMessage.isHeartbeat(append) ? HEARTBEATS : threads(append.getGroupId()).appends());
       }
       case RequestVoteRequest vote -> {
         check(node, vote.getServerId());
-        yield run(node, votes, vote, JraftProcess.executor());
+        yield run(node, votes, vote, threads(vote.getGroupId()).elections());
       }
       case TimeoutNowRequest transfer -> {
         check(node, transfer.getServerId());
-        yield run(node, transfers, transfer, JraftProcess.executor());
+        yield run(node, transfers, transfer, threads(transfer.getGroupId()).elections());
       }
       case InstallSnapshotRequest snapshot -> {
         check(node, snapshot.getServerId());

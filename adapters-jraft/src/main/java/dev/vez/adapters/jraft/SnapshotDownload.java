@@ -82,7 +82,10 @@ final class SnapshotDownload extends SnapshotCopier {
       setError(RaftError.EIO, "Could not store the leader's snapshot: %s", e);
     } catch (RuntimeException e) {
       setError(RaftError.ECANCELED, "%s", e);
-      LOG.warn("Snapshot download interrupted; keeping completed files: {}", e.getMessage());
+      LOG.warn(
+          "Snapshot download interrupted; keeping completed files in {}: {}",
+          storage.receivedFolder(),
+          e.getMessage());
       cancelled.completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     } finally {
       if (reader == null) {

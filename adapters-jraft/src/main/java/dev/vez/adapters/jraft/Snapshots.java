@@ -51,6 +51,11 @@ final class Snapshots extends LocalSnapshotStorage {
     return started;
   }
 
+  /** The directory with the files of an unfinished download. */
+  Path receivedFolder() {
+    return received;
+  }
+
   /** Interrupts the download in progress, if any. */
   void cancelDownload() {
     SnapshotDownload current = download;

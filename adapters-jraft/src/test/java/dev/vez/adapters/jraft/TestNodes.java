@@ -3,6 +3,7 @@ package dev.vez.adapters.jraft;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupMember.Role;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
+import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerService;
@@ -20,6 +21,7 @@ final class TestNodes {
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
   private final Path folder;
+  private GroupShares shares = GroupShares.UNDIVIDED;
   private final String clusterId = "test-" + CLUSTERS.incrementAndGet();
   private final Map<Long, String> addresses = new ConcurrentHashMap<>();
 
@@ -53,9 +55,15 @@ final class TestNodes {
         new JraftConsensusGroups(
             settings,
             network.peersOf(settings.nodeId(), settings.address()),
-            new SnapshotCopyMeter(0, System::nanoTime));
+            new SnapshotCopyMeter(0, System::nanoTime),
+            shares);
     network.serve(settings.address(), filter.apply(opened.peerService().orElseThrow()));
     return opened;
+  }
+
+  /** Divides the memory of the nodes that are opened from now on. */
+  void allowGroups(int groupsMax) {
+    shares = new GroupShares(groupsMax);
   }
 
   Path folder(long nodeId) {

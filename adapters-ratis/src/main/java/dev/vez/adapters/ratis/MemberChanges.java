@@ -207,7 +207,8 @@ final class MemberChanges {
         .thenCompose(why -> why.isEmpty() ? set(before, with(before, added)) : failed(why));
   }
 
-  private String whyNotReady(GroupMember added) {
+  /** Asks a node whether it has started its replica. Blocks. Returns an empty string if so. */
+  String whyNotReady(GroupMember added) {
     return ((PeerRaftRpc.Requests) server.getServerRpc())
         .whyNotReady(
             RaftRpcRequestProto.newBuilder()

@@ -168,7 +168,10 @@ public final class PeerRaftRpc implements RpcType {
       if (address == null) {
         throw new IOException("The node's address is unknown");
       }
-      Lane lane = kind == Kind.ENTRIES || kind == Kind.SNAPSHOT ? Lane.ENTRIES : Lane.HEARTBEATS;
+      // Heartbeats must not wait for the entries of other groups.
+      boolean hasEntries =
+          request instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0;
+      Lane lane = hasEntries || kind == Kind.SNAPSHOT ? Lane.ENTRIES : Lane.HEARTBEATS;
       long timeoutMillis = kind == Kind.SNAPSHOT ? snapshotTimeoutMillis : TIMEOUT_MILLIS;
       PeerResponse answer;
       try {

@@ -6,6 +6,7 @@ import dev.vez.ports.consensus.SnapshotCopyMeter;
 import dev.vez.ports.consensus.TermCheck;
 import dev.vez.ports.peers.PeerService;
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SnapshotReadiness;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -31,7 +33,7 @@ import org.apache.ratis.util.ProtoUtils;
  * one node vote on behalf of another. Also rejects impossibly high terms, and snapshots for a
  * replica that is still starting: {@link SnapshotReadiness} explains why.
  */
-record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerService {
+record PeerRequests(Map<RaftGroupId, RatisConsensusGroup> open) implements PeerService {
 
   /** Ratis blocks until it has handled a request. */
   private static final Executor THREADS =
@@ -49,12 +51,12 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
             vote.getServerRequest(),
             vote.getCandidateTerm(),
             vote.getCandidateLastEntry().getTerm());
-        yield answer(() -> server.requestVote(vote));
+        yield answer(() -> server(vote.getServerRequest()).requestVote(vote));
       }
       case ENTRIES -> {
         var append = RaftMessage.decode(AppendEntriesRequestProto.parser(), request);
         check(caller, append.getServerRequest(), append.getLeaderTerm(), lastTerm(append));
-        yield answer(() -> server.appendEntries(append));
+        yield answer(() -> server(append.getServerRequest()).appendEntries(append));
       }
       case SNAPSHOT -> {
         var part = RaftMessage.decode(InstallSnapshotRequestProto.parser(), request);
@@ -65,21 +67,20 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
             part.getSnapshotChunk().getTermIndex().getTerm());
         yield answer(
             () -> {
-              if (!SnapshotReadiness.isStarted(division(part.getServerRequest()))) {
-                throw new IOException("this replica is still starting");
-              }
+              requireStarted(part.getServerRequest());
               return install(part);
             });
       }
       case ELECTION -> {
         var election = RaftMessage.decode(StartLeaderElectionRequestProto.parser(), request);
         check(caller, election.getServerRequest(), 0, 0);
-        yield answer(() -> server.startLeaderElection(election));
+        yield answer(() -> server(election.getServerRequest()).startLeaderElection(election));
       }
       case READINESS -> {
         var question = RaftMessage.decode(RaftRpcRequestProto.parser(), request);
         yield answer(
             () -> {
+              replica(question).awaitOpening();
               var _ = division(question);
               return question;
             });
@@ -92,6 +93,7 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
   /** The leader sends the next part after the response, so a late response limits the rate. */
   private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
       throws IOException {
+    SnapshotCopyMeter meter = replica(request.getServerRequest()).meter();
     SnapshotChunkProto part = request.getSnapshotChunk();
     if (part.getRequestIndex() == 0) {
       meter.begin(part.getTotalSize(), 0);
@@ -100,7 +102,7 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
         .forEach(each -> LockSupport.parkNanos(meter.received(each.getData().size())));
     boolean isTaken = false;
     try {
-      InstallSnapshotReplyProto reply = server.installSnapshot(request);
+      InstallSnapshotReplyProto reply = server(request.getServerRequest()).installSnapshot(request);
       isTaken = reply.getResult() == InstallSnapshotResult.SUCCESS;
       return reply;
     } finally {
@@ -123,7 +125,25 @@ record PeerRequests(RaftServer server, SnapshotCopyMeter meter) implements PeerS
   }
 
   private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
-    return server.getDivision(groupOf(request));
+    return server(request).getDivision(groupOf(request));
+  }
+
+  private void requireStarted(RaftRpcRequestProto request) throws IOException {
+    if (!SnapshotReadiness.isStarted(division(request))) {
+      throw new IOException("this replica is still starting");
+    }
+  }
+
+  private RaftServer server(RaftRpcRequestProto request) throws IOException {
+    return replica(request).server();
+  }
+
+  private RatisConsensusGroup replica(RaftRpcRequestProto request) throws IOException {
+    RatisConsensusGroup replica = open.get(groupOf(request));
+    if (replica == null) {
+      throw new GroupMismatchException(groupOf(request) + " not found on this node");
+    }
+    return replica;
   }
 
   private static RaftGroupId groupOf(RaftRpcRequestProto request) {

@@ -3,6 +3,7 @@ package dev.vez.adapters.ratis;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusListener;
+import dev.vez.ports.consensus.FirstElection;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
@@ -50,9 +51,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's replica of the group, which is a division of the node's Ratis server. Ratis closes
- * the division when the node is removed from the group. It is then reopened without members, so
- * that the node can be added again without a restart.
+ * This node's replica of a group, which is the only division of a Ratis server. Ratis closes the
+ * division when the node is removed from the group. It is then reopened without members, so that
+ * the node can be added again without a restart.
  */
 final class RatisConsensusGroup implements ConsensusGroup {
 
@@ -66,6 +67,10 @@ final class RatisConsensusGroup implements ConsensusGroup {
 
   private final RaftServer server;
   private final RaftGroupId id;
+
+  /** For messages: the group's number, and its name in the log lines of Ratis. */
+  private final String name;
+
   private final RatisSettings.Timing timing;
   private final RatisSettings.Limits limits;
   private final List<GroupMember> initialMembers;
@@ -79,6 +84,10 @@ final class RatisConsensusGroup implements ConsensusGroup {
   /** Submits proposals in order, so that the caller never waits for a lock inside Ratis. */
   private final ExecutorService proposer;
 
+  /** Keeps the division from being reopened while it is closed for good. */
+  private final Object lifecycle = new Object();
+
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<Void> whenOpen = new CompletableFuture<>();
   private final AtomicBoolean failed = new AtomicBoolean();
@@ -92,23 +101,24 @@ final class RatisConsensusGroup implements ConsensusGroup {
   private volatile Set<RaftPeerId> unsupplied = Set.of();
 
   /**
+   * @param server closed when this replica stops
    * @param loggedIndex an index that the log has reached, 0 if it never had an entry
    * @param onStopped called once Ratis has closed the division
    */
   RatisConsensusGroup(
       RaftServer server,
-      RaftGroupId id,
-      RatisSettings.Timing timing,
-      RatisSettings.Limits limits,
+      int group,
+      RatisSettings settings,
       List<GroupMember> initialMembers,
       long loggedIndex,
       JoinGuard joining,
       SnapshotCopyMeter meter,
       Runnable onStopped) {
     this.server = server;
-    this.id = id;
-    this.timing = timing;
-    this.limits = limits;
+    this.id = RatisConsensusGroups.groupId(settings.clusterId(), group);
+    this.name = group + " (" + id + ")";
+    this.timing = settings.timing();
+    this.limits = settings.limits();
     this.initialMembers = initialMembers;
     this.loggedIndex = loggedIndex;
     this.joining = joining;
@@ -119,6 +129,19 @@ final class RatisConsensusGroup implements ConsensusGroup {
         new MemberChanges(server, id, proposals, this::division, timing.changeTimeoutMillis());
     this.proposer =
         Executors.newSingleThreadExecutor(Thread.ofVirtual().name("ratis-propose").factory());
+  }
+
+  RaftServer server() {
+    return server;
+  }
+
+  /** Blocks while Ratis is starting the division. */
+  void awaitOpening() {
+    opening.join();
+  }
+
+  SnapshotCopyMeter meter() {
+    return meter;
   }
 
   @Override
@@ -134,6 +157,12 @@ final class RatisConsensusGroup implements ConsensusGroup {
     List<GroupMember> founders = appliedIndex > 0 ? List.of() : initialMembers;
     openDivision(founders.stream().map(Members::peer).toList());
     watchPeriodically();
+    FirstElection election =
+        new FirstElection(
+            () -> !stopping.get() && view().term() == 0,
+            other -> changes.whyNotReady(other).isEmpty(),
+            () -> Optional.ofNullable(division()).ifPresent(Candidacy::stand));
+    var _ = opening.thenRun(() -> election.start(Members.nodeId(server.getId()), founders));
   }
 
   /**
@@ -169,11 +198,11 @@ final class RatisConsensusGroup implements ConsensusGroup {
       unsupplied = Followers.unsupplied(current);
       // Only if two checks in a row agree, as Ratis may be restarting the log appender itself.
       if (!unsupplied.isEmpty() && before.equals(unsupplied)) {
-        LOG.warn("Group {}: replication to {} had stopped; restarting it", id, unsupplied);
+        LOG.warn("Group {}: replication to {} had stopped; restarting it", name, unsupplied);
         Followers.supply(current, unsupplied);
       }
     } catch (RuntimeException | Error e) {
-      LOG.warn("Group {}: periodic maintenance failed, will retry", id, e);
+      LOG.warn("Group {}: periodic maintenance failed, will retry", name, e);
     }
   }
 
@@ -224,7 +253,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
     try {
       proposer.execute(() -> standForElection(nodeId));
     } catch (RejectedExecutionException e) {
-      LOG.debug("Group {}: no election started, as the group is stopping", id, e);
+      LOG.debug("Group {}: no election started, as the group is stopping", name, e);
     }
   }
 
@@ -249,7 +278,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
     } catch (RuntimeException e) {
       LOG.info(
           "Group {}: could not start an election, waiting for the election timeout: {}",
-          id,
+          name,
           e.toString());
     }
   }
@@ -315,29 +344,34 @@ final class RatisConsensusGroup implements ConsensusGroup {
 
   @Override
   public void stop(String cause) {
-    if (!stopping.compareAndSet(false, true)) {
-      return;
-    }
-    LOG.info("Group {}: stopping this replica: {}", id, cause);
     ListenerGate current = gate;
     boolean calledByListener = current != null && current.isHeldByCaller();
-    if (current != null) {
-      current.close();
+    if (stopping.compareAndSet(false, true)) {
+      LOG.info("Group {}: stopping this replica: {}", name, cause);
+      if (current != null) {
+        current.close();
+      }
+      proposer.shutdown();
+      proposals.failAll("the group was stopped: " + cause);
+      Thread.ofVirtual().name("ratis-stop").start(this::closeServer);
     }
-    proposer.shutdown();
-    proposals.failAll("the group was stopped: " + cause);
-    CompletableFuture<Void> closed = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .name("ratis-stop")
-        .start(
-            () -> {
-              closeDivision();
-              onStopped.run();
-              closed.complete(null);
-            });
     // Ratis waits for the thread that calls the listener, so that thread must not wait for Ratis.
     if (!calledByListener) {
-      closed.completeOnTimeout(null, STOP_SECONDS_MAX, TimeUnit.SECONDS).join();
+      stopped.completeOnTimeout(null, STOP_SECONDS_MAX, TimeUnit.SECONDS).join();
+    }
+  }
+
+  private void closeServer() {
+    synchronized (lifecycle) {
+      closeDivision();
+    }
+    try {
+      server.close();
+    } catch (IOException e) {
+      LOG.warn("Group {}: could not close its Ratis server", name, e);
+    } finally {
+      onStopped.run();
+      stopped.complete(null);
     }
   }
 
@@ -413,7 +447,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
                   } else if (isLogIncomplete()) {
                     fail(
                         new DamagedStoreException(
-                            "The end of the Raft log of group " + id + " is missing"));
+                            "The end of the Raft log of group " + name + " is missing"));
                   } else {
                     // Do this now. Before the next periodic check, the node may be added and asked
                     // to lead.
@@ -440,7 +474,8 @@ final class RatisConsensusGroup implements ConsensusGroup {
   private @Nullable Throwable notOpened(@Nullable Throwable cause) {
     return loggedIndex == 0 || cause == null || !LogDamage.isCauseOf(cause)
         ? cause
-        : new DamagedStoreException("The Raft log of group " + id + " could not be opened", cause);
+        : new DamagedStoreException(
+            "The Raft log of group " + name + " could not be opened", cause);
   }
 
   /** Whether entries are missing at the end of the log, for example because a file was deleted. */
@@ -463,7 +498,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
       endThreads(division, removed);
       removed.join();
     } catch (IOException | RuntimeException e) {
-      LOG.info("Group {}: the division was already closed", id, e);
+      LOG.info("Group {}: the division was already closed", name, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -494,21 +529,20 @@ final class RatisConsensusGroup implements ConsensusGroup {
     int delayMillis =
         Math.min(REOPEN_MILLIS_MAX, reopenings.getAndIncrement() * timing.electionTimeoutMillis());
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
-        .execute(
-            () ->
-                Thread.ofVirtual()
-                    .name("ratis-reopen")
-                    .start(
-                        () -> {
-                          if (stopping.get()) {
-                            return;
-                          }
-                          closeDivision();
-                          if (!failed.get()) {
-                            LOG.info("Group {}: Ratis closed this replica; opening it again", id);
-                            openDivision(List.of());
-                          }
-                        }));
+        .execute(() -> Thread.ofVirtual().name("ratis-reopen").start(this::reopenNow));
+  }
+
+  private void reopenNow() {
+    synchronized (lifecycle) {
+      if (stopping.get()) {
+        return;
+      }
+      closeDivision();
+      if (!failed.get() && !stopping.get()) {
+        LOG.info("Group {}: Ratis closed this replica; opening it again", name);
+        openDivision(List.of());
+      }
+    }
   }
 
   private void fail(@Nullable Throwable cause) {
@@ -612,7 +646,7 @@ final class RatisConsensusGroup implements ConsensusGroup {
     public void closed() {
       RaftServer.Division current = divisionThatSpeaks();
       if (current != null && FailedUpdaters.isCauseOfClose(current)) {
-        fail(new IllegalStateException("Ratis closed this replica of group " + id));
+        fail(new IllegalStateException("Ratis closed this replica of group " + name));
       } else {
         removed();
       }

@@ -4,16 +4,19 @@ import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
+import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.PeerService;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.DamagedStoreException;
+import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,10 +27,12 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 
-/** Opens this node's group as a division of a Ratis server. */
+/**
+ * Opens this node's replicas with Apache Ratis. Each has a Ratis server of its own, because the
+ * divisions of one server have the same memory limits, and start on one thread. Thread-safe.
+ */
 public final class RatisConsensusGroups implements ConsensusGroupFactory {
 
   static {
@@ -41,36 +46,45 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
     MetricRegistries.global().addReporterRegistration(_ -> {}, _ -> {});
   }
 
+  /** Suffix of the marker file of a {@link JoinGuard}. */
+  private static final String JOINING = ".joining";
+
   private final RatisSettings settings;
-  private final RaftServer server;
+  private final PeerTransport peers;
+  private final GroupShares shares;
   private final SnapshotCopyMeter meter;
   private final Map<RaftGroupId, RatisConsensusGroup> open = new ConcurrentHashMap<>();
 
   /**
-   * Starts the server.
-   *
    * @param peers sends requests to other nodes, whose {@link #peerService} answers them
-   * @param meter measures and limits the copying of the leader's snapshot
+   * @param meter measures and limits the copying of snapshots
+   * @param shares how the groups divide the memory, and the log size between snapshots
    */
   public RatisConsensusGroups(
-      RatisSettings settings, PeerTransport peers, SnapshotCopyMeter meter) {
+      RatisSettings settings, PeerTransport peers, SnapshotCopyMeter meter, GroupShares shares) {
     this.settings = settings;
+    this.peers = peers;
     this.meter = meter;
+    this.shares = shares;
+  }
+
+  private RaftServer startServer(RatisSettings share) {
     Path folder = settings.folder().toAbsolutePath().normalize();
-    RaftProperties properties = RatisProperties.of(settings);
+    RaftProperties properties = RatisProperties.of(share);
     try {
-      Files.createDirectories(folder);
+
       RatisProperties.setFolder(properties, folder.resolve("none").toFile());
-      server =
+      RaftServer server =
           RaftServer.newBuilder()
               .setServerId(Members.peerId(settings.nodeId()))
-              .setStateMachineRegistry(this::newStateMachine)
+              .setStateMachineRegistry(id -> replica(id).newStateMachine())
               .setProperties(properties)
               .setParameters(
                   PeerRaftRpc.parameters(peers, settings.timing().snapshotTimeoutMillis()))
               .build();
       RatisProperties.setFolder(properties, folder.toFile());
       server.start();
+      return server;
     } catch (IOException e) {
       throw new UncheckedIOException("The Ratis server could not be started", e);
     }
@@ -95,7 +109,7 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
 
   @Override
   public Optional<PeerService> peerService() {
-    return Optional.of(new PeerRequests(server, meter));
+    return Optional.of(new PeerRequests(open));
   }
 
   /**
@@ -104,25 +118,56 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
    * @throws IllegalStateException if the group is already open
    */
   @Override
-  public ConsensusGroup open(int group, AppliedPosition logged, List<GroupMember> initialMembers) {
+  public synchronized ConsensusGroup open(
+      int group, AppliedPosition logged, List<GroupMember> initialMembers) {
     RaftGroupId id = groupId(settings.clusterId(), group);
+    requireClosed(group);
     boolean hasLog = requireLog(logged, id);
     boolean joins = !hasLog && initialMembers.isEmpty();
+    JoinGuard guard = JoinGuard.of(path(id, JOINING), joins);
+    RatisSettings share = settings.shareOf(group, shares);
     RatisConsensusGroup opened =
         new RatisConsensusGroup(
-            server,
-            id,
-            settings.timing(),
-            settings.limits(),
+            startServer(share),
+            group,
+            share,
             List.copyOf(initialMembers),
             logged.index(),
-            JoinGuard.of(settings.folder().resolve(id.getUuid() + ".joining"), joins),
-            meter,
+            guard,
+            meter.forReplica(),
             () -> open.remove(id));
-    if (open.putIfAbsent(id, opened) != null) {
+    open.put(id, opened);
+    return opened;
+  }
+
+  /** Renames the directory first, so that a crash never leaves half a log. */
+  @Override
+  public void delete(int group) {
+    requireClosed(group);
+    RaftGroupId id = groupId(settings.clusterId(), group);
+    Path folder = path(id, "");
+    Path deleted = path(id, ".deleted");
+    try {
+      SnapshotFiles.delete(deleted);
+      if (Files.exists(folder)) {
+        Files.move(folder, deleted, StandardCopyOption.ATOMIC_MOVE);
+        SnapshotFiles.sync(settings.folder());
+        SnapshotFiles.delete(deleted);
+      }
+      Files.deleteIfExists(path(id, JOINING));
+    } catch (IOException e) {
+      throw new StoreException("The Raft log of group " + group + " could not be deleted", e);
+    }
+  }
+
+  private void requireClosed(int group) {
+    if (open.containsKey(groupId(settings.clusterId(), group))) {
       throw new IllegalStateException("Group " + group + " is already open");
     }
-    return opened;
+  }
+
+  private Path path(RaftGroupId id, String suffix) {
+    return settings.folder().resolve(id.getUuid() + suffix);
   }
 
   @Override
@@ -130,11 +175,6 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
     if (!open.isEmpty()) {
       throw new IllegalStateException(
           "All groups must be stopped first, but " + open.size() + " are open");
-    }
-    try {
-      server.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException("The Ratis server could not be closed", e);
     }
   }
 
@@ -146,8 +186,9 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
    * @return whether there is a log
    */
   private boolean requireLog(AppliedPosition logged, RaftGroupId id) {
-    Path log = settings.folder().resolve(id.getUuid().toString()).resolve("current");
+    Path log = path(id, "").resolve("current");
     try {
+      Files.createDirectories(settings.folder());
       boolean hasLog = !SnapshotFiles.list(log).isEmpty();
       if (logged.index() > 0 && !hasLog) {
         throw new DamagedStoreException(
@@ -161,7 +202,8 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
 
   /** Returns the Ratis division of an open group. */
   RaftServer.Division division(int group) throws IOException {
-    return server.getDivision(groupId(settings.clusterId(), group));
+    RaftGroupId id = groupId(settings.clusterId(), group);
+    return replica(id).server().getDivision(id);
   }
 
   /**
@@ -173,11 +215,11 @@ public final class RatisConsensusGroups implements ConsensusGroupFactory {
     return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private StateMachine newStateMachine(RaftGroupId id) {
+  private RatisConsensusGroup replica(RaftGroupId id) {
     RatisConsensusGroup group = open.get(id);
     if (group == null) {
       throw new IllegalStateException("Group " + id + " is not open");
     }
-    return group.newStateMachine();
+    return group;
   }
 }

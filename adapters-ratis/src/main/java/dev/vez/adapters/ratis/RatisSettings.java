@@ -1,9 +1,10 @@
 package dev.vez.adapters.ratis;
 
+import dev.vez.ports.limit.GroupShares;
 import java.nio.file.Path;
 
 /**
- * Settings of one node's Ratis server.
+ * Settings of one node's Ratis servers.
  *
  * @param clusterId identical on all nodes of a cluster and unique among clusters; nodes of
  *     different clusters reject each other
@@ -85,6 +86,16 @@ public record RatisSettings(
       require("number of entries kept", entriesKept, 0, Integer.MAX_VALUE);
       require("log segment size in bytes", segmentBytesMax, 65_536, 1 << 30);
     }
+
+    /** Returns a group's share of these limits. */
+    Limits shareOf(int group, GroupShares shares) {
+      return new Limits(
+          entryBytesMax,
+          snapshotThreshold,
+          shares.of(group, snapshotBytes),
+          (int) shares.of(group, entriesKept),
+          (int) Math.max(65_536, shares.of(group, segmentBytesMax)));
+    }
   }
 
   public RatisSettings {
@@ -94,6 +105,11 @@ public record RatisSettings(
     if (nodeId < 1) {
       throw new IllegalArgumentException("Node id must be at least 1, but is " + nodeId);
     }
+  }
+
+  /** Returns the settings for the server of one group. */
+  RatisSettings shareOf(int group, GroupShares shares) {
+    return new RatisSettings(clusterId, nodeId, folder, timing, limits.shareOf(group, shares));
   }
 
   private static void require(String what, int value, int min, int max) {

@@ -3,6 +3,7 @@ package dev.vez.adapters.ratis;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
+import dev.vez.ports.limit.GroupShares;
 import dev.vez.ports.peers.FreePorts;
 import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.peers.PeerResponse;
@@ -31,6 +32,7 @@ final class RatisNodes {
   private static final int ELECTION_MILLIS = 1_000;
 
   private final Path folder;
+  private GroupShares shares = GroupShares.UNDIVIDED;
   private final int electionMillis;
   private final Map<Long, Integer> ports = new ConcurrentHashMap<>();
   private final Map<Long, Integer> replaced = new ConcurrentHashMap<>();
@@ -83,7 +85,8 @@ final class RatisNodes {
         new RatisConsensusGroups(
             settings,
             network.peersOf(settings.nodeId(), address),
-            new SnapshotCopyMeter(0, System::nanoTime));
+            new SnapshotCopyMeter(0, System::nanoTime),
+            shares);
     network.serve(address, opened.peerService().orElseThrow());
     return opened;
   }
@@ -130,6 +133,11 @@ final class RatisNodes {
     return LongStream.rangeClosed(1, count)
         .mapToObj(node -> new GroupMember(node, address(node), GroupMember.Role.VOTER))
         .toList();
+  }
+
+  /** Divides the memory of the nodes that are opened from now on. */
+  void allowGroups(int groupsMax) {
+    shares = new GroupShares(groupsMax);
   }
 
   Path folder(long nodeId) {

@@ -21,7 +21,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.rocksdb.Env;
 import org.rocksdb.Options;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
@@ -35,6 +37,9 @@ public final class RocksDbStateStores implements StateStoreFactory {
 
   /** Subfolder for the stores that are being deleted. Emptied at startup. */
   private static final String DELETED = "deleted";
+
+  /** Maximum number of stores that flush at the same time, and of those that compact. */
+  private static final int BACKGROUND_THREADS_MAX = 8;
 
   private final Path dataFolder;
   private final RocksDbOptions options;
@@ -72,6 +77,12 @@ public final class RocksDbStateStores implements StateStoreFactory {
     }
     NativeLibrary.load(libraryFolder);
     this.memory = new SharedMemory(options);
+    // All databases of a process share these pools. With RocksDB's single thread, a long compaction
+    // in one group would stall the writes of the others.
+    int threads = Math.min(BACKGROUND_THREADS_MAX, 1 + options.shares().groupsMax());
+    Env.getDefault()
+        .incBackgroundThreadsIfNeeded(threads, Priority.LOW)
+        .incBackgroundThreadsIfNeeded(threads, Priority.HIGH);
   }
 
   @Override
@@ -94,7 +105,12 @@ public final class RocksDbStateStores implements StateStoreFactory {
       folder.deleteOthers();
       var store =
           new RocksDbStateStore(
-              group, folder.current().orElseThrow(), options, memory, space, () -> release(group));
+              group,
+              folder.current().orElseThrow(),
+              options.forGroup(group),
+              memory,
+              space,
+              () -> release(group));
       open.put(group, store);
       return store;
     } catch (IOException e) {
@@ -108,7 +124,7 @@ public final class RocksDbStateStores implements StateStoreFactory {
 
   private void create(int group, GroupFolder folder) throws IOException {
     Path path = folder.begin();
-    try (var database = Database.create(path, options, memory)) {
+    try (var database = Database.create(path, options.forGroup(group), memory)) {
       database.complete(new StoreHeader(group, AppliedPosition.NONE));
     } catch (RocksDBException e) {
       throw new StoreException("The store of group " + group + " could not be created", e);

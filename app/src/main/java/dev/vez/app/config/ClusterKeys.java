@@ -88,7 +88,7 @@ public final class ClusterKeys {
           0L,
           "Maximum rate at which this node copies a snapshot from the leader, in bytes per"
               + " second; 0 for no limit. A limit must allow at least 1 MiB per second, and 1 MiB"
-              + " per election timeout.");
+              + " per election timeout, for each Raft group.");
 
   public static final ConfigKey<Boolean> LEARNER =
       new ConfigKey<>(
@@ -128,13 +128,15 @@ public final class ClusterKeys {
     }
     NodeTlsKeys.check(values);
     // With Ratis, the parts of a snapshot take the place of heartbeats.
-    long rateMin = (1_000L << 20) / Math.min(1_000, values.get(ELECTION_TIMEOUT_MS));
+    long copies = 1 + values.get(ConfigKeys.GROUPS_MAX);
+    long rateMin = copies * (1_000L << 20) / Math.min(1_000, values.get(ELECTION_TIMEOUT_MS));
     long rate = values.get(SNAPSHOT_COPY_RATE);
     if (rate > 0 && rate < rateMin) {
       values.problem(
           values.whereSet(SNAPSHOT_COPY_RATE),
           "`cluster.snapshot_copy_bytes_per_second` must be 0 or at least "
               + rateMin
+              + (copies > 1 ? " for the groups that `groups.max` allows" : "")
               + ", but is "
               + rate);
     }

@@ -46,8 +46,12 @@ final class ConsensusLibraries {
   static ConsensusGroupFactory member(ClusterMember member, Config config, Path folder) {
     var meter = new SnapshotCopyMeter(config.get(ClusterKeys.SNAPSHOT_COPY_RATE), System::nanoTime);
     return switch (config.get(ClusterKeys.CONSENSUS)) {
-      case RATIS -> new RatisConsensusGroups(ratis(member, config, folder), member.peers(), meter);
-      case JRAFT -> new JraftConsensusGroups(jraft(member, config, folder), member.peers(), meter);
+      case RATIS ->
+          new RatisConsensusGroups(
+              ratis(member, config, folder), member.peers(), meter, config.groupShares());
+      case JRAFT ->
+          new JraftConsensusGroups(
+              jraft(member, config, folder), member.peers(), meter, config.groupShares());
     };
   }
 
@@ -127,7 +131,8 @@ final class ConsensusLibraries {
         .withEntryBytesMax(entryBytes(config));
   }
 
-  private static int entryBytes(Config config) {
+  /** Size of the largest log entry. */
+  static int entryBytes(Config config) {
     return Math.min(
         ENTRY_BYTES_LIMIT, config.number(ConfigKeys.MAX_MESSAGE_BYTES) + ENTRY_ROOM_BYTES);
   }

@@ -63,7 +63,9 @@ final class EngineModule {
     return folder.openStores(
         new RocksDbOptions(
             config.isInCluster() ? Durability.LOG : Durability.WAL,
-            config.get(ConfigKeys.STORE_BYTES)));
+            config.get(ConfigKeys.STORE_BYTES),
+            config.groupShares(),
+            /* group= */ 0));
   }
 
   @Provides

@@ -82,6 +82,7 @@ public final class VezServer implements AutoCloseable {
    * @throws StartFailure if the broker cannot start; everything is closed in this case
    */
   public static VezServer start(Config config) {
+    GroupBudgets.check(config, Runtime.getRuntime().maxMemory());
     try {
       return start(config, null);
     } catch (StartFailure failure) {

@@ -71,6 +71,9 @@ final class ConfigLoaderTest {
             [queue]
             max_in_flight = 5
             max_attempts = 7
+            [groups]
+            max = 1
+
             [lua]
             enabled = false
             default_timeout_ms = 20

@@ -34,13 +34,14 @@ public final class TestConfig {
 
   /** A server with these settings, by default on a free loopback port. */
   public static Config with(Path folder, String... settings) {
+    boolean hasGroups = Stream.of(settings).anyMatch(it -> it.startsWith("groups.max="));
     // Secrets cannot be set by flags.
     Map<Boolean, List<String>> bySecrecy =
         Stream.concat(
                 Stream.of(
                     "server.listen_addr=127.0.0.1:0",
                     "http.listen_addr=",
-                    "memory.store_bytes=33554432"),
+                    "memory.store_bytes=" + ((hasGroups ? 160 : 32) << 20)),
                 Stream.of(settings))
             .collect(Collectors.partitioningBy(each -> SECRET.matcher(each).lookingAt()));
     Map<String, String> environment = new HashMap<>();

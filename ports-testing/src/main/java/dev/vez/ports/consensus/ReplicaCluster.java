@@ -67,9 +67,14 @@ final class ReplicaCluster {
 
   /** Starts a node that waits until it is added. */
   Replica startStranger(long nodeId) {
+    return startNew(nodeId, List.of());
+  }
+
+  /** Starts a node with an empty store. */
+  Replica startNew(long nodeId, List<GroupMember> initialMembers) {
     Replica replica = new Replica(nodeId);
     replicas.put(nodeId, replica);
-    start(replica, List.of());
+    start(replica, initialMembers);
     return replica;
   }
 

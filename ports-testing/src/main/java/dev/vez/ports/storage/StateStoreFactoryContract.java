@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,40 @@ public abstract class StateStoreFactoryContract extends StoreFixture {
       assertThat(everythingIn(other)).containsExactly(SampleRecords.catalogue("fourth"));
       assertThat(everything()).containsExactly(SampleRecords.catalogue("third"));
       assertThat(store.applied()).isEqualTo(new AppliedPosition(1, TERM));
+    }
+  }
+
+  @Test
+  void shouldDeleteOnlyAClosedStore() {
+    removesOnlyAClosedStore(stores::delete);
+  }
+
+  @Test
+  void shouldSetAsideOnlyAClosedStore() {
+    removesOnlyAClosedStore(stores::setAside);
+  }
+
+  private void removesOnlyAClosedStore(IntConsumer remove) {
+    // given
+    int group = Integer.MAX_VALUE;
+    try (var other = stores.open(group)) {
+      other.write(
+          new StoreWrite(new AppliedPosition(9, 2), List.of(new Put(SampleRecords.group()))));
+      other.sync();
+      assertThatThrownBy(() -> remove.accept(group)).isInstanceOf(StoreException.class);
+    }
+    assertThat(stores.exists(group)).isTrue();
+
+    // when
+    remove.accept(group);
+    remove.accept(group);
+
+    // then
+    assertThat(stores.exists(group)).isFalse();
+    assertThat(stores.exists(GROUP)).isTrue();
+    try (var again = stores.open(group)) {
+      assertThat(again.applied()).isEqualTo(AppliedPosition.NONE);
+      assertThat(everythingIn(again)).isEmpty();
     }
   }
 

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Measures and limits the rate at which this node copies a snapshot. Thread-safe. */
+/**
+ * Measures how fast a replica copies a snapshot, and limits the rate of all copies of its node.
+ * Thread-safe.
+ */
 public final class SnapshotCopyMeter {
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -13,7 +16,7 @@ public final class SnapshotCopyMeter {
   private static final long ABANDONED_NANOS =
       TimeUnit.MILLISECONDS.toNanos(SnapshotSchedule.FOLLOWER_LOST_MILLIS);
 
-  private final long bytesPerSecondMax;
+  private final RateLimit limit;
   private final LongSupplier clock;
   private boolean isActive;
   private long totalBytes;
@@ -22,16 +25,22 @@ public final class SnapshotCopyMeter {
   private long startNanos;
   private long lastNanos;
 
-  /** When the rate limit allows the next bytes. */
-  private long dueNanos;
-
   /**
    * @param bytesPerSecondMax the rate limit, 0 for none
    * @param clock monotonic time in nanoseconds
    */
   public SnapshotCopyMeter(long bytesPerSecondMax, LongSupplier clock) {
-    this.bytesPerSecondMax = bytesPerSecondMax;
+    this(new RateLimit(bytesPerSecondMax, clock.getAsLong()), clock);
+  }
+
+  private SnapshotCopyMeter(RateLimit limit, LongSupplier clock) {
+    this.limit = limit;
     this.clock = clock;
+  }
+
+  /** Returns a meter that has its own progress, and shares the rate limit with this one. */
+  public SnapshotCopyMeter forReplica() {
+    return new SnapshotCopyMeter(limit, clock);
   }
 
   /**
@@ -46,7 +55,7 @@ public final class SnapshotCopyMeter {
     receivedBytes = 0;
     startNanos = clock.getAsLong();
     lastNanos = startNanos;
-    dueNanos = startNanos;
+    limit.charge(0, startNanos); // Idle time before the copy earns no credit.
   }
 
   /**
@@ -57,10 +66,7 @@ public final class SnapshotCopyMeter {
   public synchronized long received(long bytes) {
     receivedBytes += bytes;
     lastNanos = clock.getAsLong();
-    long cost = bytesPerSecondMax == 0 ? 0 : (long) (bytes * NANOS_PER_SECOND / bytesPerSecondMax);
-    long wait = Math.max(0, dueNanos + cost - lastNanos);
-    dueNanos = lastNanos + wait;
-    return wait;
+    return limit.charge(bytes, lastNanos);
   }
 
   /** The snapshot was installed, or the attempt has failed. */
@@ -68,7 +74,7 @@ public final class SnapshotCopyMeter {
     isActive = false;
   }
 
-  /** The progress; empty unless this node is copying or installing a snapshot. */
+  /** The progress; empty unless the replica is copying or installing a snapshot. */
   public synchronized Optional<SnapshotCopy> progress() {
     long now = clock.getAsLong();
     long copied = Math.min(totalBytes, keptBytes + receivedBytes);
@@ -78,5 +84,28 @@ public final class SnapshotCopyMeter {
     long elapsed = now - startNanos;
     long rate = elapsed == 0 ? 0 : (long) (receivedBytes * NANOS_PER_SECOND / elapsed);
     return Optional.of(new SnapshotCopy(copied, totalBytes, rate));
+  }
+
+  private static final class RateLimit {
+    private final long bytesPerSecondMax;
+
+    /** When the limit allows the next bytes. */
+    private long dueNanos;
+
+    RateLimit(long bytesPerSecondMax, long nowNanos) {
+      this.bytesPerSecondMax = bytesPerSecondMax;
+      this.dueNanos = nowNanos;
+    }
+
+    /** Returns the nanoseconds to wait. */
+    synchronized long charge(long bytes, long nowNanos) {
+      if (bytesPerSecondMax == 0) {
+        return 0;
+      }
+      long cost = (long) (bytes * NANOS_PER_SECOND / bytesPerSecondMax);
+      long wait = Math.max(0, dueNanos + cost - nowNanos);
+      dueNanos = nowNanos + wait;
+      return wait;
+    }
   }
 }

@@ -73,6 +73,19 @@ class SnapshotCopyMeterTest {
     assertThat(limited.received(MB)).isEqualTo(SECOND / 10);
   }
 
+  @Test
+  void shouldShareTheLimitButNotTheProgressAmongReplicas() {
+    SnapshotCopyMeter first = limited.forReplica();
+    SnapshotCopyMeter second = limited.forReplica();
+
+    first.begin(100 * MB, 0);
+    assertThat(first.received(MB)).isEqualTo(SECOND / 10);
+    assertThat(second.progress()).isEmpty();
+
+    second.begin(100 * MB, 0);
+    assertThat(second.received(MB)).isEqualTo(2 * SECOND / 10);
+  }
+
   private String description() {
     return unlimited.progress().orElseThrow().describe();
   }

@@ -141,7 +141,7 @@ public final class DatabaseOptions {
             .setLevel0SlowdownWritesTrigger(FILES_WHERE_WRITES_SLOW_DOWN)
             .setLevel0StopWritesTrigger(FILES_WHERE_WRITES_WAIT)
             .setTtl(DELETION_SECONDS)
-            .setTargetFileSizeBase(2 * writeBufferBytes)
+            .setTargetFileSizeBase(2 * (options.totalWriteBufferBytes() / table.writeBufferShare()))
             .setMaxBytesForLevelBase(table.baseLevelBuffers() * writeBufferBytes)
             .setLevelCompactionDynamicLevelBytes(true);
     if (table == ColumnFamily.KEYS) {

@@ -12,7 +12,7 @@ public final class SharedMemory implements AutoCloseable {
   public SharedMemory(RocksDbOptions options) {
     this.cache = new LRUCache(options.memoryBytes());
     // Memtables are charged to the cache, so that one limit covers both.
-    this.writeBuffers = new WriteBufferManager(options.writeBufferBytes(), cache);
+    this.writeBuffers = new WriteBufferManager(options.totalWriteBufferBytes(), cache);
   }
 
   public LRUCache cache() {
