@@ -3,12 +3,16 @@ package dev.vez.engine;
 import static dev.vez.domain.config.OptionChecks.requireNotNegative;
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
+import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admin.AdminOptions;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.engine.hooks.HookOptions;
+import dev.vez.ports.limit.GroupShares;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Configuration of the engine on this node.
@@ -24,6 +28,7 @@ import dev.vez.engine.hooks.HookOptions;
  * @param drainMillis time for pending requests to complete when the node stops, 1 or greater
  * @param newestMachineVersion the newest machine version that this node supports; other than {@link
  *     MachineVersion#NEWEST} only in tests, to imitate another release
+ * @param groupsMax maximum number of named groups, 0 to 32
  */
 public record EngineOptions(
     GroupOptions group,
@@ -35,7 +40,8 @@ public record EngineOptions(
     long messageCacheBytesMax,
     long diskReserveBytes,
     long drainMillis,
-    int newestMachineVersion) {
+    int newestMachineVersion,
+    int groupsMax) {
 
   /**
    * The options of a standalone broker without a configuration, on two cores with 2 GiB of heap.
@@ -59,6 +65,32 @@ public record EngineOptions(
     requirePositive("messageCacheBytesMax", messageCacheBytesMax);
     requireNotNegative("diskReserveBytes", diskReserveBytes);
     requirePositive("drainMillis", drainMillis);
+  }
+
+  /** Creates options that allow no named groups. */
+  public EngineOptions(
+      GroupOptions group,
+      long payloadCacheBytesMax,
+      RequestLimits limits,
+      HookOptions hooks,
+      AdminOptions admin,
+      GroupSettings initialSettings,
+      long messageCacheBytesMax,
+      long diskReserveBytes,
+      long drainMillis,
+      int newestMachineVersion) {
+    this(
+        group,
+        payloadCacheBytesMax,
+        limits,
+        hooks,
+        admin,
+        initialSettings,
+        messageCacheBytesMax,
+        diskReserveBytes,
+        drainMillis,
+        newestMachineVersion,
+        0);
   }
 
   /**
@@ -89,6 +121,45 @@ public record EngineOptions(
         messageCacheBytesMax,
         diskReserveBytes,
         drainMillis,
-        version);
+        version,
+        groupsMax);
+  }
+
+  /** Returns a copy that allows a different number of named groups. */
+  public EngineOptions withGroupsMax(int max) {
+    return new EngineOptions(
+        group,
+        payloadCacheBytesMax,
+        limits,
+        hooks,
+        admin,
+        initialSettings,
+        messageCacheBytesMax,
+        diskReserveBytes,
+        drainMillis,
+        newestMachineVersion,
+        max);
+  }
+
+  /** Returns a copy with one group's {@linkplain GroupShares share} of each memory budget. */
+  EngineOptions shareOf(GroupId id) {
+    GroupShares shares = new GroupShares(groupsMax);
+    LongUnaryOperator share = budget -> Math.max(1, shares.of(id.number(), budget));
+    ConfigLimits config =
+        new ConfigLimits(
+            (int) share.applyAsLong(admin.config().entriesMax()),
+            share.applyAsLong(admin.config().bytesMax()));
+    return new EngineOptions(
+        group.divided(share),
+        shares.of(id.number(), payloadCacheBytesMax),
+        limits.divided(share),
+        hooks.divided(share),
+        new AdminOptions(admin.nodeId(), config),
+        initialSettings,
+        share.applyAsLong(messageCacheBytesMax),
+        diskReserveBytes,
+        drainMillis,
+        newestMachineVersion,
+        groupsMax);
   }
 }

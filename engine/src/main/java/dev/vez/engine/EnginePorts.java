@@ -1,49 +1,50 @@
 package dev.vez.engine;
 
-import dev.vez.engine.catalogue.ConfigView;
-import dev.vez.engine.group.GroupStatusListener;
+import dev.vez.domain.id.GroupId;
+import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.hooks.HookCompiler;
+import dev.vez.ports.hooks.ScriptConfig;
 import dev.vez.ports.runtime.Clock;
-import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.CronParser;
 import dev.vez.ports.runtime.RandomSource;
 import dev.vez.ports.runtime.SerialExecutorFactory;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.FreeDiskSpace;
+import dev.vez.ports.storage.NodeFiles;
 import dev.vez.ports.storage.StateStoreFactory;
 import dev.vez.ports.telemetry.Telemetry;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
- * The ports of the engine. The engine closes the stores that it opens and the executors that it
- * creates. Everything else belongs to the caller.
+ * The ports of a node and its engines. The node closes the stores that it opens and the executors
+ * that it creates. Everything else belongs to the caller.
  *
  * @param clock this node's clock
- * @param clockOffset keeps the offset between that clock and log time across restarts
+ * @param files keep the clock offsets and the list of replicas across restarts
  * @param timers this node's timers
  * @param executors creates the engine's threads
  * @param random for message ids
- * @param stores opens the store
+ * @param stores opens the stores
  * @param freeSpace measures the free space of the disk that holds the stores
- * @param consensus opens the consensus group; for a standalone node {@link
+ * @param consensus opens the consensus groups; for a standalone node {@link
  *     dev.vez.engine.standalone.StandaloneConsensusGroup}
- * @param hooks compiles scripts
+ * @param hooks creates a compiler whose scripts read the given configuration
  * @param cron parses the cron expressions of schedules
- * @param config the runtime configuration, written by the engine and read by scripts
- * @param health notified when the status of the replica changes
+ * @param health notified when the status of a replica changes, on its group thread
  * @param telemetry receives metrics of messages
  */
 public record EnginePorts(
     Clock clock,
-    ClockOffsetStore clockOffset,
+    NodeFiles files,
     Timers timers,
     SerialExecutorFactory executors,
     RandomSource random,
     StateStoreFactory stores,
     FreeDiskSpace freeSpace,
     ConsensusGroupFactory consensus,
-    HookCompiler hooks,
+    Function<ScriptConfig, HookCompiler> hooks,
     CronParser cron,
-    ConfigView config,
-    GroupStatusListener health,
+    BiConsumer<GroupId, GroupStatus> health,
     Telemetry telemetry) {}

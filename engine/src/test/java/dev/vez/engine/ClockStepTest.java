@@ -2,10 +2,10 @@ package dev.vez.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Recurrence;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.record.KeyState;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.Lookup;
 import dev.vez.ports.api.PublishInput;
@@ -74,7 +74,7 @@ class ClockStepTest {
 
     // The offset of the new machine says nothing about the old broker.
     node.clockOffset.save(0);
-    try (StateStore store = node.disk.open(QueueGroup.NUMBER)) {
+    try (StateStore store = node.disk.open(GroupId.DEFAULT.number())) {
       QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
       RestoredState.apply(
           RestoredState.firstEntry(store, machine, TestNode.OPTIONS.initialSettings()),

@@ -3,8 +3,8 @@ package dev.vez.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.QueueSummary;
@@ -170,7 +170,7 @@ class EngineTest {
   void shouldNotBeReadyWhenAStoreCannotBeRead() {
     TestNode node = TestNode.started();
     node.crash(unsynced -> 0);
-    node.disk.open(QueueGroup.NUMBER);
+    node.disk.open(GroupId.DEFAULT.number());
     node.replaceProcess();
 
     node.beginStart();

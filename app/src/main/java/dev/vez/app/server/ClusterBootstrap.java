@@ -7,11 +7,11 @@ import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConsensusLibrary;
 import dev.vez.app.config.HostAndPort;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
@@ -255,7 +255,7 @@ final class ClusterBootstrap {
   /** Creates a Raft log that continues after the store of a standalone node. */
   private void createLog(String clusterId) {
     try (StateStoreFactory stores = folder.openStores(RocksDbOptions.withDefaults(Durability.WAL));
-        StateStore store = stores.open(QueueGroup.NUMBER)) {
+        StateStore store = stores.open(GroupId.DEFAULT.number())) {
       if (store.applied().index() > 0) {
         ConsensusLibraries.createLog(
             config, clusterId, folder.createPrivate(folder.newConsensus()), store::checkpoint);

@@ -7,7 +7,7 @@ import dev.vez.adapters.ratis.RatisSettings;
 import dev.vez.app.config.ClusterKeys;
 import dev.vez.app.config.Config;
 import dev.vez.app.config.ConfigKeys;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.ports.consensus.ConsensusGroupFactory;
 import dev.vez.ports.consensus.SnapshotCopyMeter;
@@ -70,7 +70,7 @@ final class ConsensusLibraries {
       case JRAFT ->
           JraftConsensusGroups.createLog(
               JraftSettings.of(clusterId, config.get(ClusterKeys.NODE_ID), address, folder),
-              QueueGroup.NUMBER,
+              GroupId.DEFAULT.number(),
               checkpoint);
       case RATIS ->
           RatisConsensusGroups.createLog(
@@ -80,7 +80,7 @@ final class ConsensusLibraries {
                   folder,
                   RatisSettings.Timing.DEFAULT,
                   RatisSettings.Limits.DEFAULT),
-              QueueGroup.NUMBER,
+              GroupId.DEFAULT.number(),
               address,
               checkpoint);
     }

@@ -7,8 +7,8 @@ import dev.vez.app.config.HostAndPort;
 import dev.vez.app.runtime.DiskSpace;
 import dev.vez.app.runtime.FilePermissions;
 import dev.vez.app.runtime.ThisProgram;
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.BuildVersion;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.storage.DamagedStoreException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -260,11 +260,11 @@ final class DataFolder implements AutoCloseable {
     RocksDbStateStores stores =
         new RocksDbStateStores(createPrivate(groups()), nativeLibraries(), options);
     try {
-      if (!stores.exists(QueueGroup.NUMBER)) {
+      if (!stores.exists(GroupId.DEFAULT.number())) {
         if (Files.exists(marker())) {
           throw new DamagedStoreException("The store is missing in " + groups());
         }
-        stores.open(QueueGroup.NUMBER).close();
+        stores.open(GroupId.DEFAULT.number()).close();
       }
       markComplete();
       return stores;

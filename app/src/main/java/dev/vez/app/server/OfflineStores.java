@@ -1,7 +1,7 @@
 package dev.vez.app.server;
 
 import dev.vez.adapters.rocksdb.StoreMaintenance;
-import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class OfflineStores implements AutoCloseable {
    */
   public void check() {
     try {
-      maintenance.check(QueueGroup.NUMBER);
+      maintenance.check(GroupId.DEFAULT.number());
     } catch (StoreException e) {
       throw new StartFailure(VezServer.textOf(e), e);
     }
@@ -66,7 +66,7 @@ public final class OfflineStores implements AutoCloseable {
    */
   public RestoredFolder.Contents salvage(Path newFolder, Consumer<String> losses) {
     try (RestoredFolder target = RestoredFolder.begin(newFolder)) {
-      maintenance.salvage(QueueGroup.NUMBER, target.stores(), losses);
+      maintenance.salvage(GroupId.DEFAULT.number(), target.stores(), losses);
       return target.complete(Optional.empty());
     } catch (StoreException e) {
       throw new StartFailure("nothing could be salvaged: " + VezServer.textOf(e), e);

@@ -4,9 +4,9 @@ import dev.vez.adapters.rocksdb.RocksDbStateStores;
 import dev.vez.adapters.rocksdb.database.Durability;
 import dev.vez.adapters.rocksdb.database.RocksDbOptions;
 import dev.vez.adapters.rocksdb.folder.StoreFolders;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.engine.EngineOptions;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.storage.StateStore;
 import dev.vez.ports.storage.StoreException;
@@ -72,7 +72,7 @@ public final class RestoredFolder implements AutoCloseable {
    */
   public Contents restore(String digest) throws IOException {
     try (RocksDbStateStores stores = openStores()) {
-      stores.restore(QueueGroup.NUMBER, checkpoint());
+      stores.restore(GroupId.DEFAULT.number(), checkpoint());
     }
     StoreFolders.deleteAll(checkpoint());
     return complete(Optional.of(digest));
@@ -87,7 +87,7 @@ public final class RestoredFolder implements AutoCloseable {
   Contents complete(Optional<String> digest) throws IOException {
     Contents contents;
     try (RocksDbStateStores stores = openStores();
-        StateStore store = stores.open(QueueGroup.NUMBER)) {
+        StateStore store = stores.open(GroupId.DEFAULT.number())) {
       QueueStateMachine machine =
           QueueStateMachine.recover(store, EngineOptions.DEFAULT.messageCacheBytesMax());
       if (digest.isPresent() && !digest.get().equals(machine.digest().toString())) {

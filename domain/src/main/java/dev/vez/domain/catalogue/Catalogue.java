@@ -7,12 +7,14 @@ import dev.vez.domain.command.ChangeSettings;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.CreateApiKey;
 import dev.vez.domain.command.DeleteQueue;
+import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.command.RequireAuthentication;
 import dev.vez.domain.command.RevokeApiKey;
 import dev.vez.domain.command.SetApiKeyGrants;
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
 import dev.vez.domain.hash.Digest;
@@ -20,6 +22,8 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.domain.record.CatalogueRecord;
 import dev.vez.domain.record.ConfigRecord;
+import dev.vez.domain.record.DirectoryRecord;
+import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.RecordKey;
@@ -35,11 +39,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The queues by name, the settings, the runtime configuration, the API keys, and the cluster
- * members. Part of the state machine: a command's changes to queues and limits take effect before
- * the next command is applied.
+ * The queues by name, the settings, the runtime configuration, the API keys, the cluster members,
+ * and the directory of Raft groups. Part of the state machine: a command's changes to queues and
+ * limits take effect before the next command is applied.
  */
 public final class Catalogue {
 
@@ -57,6 +62,10 @@ public final class Catalogue {
   private final ConfigUsage usage = new ConfigUsage();
   private final ClusterMembers members;
   private final ApiKeys apiKeys;
+  private final GroupRules rules;
+  private final UsedNames usedNames;
+  private final GroupDirectory directory;
+  private final SingleRecord<FenceRecord> fence;
 
   /**
    * Creates an empty catalogue.
@@ -70,6 +79,7 @@ public final class Catalogue {
       ChangeSet changes,
       Supplier<DigestSum> sum,
       QueueNames names,
+      GroupRules rules,
       Consumer<CatalogueChange> group) {
     this.entry = entry;
     this.changes = changes;
@@ -79,6 +89,16 @@ public final class Catalogue {
     this.group = group;
     this.members = new ClusterMembers(changes);
     this.apiKeys = new ApiKeys(changes);
+    this.rules = rules;
+    this.usedNames = new UsedNames(byName.values(), settings.all());
+    this.directory =
+        new GroupDirectory(
+            entry,
+            new SingleRecord<>(DirectoryRecord.NONE, changes, sum),
+            rules,
+            members.all(),
+            usedNames);
+    this.fence = new SingleRecord<>(FenceRecord.NONE, changes, sum);
   }
 
   /** Restores the catalogue from the store. */
@@ -93,6 +113,8 @@ public final class Catalogue {
     reader.scan(RecordKey.Type.MEMBER, record -> members.restore((MemberRecord) record));
     reader.scan(RecordKey.Type.API_KEY, record -> apiKeys.restore((ApiKeyRecord) record));
     reader.scan(RecordKey.Type.AUTHENTICATION, _ -> apiKeys.restoreRequired());
+    reader.scan(RecordKey.Type.DIRECTORY, record -> directory.restore((DirectoryRecord) record));
+    reader.scan(RecordKey.Type.FENCE, record -> fence.restore((FenceRecord) record));
   }
 
   /** Returns all queues, ordered by name. This is a view: read it only between entries. */
@@ -136,19 +158,89 @@ public final class Catalogue {
     return apiKeys.isRequired();
   }
 
+  /**
+   * Returns the directory of named groups; {@link DirectoryRecord#NONE} in those groups themselves.
+   */
+  public DirectoryRecord directory() {
+    return directory.record();
+  }
+
+  /** Returns the fence of a named group; {@link FenceRecord#NONE} in {@code default}. */
+  public FenceRecord fence() {
+    return fence.get();
+  }
+
+  /** Passes a new machine version of {@code default} on to the named groups. */
+  public void announceMachineVersion() {
+    directory.touch();
+  }
+
   /** Executes a command. */
   public CommandOutcome run(CatalogueCommand command, long logTimeMicros) {
     return switch (command) {
       case ChangeSettings c -> change(c.change(), c.limits());
       case DeleteQueue c -> delete(c);
-      case SetConfig c -> set(c);
-      case AddMember c -> members.add(c, sum.get());
-      case RemoveMember c -> members.remove(c, sum.get());
+      case SetConfig c -> fenced(set(c));
+      case AddMember c -> membersChanged(members.add(c, sum.get()));
+      case RemoveMember c -> membersChanged(members.remove(c, sum.get()));
       case CreateApiKey c -> apiKeys.create(c, logTimeMicros, sum.get());
-      case RevokeApiKey c -> apiKeys.revoke(c, sum.get());
-      case SetApiKeyGrants c -> apiKeys.set(c, sum.get());
-      case RequireAuthentication c -> apiKeys.require(c, sum.get());
+      case RevokeApiKey c -> fenced(apiKeys.revoke(c, sum.get()));
+      case SetApiKeyGrants c -> fenced(apiKeys.set(c, sum.get()));
+      case RequireAuthentication c -> fenced(apiKeys.require(c, sum.get()));
+      case GroupCommand.UpdateCapacity c -> directory.update(c);
+      case GroupCommand.CreateGroup c -> directory.create(c);
+      case GroupCommand.AddPatterns c -> directory.add(c);
+      case GroupCommand.MoveGroup c -> directory.move(c);
+      case GroupCommand.ReleaseReplica c -> directory.release(c);
+      case GroupCommand.RemoveGroup c -> directory.remove(c);
+      case GroupCommand.AdvanceFence c -> advance(c);
+      case GroupCommand.CloseGroup c -> close(c);
     };
+  }
+
+  // Raft groups
+
+  /** Completes a change that the leaders of all groups must obey. */
+  private CommandOutcome fenced(CommandOutcome outcome) {
+    directory.touch();
+    return outcome;
+  }
+
+  private CommandOutcome membersChanged(CommandOutcome outcome) {
+    directory.followMembers();
+    return fenced(outcome);
+  }
+
+  private GroupCommand.Outcome advance(GroupCommand.AdvanceFence command) {
+    if (command.index() > fence().index()) {
+      fence.set(new FenceRecord(command.index(), fence().isClosed()));
+      rules.setSettings(command.settings());
+    }
+    return new GroupCommand.Changed();
+  }
+
+  private GroupCommand.Outcome close(GroupCommand.CloseGroup command) {
+    String used =
+        (command.onlyWithoutSettings() ? usedNames : new UsedNames(byName.values(), List.of()))
+            .describe(new NamePatterns(List.of("*"), List.of("*")));
+    if (!used.isEmpty()) {
+      return new GroupCommand.Invalid("name", "the group is not empty; first delete " + used);
+    }
+    fence.set(new FenceRecord(fence().index(), /* isClosed= */ true));
+    return new GroupCommand.Changed();
+  }
+
+  /**
+   * Returns why this group cannot store settings, or null if it can. A named group never loses a
+   * name, so its leader has checked the names.
+   *
+   * @param isNewName whether the change gives a missing queue its first settings, or creates it
+   */
+  private ChangeSettings.@Nullable Outcome checkGroup(SettingsRecord after, boolean isNewName) {
+    ConfigRecord perQueue = config.get(DirectoryRecord.PER_QUEUE_KEY);
+    return fence().isClosed()
+        ? new ChangeSettings.WrongGroup()
+        : directory.check(after, isNewName && perQueue != null && perQueue.value().equals("true"));
   }
 
   // Queues and settings
@@ -165,7 +257,13 @@ public final class Catalogue {
     }
     SettingsRecord before = settings.of(target);
     SettingsRecord after = before.with(change);
-    ChangeSettings.Invalid invalid = SettingsRules.check(after, settings::of);
+    ChangeSettings.Outcome invalid = SettingsRules.check(after, settings::of);
+    if (invalid == null) {
+      invalid =
+          checkGroup(
+              after,
+              queue == null && before.isEmpty() && (change.createsQueue() || !after.isEmpty()));
+    }
     if (invalid != null) {
       return invalid;
     }

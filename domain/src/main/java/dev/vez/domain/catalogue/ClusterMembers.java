@@ -73,7 +73,7 @@ final class ClusterMembers {
     return new RemoveMember.Removed();
   }
 
-  private static boolean isVoter(MemberRecord member) {
+  static boolean isVoter(MemberRecord member) {
     return member.role() == MemberRecord.Role.VOTER && !member.isAway();
   }
 

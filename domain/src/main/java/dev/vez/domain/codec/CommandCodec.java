@@ -18,6 +18,7 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
+import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
@@ -103,6 +104,7 @@ public final class CommandCodec {
   private static final int REVOKE_API_KEY = 27;
   private static final int SET_API_KEY_GRANTS = 28;
   private static final int REQUIRE_AUTHENTICATION = 29;
+  private static final int GROUP_COMMAND = 60;
   private static final int CHANGE_MESSAGE = 38;
   private static final int ACK_AND_PUBLISH = 40;
   private static final int CLOSE_BATCH = 41;
@@ -328,6 +330,7 @@ public final class CommandCodec {
         c.callerPatterns().forEach(pattern -> out.element(4, pattern));
         out.text(5, c.callerId()).number(6, c.keysMax());
       }
+      case GroupCommand c -> GroupCodec.write(c, out.number(TYPE, GROUP_COMMAND));
       case RequireAuthentication(var isRequired, var callerId) ->
           out.number(TYPE, REQUIRE_AUTHENTICATION).flag(2, isRequired).text(3, callerId);
     }
@@ -436,6 +439,7 @@ public final class CommandCodec {
       case SET_API_KEY_GRANTS ->
           new SetApiKeyGrants(
               in.text(2), CatalogueCodec.readGrants(3, in), in.texts(4), in.text(5), in.integer(6));
+      case GROUP_COMMAND -> GroupCodec.readCommand(in);
       case REQUIRE_AUTHENTICATION -> new RequireAuthentication(in.flag(2), in.text(3));
       default -> throw unknown();
     };
@@ -692,7 +696,7 @@ public final class CommandCodec {
     return new ConfigLimits(in.integer(4), in.number(5));
   }
 
-  private static RecordFormatException unknown() {
+  static RecordFormatException unknown() {
     return new RecordFormatException("unknown command, probably written by a newer version");
   }
 

@@ -25,7 +25,9 @@ import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
+import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -199,7 +201,7 @@ public final class RecordCodec {
       case RecordKey.OfSharedLimit(var sharedLimit) -> out.text(1, sharedLimit);
       case RecordKey.OfMember(var nodeId) -> out.number(1, nodeId);
       case RecordKey.OfApiKey(var id) -> out.text(1, id);
-      case RecordKey.OfAuthentication() -> {}
+      case RecordKey.OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> {}
     }
   }
 
@@ -312,6 +314,8 @@ public final class RecordCodec {
       case MemberRecord r -> CatalogueCodec.write(r, out);
       case ApiKeyRecord r -> CatalogueCodec.write(r, out);
       case AuthenticationRecord _ -> {}
+      case DirectoryRecord r -> GroupCodec.write(r, out);
+      case FenceRecord r -> out.number(1, r.index()).flag(2, r.isClosed());
     }
   }
 
@@ -449,6 +453,8 @@ public final class RecordCodec {
       case RecordKey.OfMember(var nodeId) -> CatalogueCodec.readMember(nodeId, in);
       case RecordKey.OfApiKey(var id) -> CatalogueCodec.readApiKey(id, in);
       case RecordKey.OfAuthentication() -> new AuthenticationRecord();
+      case RecordKey.OfDirectory() -> GroupCodec.readDirectory(in);
+      case RecordKey.OfFence() -> new FenceRecord(in.number(1), in.flag(2));
     };
   }
 

@@ -3,6 +3,8 @@ package dev.vez.domain.command;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.SettingsRecord;
 
 /**
@@ -17,7 +19,14 @@ public record ChangeSettings(SettingsChange change, ConfigLimits limits)
 
   /** The possible outcomes. */
   public sealed interface Outcome extends CommandOutcome
-      permits Changed, NameTaken, Invalid, SetConfig.LimitReached, CommandOutcome.QueueNotFound {}
+      permits Changed,
+          NameTaken,
+          Invalid,
+          WrongGroup,
+          NeedsOwnGroup,
+          CrossGroup,
+          SetConfig.LimitReached,
+          CommandOutcome.QueueNotFound {}
 
   /**
    * The settings have taken effect, or were unchanged.
@@ -32,4 +41,20 @@ public record ChangeSettings(SettingsChange change, ConfigLimits limits)
 
   /** Rejected: the value of a setting conflicts with the current settings. */
   public record Invalid(Setting setting, String problem) implements Outcome {}
+
+  /** Rejected: another Raft group owns the target, or this group is closed. */
+  public record WrongGroup() implements Outcome {}
+
+  /**
+   * Rejected: {@code groups.per_queue} is set, so the group of this queue must be created first.
+   */
+  public record NeedsOwnGroup(String queue) implements Outcome {}
+
+  /**
+   * Rejected: the settings name a queue or a limit of another Raft group.
+   *
+   * @param owner the group that owns the name, or a part of a prefix
+   * @param own the group of the settings' target
+   */
+  public record CrossGroup(Target name, GroupId owner, GroupId own) implements Outcome {}
 }

@@ -32,6 +32,7 @@ public sealed interface CommandOutcome
         ChangeSettings.Outcome,
         SetConfig.Outcome,
         AddMember.Outcome,
+        GroupCommand.Outcome,
         RemoveMember.Outcome,
         CreateApiKey.Outcome,
         RevokeApiKey.Outcome,

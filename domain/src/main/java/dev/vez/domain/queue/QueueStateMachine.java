@@ -15,6 +15,7 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
+import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.MessageCommand;
 import dev.vez.domain.command.NackMessage;
@@ -233,13 +234,21 @@ public class QueueStateMachine implements StateMachine {
   CommandOutcome run(Command command) {
     return switch (command) {
       case BecomeLeader _ -> becomeLeader();
-      case RaiseMachineVersion(var version) -> raiseMachineVersion(version);
+      case RaiseMachineVersion(var version) -> {
+        raiseMachineVersion(version);
+        parts.catalogueIndex = group.entry.index();
+        parts.catalogue.announceMachineVersion();
+        yield new CommandOutcome.Applied();
+      }
       case SetClockOffset(var millis) -> {
         group.setClockOffsetMillis(millis);
         yield new CommandOutcome.Applied();
       }
       case MessageCommand messageCommand -> run(messageCommand);
       case CatalogueCommand catalogueCommand -> {
+        if (catalogueCommand instanceof GroupCommand.AdvanceFence fence) {
+          raiseMachineVersion(fence.machineVersion());
+        }
         parts.catalogueIndex = group.entry.index();
         yield parts.catalogue.run(catalogueCommand, group.logTimeMicros());
       }
@@ -256,9 +265,8 @@ public class QueueStateMachine implements StateMachine {
     return new CommandOutcome.Applied();
   }
 
-  private CommandOutcome raiseMachineVersion(int version) {
+  private void raiseMachineVersion(int version) {
     group.raiseMachineVersion(MachineVersion.requireSupported(version, newestVersion));
-    return new CommandOutcome.Applied();
   }
 
   private CommandOutcome run(MessageCommand command) {

@@ -125,7 +125,8 @@ final class QueueStateMachineParts {
     rekeys = new Rekeys(group, waiting);
     messageChanges = new MessageChanges(group, waiting, deadLetters);
     catalogue =
-        new Catalogue(group.entry, group.changes, group::rest, group.queueNames, this::apply);
+        new Catalogue(
+            group.entry, group.changes, group::rest, group.queueNames, group, this::apply);
 
     new QueueStateRecovery(this).recover(newestVersion);
     if (group.isInitialized()) {

@@ -277,6 +277,8 @@ public final class MapStore implements StateReader {
           RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
           RecordKey.OfAuthentication _,
+          RecordKey.OfDirectory _,
+          RecordKey.OfFence _,
           RecordKey.OfMember _ ->
           QueueId.NONE;
     };
@@ -309,6 +311,8 @@ public final class MapStore implements StateReader {
           RecordKey.OfFailure _,
           RecordKey.OfKeyDeadline _,
           RecordKey.OfAuthentication _,
+          RecordKey.OfDirectory _,
+          RecordKey.OfFence _,
           RecordKey.OfMember _ ->
           "";
     };
@@ -340,7 +344,9 @@ public final class MapStore implements StateReader {
           RecordKey.OfConfig _,
           RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _ ->
+          RecordKey.OfAuthentication _,
+          RecordKey.OfDirectory _,
+          RecordKey.OfFence _ ->
           0;
     };
   }
@@ -371,7 +377,9 @@ public final class MapStore implements StateReader {
           RecordKey.OfConfig _,
           RecordKey.OfSharedLimit _,
           RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _ ->
+          RecordKey.OfAuthentication _,
+          RecordKey.OfDirectory _,
+          RecordKey.OfFence _ ->
           0;
     };
   }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each node looks up keys in its own copy of the catalogue, which may be stale. That is safe: a
  * write needs a log entry, which only the leader can commit, and the leader's copy has every
- * committed change. A call that needs no entry runs only after this node has caught up with all
+ * committed change. The leader of a named group has reached that group's fence instead, for which
+ * revocations wait. A call that needs no entry runs only after this node has caught up with all
  * earlier changes ({@link #confirmed}).
  */
 public final class AccessControl implements Authentication {
@@ -205,11 +206,15 @@ public final class AccessControl implements Authentication {
    * Runs a call that may need no log entry, after this node has caught up with all earlier changes.
    * Without a leader, the call runs only for the bootstrap key or if the cluster requires no keys,
    * so that an operator can diagnose the problem.
+   *
+   * @param barrier completes when this node knows every revocation that has returned
    */
   <T> CompletionStage<Result<T>> confirmed(
-      Caller caller, Supplier<CompletionStage<Result<T>>> call) {
+      Caller caller,
+      Supplier<CompletionStage<Result<T>>> call,
+      Supplier<CompletionStage<Result<Done>>> barrier) {
     return caller instanceof KeyOwner
-        ? refresh
+        ? barrier
             .get()
             .thenCompose(
                 refreshed ->

@@ -4,6 +4,7 @@ import dev.vez.domain.access.Permissions;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.RequiredRole;
+import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
@@ -37,10 +38,15 @@ final class AdminAccess {
           "admin_calls", "timed out waiting for this client's earlier admin calls", 1_000);
 
   private final AccessControl access;
+  private final Supplier<CompletionStage<Result<Done>>> barrier;
   private final Clock clock;
   private final KeyedOperationLimit<String> calls = new KeyedOperationLimit<>(CALLS_MAX);
 
-  AdminAccess(AccessControl access, Clock clock) {
+  /**
+   * @param barrier see {@link AccessControl#confirmed}
+   */
+  AdminAccess(AccessControl access, Supplier<CompletionStage<Result<Done>>> barrier, Clock clock) {
+    this.barrier = barrier;
     this.access = access;
     this.clock = clock;
   }
@@ -97,6 +103,6 @@ final class AdminAccess {
       Caller caller,
       Function<Permissions, @Nullable Rejection> check,
       Supplier<CompletionStage<Result<T>>> call) {
-    return access.confirmed(caller, () -> AccessControl.ifPermitted(caller, check, call));
+    return access.confirmed(caller, () -> AccessControl.ifPermitted(caller, check, call), barrier);
   }
 }

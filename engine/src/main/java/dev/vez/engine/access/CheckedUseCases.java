@@ -1,5 +1,6 @@
 package dev.vez.engine.access;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.catalogue.ApiKeyView;
 import dev.vez.engine.catalogue.CatalogueView;
 import dev.vez.ports.api.ApiKeyAdmin;
@@ -7,47 +8,64 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.QueueAdmin;
 import dev.vez.ports.api.QueueMaintenance;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.UseCases;
+import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** All use cases, wrapped in permission checks. */
+/** The use cases of one Raft group, wrapped in permission checks. */
 public final class CheckedUseCases implements UseCases {
 
-  /** The use cases without checks. */
+  /**
+   * The use cases of a group, without checks.
+   *
+   * @param barrier see {@link AccessControl#confirmed}
+   */
   public record Unchecked(
+      CatalogueView catalogue,
+      Supplier<CompletionStage<Result<Done>>> barrier,
       Messaging messaging,
       QueueAdmin queues,
       QueueMaintenance maintenance,
       Monitoring monitoring,
       SettingsAdmin settings,
       ConfigAdmin config,
-      Checkpoints checkpoints,
+      Checkpoints checkpoints) {}
+
+  /**
+   * What all groups of a node share.
+   *
+   * @param replicas see {@link UseCases#of}
+   */
+  public record Shared(
+      AccessControl access,
+      Clock clock,
+      ApiKeyView keys,
+      ApiKeyFactory newKeys,
+      ApiKeyChanges apiKeys,
       Optional<ClusterAdmin> cluster,
-      ApiKeyChanges apiKeys) {}
+      GroupAdmin groups,
+      Function<GroupId, Optional<UseCases>> replicas) {}
 
   private final AdminAccess adminAccess;
   private final CatalogueView queues;
+  private final Shared shared;
   private final Unchecked unchecked;
-  private final ApiKeyFactory newKeys;
-  private final ApiKeyView keys;
 
-  public CheckedUseCases(
-      AccessControl access,
-      Clock clock,
-      CatalogueView queues,
-      ApiKeyView keys,
-      ApiKeyFactory newKeys,
-      Unchecked unchecked) {
-    this.adminAccess = new AdminAccess(access, clock);
-    this.queues = queues;
-    this.keys = keys;
-    this.newKeys = newKeys;
+  public CheckedUseCases(Shared shared, Unchecked unchecked) {
+    this.adminAccess = new AdminAccess(shared.access(), unchecked.barrier(), shared.clock());
+    this.queues = unchecked.catalogue();
+    this.shared = shared;
     this.unchecked = unchecked;
   }
 
@@ -83,7 +101,8 @@ public final class CheckedUseCases implements UseCases {
 
   @Override
   public ApiKeyAdmin apiKeys(Caller caller) {
-    return new CheckedApiKeyAdmin(adminAccess, caller, keys, newKeys, unchecked.apiKeys());
+    return new CheckedApiKeyAdmin(
+        adminAccess, caller, shared.keys(), shared.newKeys(), shared.apiKeys());
   }
 
   @Override
@@ -93,6 +112,16 @@ public final class CheckedUseCases implements UseCases {
 
   @Override
   public Optional<ClusterAdmin> cluster(Caller caller) {
-    return unchecked.cluster().map(admin -> new CheckedClusterAdmin(adminAccess, caller, admin));
+    return shared.cluster().map(admin -> new CheckedClusterAdmin(adminAccess, caller, admin));
+  }
+
+  @Override
+  public GroupAdmin groups(Caller caller) {
+    return new CheckedGroupAdmin(adminAccess, caller, shared.groups());
+  }
+
+  @Override
+  public Optional<UseCases> of(GroupId group) {
+    return shared.replicas().apply(group);
   }
 }

@@ -1,7 +1,7 @@
 package dev.vez.engine.admin;
 
 import dev.vez.engine.admission.AdminCalls;
-import dev.vez.engine.admission.DiskReserve;
+import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.messaging.MessagingService;
@@ -11,6 +11,7 @@ import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.storage.StateStoreFactory;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * The services that execute admin calls on this node. They never forward a call.
@@ -29,19 +30,19 @@ public record AdminServices(
     CheckpointService checkpoints) {
 
   /**
-   * Creates the services of one node.
+   * Creates the services of one replica.
    *
-   * @param calls admits the calls; {@link QueueAdminService#close} waits for the open ones
+   * @param calls admits the calls
    * @param stores keep the checkpoint of a backup
    * @param replicas number of nodes that vote
-   * @param executor the thread of the services; {@link QueueAdminService#close} closes it
+   * @param executor the thread of the services
    */
   public static AdminServices create(
       AdminCalls calls,
       QueueGroup group,
-      DiskReserve diskReserve,
+      GroupDisk disk,
       MessagingService messaging,
-      HookCompiler compiler,
+      Supplier<GroupCoordinator> coordinator,
       StateStoreFactory stores,
       Clock clock,
       Timers timers,
@@ -49,16 +50,24 @@ public record AdminServices(
       AdminOptions options,
       IntSupplier replicas,
       SerialExecutor executor) {
+    HookCompiler compiler = group.catalogue().compiler();
     SettingsService settings =
         new SettingsService(
-            calls, group, limits, options.config(), compiler, messaging.scripts(), executor);
+            calls,
+            group,
+            coordinator,
+            limits,
+            options.config(),
+            compiler,
+            messaging.scripts(),
+            executor);
     return new AdminServices(
         new QueueAdminService(
-            calls, group, limits, options, replicas, settings, diskReserve, clock, executor),
+            calls, group, limits, options, replicas, settings, disk, clock, executor),
         new QueueMaintenanceService(
             calls, group, limits, compiler, messaging::rekeyFailures, clock, executor),
         settings,
-        new ConfigService(calls, group, settings, options.config()),
+        new ConfigService(calls, group, coordinator, settings, options.config()),
         new CheckpointService(calls, group, stores, clock, timers, executor));
   }
 }

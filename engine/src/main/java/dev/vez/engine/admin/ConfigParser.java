@@ -7,6 +7,7 @@ import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Suggestions;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.ports.result.Rejection.InvalidArgument;
@@ -49,6 +50,7 @@ final class ConfigParser {
           .toList();
 
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,18}");
+  private static final Pattern BOOLEAN = Pattern.compile("true|false");
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
 
   private ConfigParser() {}
@@ -81,6 +83,9 @@ final class ConfigParser {
 
   /** Corrects the spelling of a key's first word, and of the last word of a queue setting. */
   private static String corrected(String key) {
+    if (Suggestions.nearest(key, List.of(DirectoryRecord.PER_QUEUE_KEY)).isPresent()) {
+      return DirectoryRecord.PER_QUEUE_KEY;
+    }
     int dot = key.indexOf('.');
     if (dot < 0) {
       return key;
@@ -103,6 +108,14 @@ final class ConfigParser {
   private static @Nullable Entry known(String key, String value) {
     if (key.startsWith(IDEMPOTENCY_PREFIX)) {
       return ofGroup(key, value);
+    }
+    if (key.equals(DirectoryRecord.PER_QUEUE_KEY)) {
+      return text(value, BOOLEAN, "must be true or false" + OR_EMPTY);
+    }
+    if (key.equals("groups.max") && !value.isEmpty()) {
+      return invalid(
+          "key",
+          "groups.max is not a runtime setting: set it in the configuration of every node, and restart the nodes");
     }
     if (key.equals(ConfigView.LATEST_BACKUP)) {
       return text(value, SECONDS, "must be a Unix time in seconds" + OR_EMPTY);

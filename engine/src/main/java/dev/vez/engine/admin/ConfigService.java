@@ -2,6 +2,8 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.command.SetConfig;
 import dev.vez.domain.config.ConfigLimits;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.engine.admission.AdminCalls;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Service for the runtime configuration. Reads return durable entries only. */
@@ -27,6 +30,7 @@ public final class ConfigService implements ConfigAdmin {
 
   private final AdminCalls calls;
   private final QueueGroup group;
+  private final Supplier<GroupCoordinator> coordinator;
   private final SettingsService settings;
   private final ConfigLimits limits;
 
@@ -35,17 +39,25 @@ public final class ConfigService implements ConfigAdmin {
    * @param limits limits of the runtime configuration
    */
   public ConfigService(
-      AdminCalls calls, QueueGroup group, SettingsService settings, ConfigLimits limits) {
+      AdminCalls calls,
+      QueueGroup group,
+      Supplier<GroupCoordinator> coordinator,
+      SettingsService settings,
+      ConfigLimits limits) {
     this.settings = settings;
     this.calls = calls;
     this.group = group;
+    this.coordinator = coordinator;
     this.limits = limits;
   }
 
   @Override
   public CompletionStage<Result<Done>> setConfig(String key, String value) {
     return switch (parse(key, value)) {
-      case ConfigParser.Text() -> calls.admit(null, answer -> set(key, value, answer));
+      case ConfigParser.Text() ->
+          key.equals(DirectoryRecord.PER_QUEUE_KEY) && value.equals("true")
+              ? Result.then(coordinator.get().requireEnabled(), _ -> setEverywhere(key, value))
+              : setEverywhere(key, value);
       case ConfigParser.OfSetting(var change) ->
           calls.admit(
               null,
@@ -54,6 +66,17 @@ public final class ConfigService implements ConfigAdmin {
                       change, answer, _ -> answer.complete(Result.accepted(Done.INSTANCE))));
       case ConfigParser.Invalid(var invalid) -> calls.admit(invalid, answer -> {});
     };
+  }
+
+  private CompletionStage<Result<Done>> setEverywhere(String key, String value) {
+    return Result.then(
+        calls.<Done>admit(null, answer -> set(key, value, answer)),
+        _ -> coordinator.get().awaitFences());
+  }
+
+  /** Returns the owner of the setting that a key stands for; null if the key is not a setting. */
+  public static @Nullable Target targetOf(String key) {
+    return parse(key, "") instanceof ConfigParser.OfSetting(var change) ? change.target() : null;
   }
 
   /** Returns why {@link #setConfig} would reject an entry regardless of state, or null. */

@@ -3,7 +3,7 @@ package dev.vez.engine.admin;
 import dev.vez.domain.command.CommandOutcome;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.engine.admission.AdminCalls;
-import dev.vez.engine.admission.DiskReserve;
+import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.catalogue.PendingCatalogueCommand;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Service for queue administration. It collects statistics on its own thread. */
+/** Service for queue administration. It collects statistics on the admin thread. */
 public final class QueueAdminService implements QueueAdmin {
 
   private final AdminCalls calls;
@@ -34,11 +34,10 @@ public final class QueueAdminService implements QueueAdmin {
   private final QueueStatsReader figures;
   private final RedriveService redriving;
   private final SettingsService settings;
-  private final SerialExecutor executor;
 
   /**
    * @param replicas number of nodes that vote
-   * @param executor the service's own thread
+   * @param executor the admin thread
    */
   public QueueAdminService(
       AdminCalls calls,
@@ -47,21 +46,16 @@ public final class QueueAdminService implements QueueAdmin {
       AdminOptions options,
       IntSupplier replicas,
       SettingsService settings,
-      DiskReserve diskReserve,
+      GroupDisk disk,
       Clock clock,
       SerialExecutor executor) {
     this.calls = calls;
     this.checks = new RequestValidator(limits);
     this.group = group;
     this.settings = settings;
-    this.executor = executor;
-    this.redriving = new RedriveService(group, diskReserve);
-    this.figures = new QueueStatsReader(group, options, replicas, clock, executor);
-  }
 
-  /** Stops the thread of all administrative services, once they have answered their calls. */
-  public CompletionStage<Void> close() {
-    return calls.close().thenRun(() -> executor.execute(executor::close));
+    this.redriving = new RedriveService(group, disk);
+    this.figures = new QueueStatsReader(group, options, replicas, clock, executor);
   }
 
   @Override

@@ -2,9 +2,10 @@ package dev.vez.engine.admin;
 
 import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.command.NackMessage;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.record.SweepTask;
-import dev.vez.engine.admission.DiskReserve;
+import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.Utf8;
 import dev.vez.engine.catalogue.CatalogueView;
@@ -22,12 +23,12 @@ final class RedriveService {
 
   private final CatalogueView catalogue;
   private final QueueGroup group;
-  private final DiskReserve diskReserve;
+  private final GroupDisk disk;
 
-  RedriveService(QueueGroup group, DiskReserve diskReserve) {
+  RedriveService(QueueGroup group, GroupDisk disk) {
     this.catalogue = group.catalogue().queues();
     this.group = group;
-    this.diskReserve = diskReserve;
+    this.disk = disk;
   }
 
   /** Validates everything in the request that needs no state. Returns null if valid. */
@@ -100,7 +101,7 @@ final class RedriveService {
     }
     // Each message is written to its new queue before its old row is deleted, which needs disk
     // space.
-    Rejection full = diskReserve.refusal();
+    Rejection full = disk.refusal();
     if (full != null) {
       answer.complete(Result.rejected(full));
     } else {
@@ -119,7 +120,8 @@ final class RedriveService {
   private @Nullable Rejection checkQueues(
       Redrive redrive, String parentName, @Nullable QueueDescriptor parent) {
     if (!redrive.destination().isEmpty()) {
-      return parent == null ? new Rejection.QueueNotFound(parentName) : null;
+      Rejection foreign = group.catalogue().foreign(Target.ofQueue(parentName));
+      return parent == null && foreign == null ? new Rejection.QueueNotFound(parentName) : foreign;
     }
     if (!parentName.isEmpty()) {
       return parent == null ? new Rejection.ParentQueueNotFound(parentName) : null;

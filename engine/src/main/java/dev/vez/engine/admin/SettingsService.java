@@ -24,6 +24,7 @@ import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.ScriptStatus;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.hooks.HookCompiler;
+import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +53,12 @@ public final class SettingsService implements SettingsAdmin {
   /** Ends a page after this many characters. Clients accept responses of up to 4 MiB. */
   private static final int PAGE_CHARACTERS_MAX = 256 << 10;
 
+  /** Makes the router look up the group again. */
+  private static final Rejection ROUTE_AGAIN = new Rejection.LeaderUnknown();
+
   private final AdminCalls calls;
   private final QueueGroup group;
+  private final Supplier<GroupCoordinator> coordinator;
   private final CatalogueView queues;
   private final ConfigView config;
   private final RequestValidator checks;
@@ -68,6 +74,7 @@ public final class SettingsService implements SettingsAdmin {
   SettingsService(
       AdminCalls calls,
       QueueGroup group,
+      Supplier<GroupCoordinator> coordinator,
       RequestLimits limits,
       ConfigLimits configLimits,
       HookCompiler compiler,
@@ -75,6 +82,7 @@ public final class SettingsService implements SettingsAdmin {
       Executor executor) {
     this.calls = calls;
     this.group = group;
+    this.coordinator = coordinator;
     this.queues = group.catalogue().queues();
     this.config = group.catalogue().config();
     this.checks = new RequestValidator(limits);
@@ -146,6 +154,10 @@ public final class SettingsService implements SettingsAdmin {
       ChangeSettings.Invalid invalid = SettingsRules.check(next, config::settings);
       problem = invalid == null ? memoryLimit.check(change, next) : rejection(change, invalid);
     }
+    ChangeSettings.CrossGroup foreign = group.catalogue().owners().foreignName(next, group.id());
+    if (problem == null && foreign != null) {
+      problem = isOwn(target) ? rejection(foreign) : ROUTE_AGAIN;
+    }
     Settings installed = (change.isOverride() ? present.overridden() : present.declared()).values();
     for (Setting script : change.settings().only(Setting::isScript).present()) {
       if (problem == null && !change.settings().text(script).equals(installed.text(script))) {
@@ -153,6 +165,14 @@ public final class SettingsService implements SettingsAdmin {
       }
     }
     return problem;
+  }
+
+  private boolean isOwn(Target target) {
+    return group.catalogue().foreign(target) == null;
+  }
+
+  private static Rejection rejection(ChangeSettings.CrossGroup foreign) {
+    return new Rejection.CrossGroup(foreign.name(), foreign.owner(), foreign.own());
   }
 
   private static Rejection rejection(SettingsChange change, ChangeSettings.Invalid invalid) {
@@ -176,6 +196,20 @@ public final class SettingsService implements SettingsAdmin {
             (answered, outcome) -> {
               switch ((ChangeSettings.Outcome) outcome) {
                 case ChangeSettings.Changed changed -> answered.accept(changed);
+                case ChangeSettings.WrongGroup() -> answered.refused(ROUTE_AGAIN);
+                case ChangeSettings.CrossGroup foreign -> answered.refused(rejection(foreign));
+                case ChangeSettings.NeedsOwnGroup(var name) -> {
+                  var _ =
+                      coordinator
+                          .get()
+                          .createGroupFor(name)
+                          .thenAccept(
+                              created ->
+                                  answered.refused(
+                                      created instanceof Result.Rejected<Done>(var reason)
+                                          ? reason
+                                          : ROUTE_AGAIN));
+                }
                 case ChangeSettings.NameTaken() ->
                     answered.refused(new Rejection.QueueAlreadyExists(queue));
                 case ChangeSettings.Invalid invalid -> answered.refused(rejection(change, invalid));

@@ -4,7 +4,7 @@ import dev.vez.ports.consensus.ConsensusGroup;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.storage.StateStoreFactory;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -21,20 +21,18 @@ public final class DiskReclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReclaimer.class);
 
   private final StateStoreFactory stores;
-  private final Supplier<Optional<ConsensusGroup>> replica;
+  private final Supplier<List<ConsensusGroup>> replicas;
   private final SerialExecutor executor;
   private volatile boolean running;
 
   /**
-   * @param replica this node's replica in a cluster; empty for a standalone node
+   * @param replicas this node's replicas in a cluster; empty for a standalone node
    * @param executor for long, blocking work
    */
   public DiskReclaimer(
-      StateStoreFactory stores,
-      Supplier<Optional<ConsensusGroup>> replica,
-      SerialExecutor executor) {
+      StateStoreFactory stores, Supplier<List<ConsensusGroup>> replicas, SerialExecutor executor) {
     this.stores = stores;
-    this.replica = replica;
+    this.replicas = replicas;
     this.executor = executor;
   }
 
@@ -55,7 +53,11 @@ public final class DiskReclaimer {
     CompletionStage<?> snapshot = CompletableFuture.completedStage(null);
     try {
       stores.reclaim();
-      snapshot = replica.get().map(DiskReclaimer::takeSnapshot).orElse(snapshot);
+      snapshot =
+          CompletableFuture.allOf(
+              replicas.get().stream()
+                  .map(each -> takeSnapshot(each).toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new));
     } catch (RuntimeException e) {
       LOG.warn("Could not reclaim disk space; will retry", e);
     }

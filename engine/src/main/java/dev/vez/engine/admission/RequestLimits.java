@@ -2,6 +2,8 @@ package dev.vez.engine.admission;
 
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * Limits of requests, checked before anything is proposed. Text is measured in bytes of UTF-8.
  *
@@ -55,5 +57,18 @@ public record RequestLimits(
         scriptBytesMax,
         queueBytesMax,
         tenantBytesMax);
+  }
+
+  /** Returns a copy with a share of the memory. */
+  public RequestLimits divided(LongUnaryOperator share) {
+    return new RequestLimits(
+        messageBytesMax,
+        headersMax,
+        headerNameBytesMax,
+        nameBytesMax,
+        sharedLimitsMax,
+        scriptBytesMax,
+        share.applyAsLong(queueBytesMax),
+        share.applyAsLong(tenantBytesMax));
   }
 }

@@ -48,13 +48,15 @@ public final class CatalogueView {
   private final Map<QueueId, String> names = new ConcurrentHashMap<>();
   private final AtomicLong bytes = new AtomicLong();
   private final Map<Client, Long> bytesByClient = new ConcurrentHashMap<>();
+  private final int group;
   private final HookCompiler compiler;
   private final ConfigView config;
 
   /**
    * @param config has the settings of queues, and must be updated before this view
    */
-  CatalogueView(HookCompiler compiler, ConfigView config) {
+  CatalogueView(int group, HookCompiler compiler, ConfigView config) {
+    this.group = group;
     this.config = config;
     this.compiler = compiler;
   }
@@ -184,6 +186,7 @@ public final class CatalogueView {
   private QueueDescriptor entry(CatalogueRecord record, @Nullable QueueDescriptor before) {
     SettingsRecord layers = config.settings(Target.ofQueue(record.name()));
     return new QueueDescriptor(
+        group,
         record.name(),
         record.id(),
         record.clientId(),

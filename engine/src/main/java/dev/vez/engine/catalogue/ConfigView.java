@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
@@ -21,8 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * The settings and the runtime configuration, readable by any thread. It contains only durable
- * entries. It is created outside the engine, because the script compiler, which is passed to the
- * engine, reads it too.
+ * entries.
  */
 public final class ConfigView implements ScriptConfig {
 
@@ -43,7 +44,20 @@ public final class ConfigView implements ScriptConfig {
   private final ConcurrentNavigableMap<Target, SettingsRecord> settings =
       new ConcurrentSkipListMap<>();
 
-  public ConfigView() {}
+  /** The keys of the entries that are not settings. Only {@code default} has such entries. */
+  private final Set<String> textKeys = ConcurrentHashMap.newKeySet();
+
+  ConfigView() {}
+
+  /** Returns an entry that belongs to the whole cluster, unlike settings. */
+  Optional<String> text(String key) {
+    return textKeys.contains(key) ? get(key) : Optional.empty();
+  }
+
+  /** Whether any target has settings. */
+  public boolean hasSettings() {
+    return !settings.isEmpty();
+  }
 
   @Override
   public Optional<String> get(String key) {
@@ -81,8 +95,14 @@ public final class ConfigView implements ScriptConfig {
   void publish(List<Mutation> mutations) {
     for (Mutation mutation : mutations) {
       switch (mutation) {
-        case Mutation.Put(ConfigRecord(var name, var value), _) -> entries.put(name, value);
-        case Mutation.Remove(RecordKey.OfConfig(var name)) -> entries.remove(name);
+        case Mutation.Put(ConfigRecord(var name, var value), _) -> {
+          textKeys.add(name);
+          entries.put(name, value);
+        }
+        case Mutation.Remove(RecordKey.OfConfig(var name)) -> {
+          entries.remove(name);
+          textKeys.remove(name);
+        }
         case Mutation.Put(SettingsRecord record, _) -> publish(record);
         case Mutation.Remove(RecordKey.OfSettings(var target)) ->
             publish(SettingsRecord.empty(target));
@@ -117,6 +137,8 @@ public final class ConfigView implements ScriptConfig {
     Map<String, String> nextEntries = new HashMap<>();
     Map<Target, SettingsRecord> nextSettings = new HashMap<>();
     texts.forEach(text -> nextEntries.put(text.name(), text.value()));
+    textKeys.addAll(nextEntries.keySet());
+    textKeys.retainAll(nextEntries.keySet());
     for (SettingsRecord record : records) {
       nextEntries.putAll(entriesOf(record));
       nextSettings.put(record.target(), record);

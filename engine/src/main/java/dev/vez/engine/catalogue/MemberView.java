@@ -58,6 +58,11 @@ public final class MemberView {
     listeners.add(listener);
   }
 
+  /** Keeps the address of a node that may have been removed, but still has a replica. */
+  void remember(long nodeId, String address) {
+    former.put(nodeId, address);
+  }
+
   /** Replaces the whole content. Must not be called concurrently. */
   void replace(Collection<MemberRecord> records) {
     NavigableMap<Long, MemberRecord> next = new TreeMap<>();

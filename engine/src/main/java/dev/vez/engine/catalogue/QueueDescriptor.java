@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue.
  *
+ * @param group number of its Raft group
  * @param name its name
  * @param id its id
  * @param clientId ID of the client whose limits it uses; empty for none
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param onFailure its {@code on_failure} script, null if it has none
  */
 public record QueueDescriptor(
+    int group,
     String name,
     QueueId id,
     String clientId,
@@ -47,6 +49,6 @@ public record QueueDescriptor(
 
   /** Identifies the client. A queue without one counts as a client of its own. */
   public Client client() {
-    return clientId.isEmpty() ? new Client.OfQueue(id) : new Client.Named(clientId);
+    return clientId.isEmpty() ? new Client.OfQueue(group, id) : new Client.Named(clientId);
   }
 }

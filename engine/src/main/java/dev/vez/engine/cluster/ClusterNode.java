@@ -1,8 +1,7 @@
 package dev.vez.engine.cluster;
 
-import dev.vez.engine.access.ApiKeyChangeCommitter;
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.access.ApiKeyChanges;
-import dev.vez.engine.admission.Admission;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.leadership.LeaderDirectory;
@@ -15,29 +14,23 @@ import dev.vez.engine.cluster.peer.PeerClient;
 import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.proto.JoinRequest;
 import dev.vez.engine.cluster.routing.ApiKeyChangesAtLeader;
-import dev.vez.engine.cluster.routing.CallsAwaitingLeader;
 import dev.vez.engine.cluster.routing.CatalogueReadIndex;
 import dev.vez.engine.cluster.routing.ClusterAdminService;
 import dev.vez.engine.cluster.routing.LeaderRouter;
-import dev.vez.engine.cluster.routing.OutstandingCallTracker;
+import dev.vez.engine.cluster.routing.NamedGroupPeers;
 import dev.vez.engine.cluster.routing.PeerRequestHandler;
 import dev.vez.engine.delivery.QueueGroup;
-import dev.vez.engine.group.GroupStatus;
-import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.Problem;
 import dev.vez.ports.peers.PeerService;
-import dev.vez.ports.peers.PeerTransport;
 import dev.vez.ports.result.Done;
 import dev.vez.ports.result.Result;
-import dev.vez.ports.runtime.Clock;
-import dev.vez.ports.runtime.SerialExecutor;
 import dev.vez.ports.runtime.Timers;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A node as a member of a cluster. Wires the services for clients and for other nodes, and the
@@ -45,22 +38,10 @@ import java.util.function.Supplier;
  */
 public final class ClusterNode {
 
-  /**
-   * Maximum time that a client's call waits for a leader. With default settings, it is longer than
-   * the detection of a failed leader and the election of a new one.
-   */
-  private static final long CLIENT_CALL_WAIT_MILLIS_MAX = 3_000;
-
-  /** How long another node may take to answer a request. */
-  private static final long PEER_TIMEOUT_MILLIS = 10_000;
-
   /** Time limit for catching up with the catalogue. */
   private static final long REFRESH_MILLIS_MAX = 1_000;
 
-  private final long nodeId;
-  private final SerialExecutor executor;
-  private final CallsAwaitingLeader callsAwaitingLeader;
-  private final OutstandingCallTracker outstandingCalls;
+  private final Executor executor;
   private final LeaderRouter router;
   private final ClusterAdminService clusterAdmin;
   private final ApiKeyChanges apiKeys;
@@ -74,59 +55,55 @@ public final class ClusterNode {
    * Creates a member. {@link #start} starts its background tasks.
    *
    * @param setup identity of this node and its cluster
-   * @param status current status of this node's replica
-   * @param newestMachineVersion the newest machine version that this node supports
-   * @param admission whether this node accepts calls at all
-   * @param executor runs calls that have waited for a leader; closed by {@link #close}
+   * @param queueGroup this node's replica of {@code default}
+   * @param router finds the leader of that group
+   * @param localApiKeys commits changes if this node is that leader
+   * @param executor runs calls that have waited for a leader
    */
   public ClusterNode(
       ClusterSetup setup,
-      PeerTransport peers,
+      ConsensusGroupClient.Host host,
       QueueGroup queueGroup,
-      Supplier<GroupStatus> status,
-      int newestMachineVersion,
-      BooleanSupplier isDiskNearlyFull,
-      Admission admission,
-      Clock clock,
-      Timers timers,
-      SerialExecutor executor) {
+      LeaderRouter router,
+      ApiKeyChanges localApiKeys,
+      NamedGroupPeers namedGroups,
+      Executor executor) {
     this.executor = executor;
-    nodeId = setup.nodeId();
+    this.router = router;
     MemberView members = queueGroup.catalogue().members();
-    PeerClient peerClient =
-        new PeerClient(peers, members, setup.clusterId(), nodeId, PEER_TIMEOUT_MILLIS);
-    LeaderDirectory leaders = new LeaderDirectory(nodeId, status, members);
+    PeerClient peerClient = host.peers();
+    Timers timers = host.timers();
+    LeaderDirectory leaders = router.leaders();
     ConsensusGroupClient control =
         new ConsensusGroupClient(
-            queueGroup.replica(),
-            newestMachineVersion,
-            isDiskNearlyFull,
-            leaders,
-            peerClient,
-            timers);
-    callsAwaitingLeader =
-        new CallsAwaitingLeader(clock, timers, executor, CLIENT_CALL_WAIT_MILLIS_MAX);
-    outstandingCalls = new OutstandingCallTracker(leaders, timers);
-    router = new LeaderRouter(admission, leaders, callsAwaitingLeader, outstandingCalls);
+            host, GroupId.DEFAULT.number(), queueGroup.replica(), leaders::isHere);
     MembershipService membership = new MembershipService(queueGroup);
     readIndex = new CatalogueReadIndex(queueGroup, leaders, peerClient, timers, REFRESH_MILLIS_MAX);
     clusterAdmin = new ClusterAdminService(setup, members, membership, control);
-    ApiKeyChanges localApiKeys = new ApiKeyChangeCommitter(queueGroup);
+
     apiKeys = new ApiKeyChangesAtLeader(localApiKeys, router, peerClient);
     peerRequestHandler =
-        new PeerRequestHandler(setup, queueGroup, leaders, membership, control, localApiKeys);
+        new PeerRequestHandler(
+            setup, queueGroup, leaders, membership, control, localApiKeys, namedGroups);
     this.membershipReconciler =
         new MembershipReconciler(
             setup,
             queueGroup,
             leaders::isHere,
             control,
-            () -> announce(setup, newestMachineVersion, peerClient, membership, router),
+            () -> announce(setup, host.newestMachineVersion(), peerClient, membership, router),
+            namedGroups::onNodeStates,
             timers);
     this.failureDetector =
         new LeaderFailureDetector(
-            setup, queueGroup.catalogue().members(), peerClient, control, timers);
-    this.leadershipTransfer = new LeadershipTransfer(setup, leaders, control, timers);
+            setup,
+            members,
+            peerClient,
+            () -> Stream.concat(Stream.of(control), namedGroups.hosted().stream()).toList(),
+            namedGroups::onNodeDown,
+            timers);
+    this.leadershipTransfer =
+        new LeadershipTransfer(setup.nodeId(), GroupId.DEFAULT, control, timers);
   }
 
   /**
@@ -161,32 +138,10 @@ public final class ClusterNode {
     failureDetector.start();
   }
 
-  /** Called when this node learns a new status of the group. */
-  public void onStatus(GroupStatus status) {
-    boolean isLed =
-        status instanceof GroupStatus.Leading
-            || (status instanceof GroupStatus.Following(var leader) && leader != nodeId);
-    if (isLed) {
-      callsAwaitingLeader.release();
-      outstandingCalls.leaderKnown();
-    }
-  }
-
-  /** Stops the background tasks and rejects calls that wait for a leader. */
+  /** Stops the background tasks. */
   public void stop() {
-    callsAwaitingLeader.close();
     membershipReconciler.stop();
     failureDetector.stop();
-  }
-
-  /** Closes the executor. Call this once no calls are in progress. */
-  public void close() {
-    executor.close();
-  }
-
-  /** Finds the leader for the calls of clients. */
-  public CallRouter router() {
-    return router;
   }
 
   /** Executes calls if this node is the leader. */

@@ -12,6 +12,7 @@ import dev.vez.domain.effect.Effect;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.ScheduleTick;
 import dev.vez.domain.effect.SweepFinished;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
@@ -21,6 +22,7 @@ import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.message.MessageMetadata;
 import dev.vez.domain.queue.QueueQueries;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.Mutation;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
@@ -66,9 +68,6 @@ import org.slf4j.LoggerFactory;
  * never blocks.
  */
 public final class QueueGroup {
-
-  /** A cluster has a single group. */
-  public static final int NUMBER = 0;
 
   /** Approximate size of the texts in a command of the engine itself. */
   private static final int TEXT_BYTES = 400;
@@ -129,7 +128,7 @@ public final class QueueGroup {
     this.ports = ports;
     this.meter = meter;
     this.onServing = onServing;
-    this.deliveryExecutor = ports.executors().serial("group-delivery");
+    this.deliveryExecutor = ports.executors().serial(definition.threadName("delivery"));
     this.maxPerConsumer = maxPerConsumer;
     this.failureJudge = failureJudge;
     this.warnings = new DeliveryWarnings(catalogue.queues()::nameOf, ports.clock());
@@ -137,6 +136,10 @@ public final class QueueGroup {
     this.clockJumps = new ClockJumpWarnings(ports.clock());
     this.replica =
         new GroupReplica<>(definition, ports, groupOptions, new Observer(), statusListener);
+  }
+
+  public GroupId id() {
+    return catalogue.group();
   }
 
   /** The catalogue as this node knows it. */
@@ -418,7 +421,21 @@ public final class QueueGroup {
       store = newStore;
       clockJumps.advance(recovered.logTimeMicros());
       catalogue.replace(recovered, newStore.applied().index());
-      recovered.queries().settings().ifPresent(this::compare);
+      if (id().isDefault()) {
+        DirectoryRecord directory = catalogue.directory();
+        recovered
+            .queries()
+            .settings()
+            .map(own -> directory.index() == 0 ? own : directory.settings())
+            .ifPresent(this::compare);
+      }
+    }
+
+    /** Behind the fence, this node could accept a revoked API key. */
+    @Override
+    public boolean mayLead() {
+      return Objects.requireNonNull(machine, "machine").queries().catalogue().fence().index()
+          <= catalogue.directory().index();
     }
 
     /**

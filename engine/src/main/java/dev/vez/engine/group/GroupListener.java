@@ -23,6 +23,14 @@ public interface GroupListener<M extends StateMachine> {
    */
   void onRecovered(M machine, StateStore store);
 
+  /**
+   * Whether this node, which was elected and has applied all earlier entries, may start to lead. If
+   * not, it waits for {@link GroupReplica#resumeLeading}.
+   */
+  default boolean mayLead() {
+    return true;
+  }
+
   /** Called when this node is the leader and accepts requests. */
   void onServing(long term, LogClock logClock);
 

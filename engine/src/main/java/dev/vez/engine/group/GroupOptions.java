@@ -3,6 +3,8 @@ package dev.vez.engine.group;
 import static dev.vez.domain.config.OptionChecks.requireNotNegative;
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * Limits and delays of the replica. They apply to this node only and never influence the result of
  * {@code apply}.
@@ -86,5 +88,18 @@ public record GroupOptions(
   /** Returns the {@linkplain CommandRequest#work work} of a full entry. */
   long entryWorkMax() {
     return CommandRequest.work(entryBytesMax, entryMessagesMax);
+  }
+
+  /** Returns a copy with a share of the memory. */
+  public GroupOptions divided(LongUnaryOperator share) {
+    return new GroupOptions(
+        entryMessagesMax,
+        entryBytesMax,
+        entriesInFlightMax,
+        unappliedEntriesMax,
+        (int) share.applyAsLong(unappliedBytesMax),
+        repeatDelayMillis,
+        lingerMillis,
+        syncsOnGroupThread);
   }
 }

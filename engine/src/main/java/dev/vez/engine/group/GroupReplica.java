@@ -82,8 +82,11 @@ public final class GroupReplica<M extends StateMachine> {
 
   private volatile @Nullable ConsensusGroup consensus;
 
-  /** Whether the consensus group knows its members. */
-  private volatile boolean isOpen;
+  /** Completes when the consensus group knows its members. */
+  private final CompletableFuture<Void> open = new CompletableFuture<>();
+
+  /** The term in which this node waits to lead, or 0. Only written on the group thread. */
+  private volatile long waitingTerm;
 
   /** Only written on the group thread. */
   private volatile long appliedIndex;
@@ -116,15 +119,41 @@ public final class GroupReplica<M extends StateMachine> {
     this.statusListener = statusListener;
     this.nodeClock = new NodeClock(ports.clock(), ports.clockOffset());
     this.clockSync = new ClockSync(nodeClock);
-    this.groupThread = ports.executors().serial("group-loop");
-    this.syncExecutor = ports.executors().serial("group-sync");
+    this.groupThread = ports.executors().serial(definition.threadName("loop"));
+    this.syncExecutor = ports.executors().serial(definition.threadName("sync"));
     this.inbox = new Inbox(this::wake);
     this.applyBackpressure =
         new ApplyBackpressure(options.unappliedEntriesMax(), options.unappliedBytesMax());
   }
 
   private int number() {
-    return definition.number();
+    return definition.id().number();
+  }
+
+  private String logPrefix() {
+    return definition.id().logPrefix();
+  }
+
+  /** Whether this node was elected, but {@linkplain GroupListener#mayLead may not lead} yet. */
+  public boolean isWaitingToLead() {
+    return waitingTerm != 0;
+  }
+
+  /** Starts to lead if this node has been waiting to, and now may. */
+  public void resumeLeading() {
+    execute(
+        () -> {
+          if (waitingTerm != 0) {
+            onLeaderReady(waitingTerm);
+          }
+        });
+  }
+
+  /**
+   * Completes when the store and the log are open. Does not complete if the replica fails before.
+   */
+  public CompletionStage<Void> whenOpen() {
+    return open.minimalCompletionStage();
   }
 
   /** Node that leads the group, 0 if this node does not know it. */
@@ -142,7 +171,7 @@ public final class GroupReplica<M extends StateMachine> {
    * proposals.
    */
   public @Nullable ConsensusGroup consensus() {
-    return isOpen ? consensus : null;
+    return open.isDone() ? consensus : null;
   }
 
   /** Progress while this node copies or installs the leader's snapshot. */
@@ -339,7 +368,7 @@ public final class GroupReplica<M extends StateMachine> {
     appliedIndex = restored.applied().index();
     digestSamples.clear();
     listener.onRecovered(recovered, restored);
-    LOG.info("Installed a snapshot from the leader, up to entry {}", appliedIndex);
+    LOG.info("{}Installed a snapshot from the leader, up to entry {}", logPrefix(), appliedIndex);
     return restored.applied();
   }
 
@@ -405,7 +434,7 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void onOpen() {
-    isOpen = true;
+    open.complete(null);
     if (leader == null && leaderNodeId == 0) {
       // Reported again, because only now is it known whether this node is a member of the group.
       statusListener.changed(new GroupStatus.Starting());
@@ -534,6 +563,11 @@ public final class GroupReplica<M extends StateMachine> {
     if (leader != null) {
       stepDown(NOT_LEADING);
     }
+    waitingTerm = listener.mayLead() ? 0 : term;
+    if (waitingTerm != 0) {
+      statusListener.changed(new GroupStatus.LeaderUnknown());
+      return;
+    }
     Leader next =
         new Leader(
             term,
@@ -550,7 +584,7 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void serve(Leader current) {
-    LOG.info("This node is now the leader (term {})", current.term());
+    LOG.info("{}This node is now the leader (term {})", logPrefix(), current.term());
     if (draining) {
       current.stopTicks();
     } else {
@@ -563,8 +597,11 @@ public final class GroupReplica<M extends StateMachine> {
   }
 
   private void onLeadershipLost(long term) {
+    if (waitingTerm <= term) {
+      waitingTerm = 0;
+    }
     if (leader != null && leader.term() <= term) {
-      LOG.info("This node lost leadership (term {})", leader.term());
+      LOG.info("{}This node lost leadership (term {})", logPrefix(), leader.term());
       stepDown(NOT_LEADING);
       statusListener.changed(ofFollower());
     }
@@ -615,7 +652,9 @@ public final class GroupReplica<M extends StateMachine> {
       return;
     }
     LOG.error(
-        "The replica on this node has failed and stopped; restart the node to recover", cause);
+        "{}The replica on this node has failed and stopped; restart the node to recover",
+        logPrefix(),
+        cause);
     try {
       end(NOT_LEADING, "failed: " + cause.getMessage());
     } finally {
@@ -630,6 +669,7 @@ public final class GroupReplica<M extends StateMachine> {
   /** Stops processing for good, after a regular stop or a failure. */
   private void end(Rejection ofWaiting, String cause) {
     ended = true;
+    waitingTerm = 0;
     // Must come first: a consensus thread that is blocked could not be stopped.
     applyBackpressure.open();
     try {

@@ -2,6 +2,8 @@ package dev.vez.engine.hooks;
 
 import static dev.vez.domain.config.OptionChecks.requirePositive;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * Options for running scripts.
  *
@@ -31,5 +33,11 @@ public record HookOptions(
     requirePositive("threads", threads);
     requirePositive("backlogRequestsMax", backlogRequestsMax);
     requirePositive("nameBytesMax", nameBytesMax);
+  }
+
+  /** Returns a copy with a share of the memory. */
+  public HookOptions divided(LongUnaryOperator share) {
+    return new HookOptions(
+        threads, backlogRequestsMax, share.applyAsLong(nameBytesMax), onError, isEnabled);
   }
 }

@@ -4,6 +4,7 @@ import dev.vez.domain.catalogue.Catalogue;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SharedLimitsSetting;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.OnConflict;
@@ -75,6 +76,12 @@ final class EnqueueHookStage {
             : run(script, input);
     if (!(result instanceof HookResult.Decided<EnqueueHookOutput>(var ofScript))) {
       return result;
+    }
+    Rejection.CrossGroup foreign = foreignLimit(ofScript);
+    if (foreign != null) {
+      return new HookResult.Failed<>(
+          "the script returned a shared limit of group \"%s\", but the queue belongs to group \"%s\""
+              .formatted(foreign.owner().name(), foreign.own().name()));
     }
     EnqueueHookOutput output =
         ofScript.withSharedLimits(SharedLimitsSetting.of(queue.settings()), input.limits());
@@ -161,6 +168,9 @@ final class EnqueueHookStage {
     }
     problem = rules.invalid(tenant, limits, output.tenant());
     if (problem == null) {
+      problem = foreignLimit(output);
+    }
+    if (problem == null) {
       output = output.withSharedLimits(rules.sharedLimits(), limits);
       problem = checks.allSharedLimits(output);
     }
@@ -184,6 +194,20 @@ final class EnqueueHookStage {
       case Result.Rejected<Publication>(var reason) -> problem = reason;
     }
     return problem;
+  }
+
+  /**
+   * Finds a script's limit that another Raft group owns, and that this group therefore could not
+   * enforce.
+   */
+  private Rejection.@Nullable CrossGroup foreignLimit(EnqueueHookOutput ofScript) {
+    for (String limit : ofScript.sharedLimits()) {
+      Rejection.CrossGroup foreign = group.catalogue().foreign(Target.ofLimit(limit));
+      if (foreign != null) {
+        return foreign;
+      }
+    }
+    return null;
   }
 
   private HookResult<EnqueueHookOutput> checked(HookResult<EnqueueHookOutput> result) {

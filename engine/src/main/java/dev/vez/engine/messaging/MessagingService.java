@@ -6,6 +6,7 @@ import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
 import dev.vez.domain.command.ReleaseLeases;
+import dev.vez.domain.config.Target;
 import dev.vez.domain.effect.ScheduleDue;
 import dev.vez.domain.effect.VerdictNeeded;
 import dev.vez.domain.id.LeaseId;
@@ -17,7 +18,7 @@ import dev.vez.domain.message.FailedAttempt;
 import dev.vez.domain.message.WorkReport;
 import dev.vez.domain.queue.stats.JobStatus;
 import dev.vez.engine.admission.Admission;
-import dev.vez.engine.admission.DiskReserve;
+import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.RequestLimits;
 import dev.vez.engine.admission.RequestValidator;
 import dev.vez.engine.admission.ScopedKey;
@@ -54,7 +55,6 @@ import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.Clock;
 import dev.vez.ports.runtime.CronParser;
 import dev.vez.ports.runtime.RandomSource;
-import dev.vez.ports.runtime.SerialExecutorFactory;
 import dev.vez.ports.runtime.Timers;
 import dev.vez.ports.telemetry.Telemetry;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private static final int NAME_SHARES = 1_000;
 
   private final Admission admission;
-  private final DiskReserve diskReserve;
+  private final GroupDisk disk;
   private final CatalogueView catalogue;
   private final QueueGroup group;
   private final RequestLimits limits;
@@ -81,7 +81,7 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final FairQuota<Client> nameMemory;
   private final Clock clock;
   private final ScriptRunner scripts;
-  private final HookThreadPool hookThreads;
+
   private final EnqueueHookStage enqueueHooks;
   private final RekeyRunner rekeys;
   private final ScheduleRunner schedules;
@@ -94,12 +94,12 @@ public final class MessagingService implements Messaging, FailureJudge {
   private final Set<VerdictNeeded> judging = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param diskReserve rejects new messages if the disk is nearly full
+   * @param disk rejects new messages if the disk is nearly full
    * @param group the group that hosts them
    */
   public MessagingService(
       Admission admission,
-      DiskReserve diskReserve,
+      GroupDisk disk,
       QueueGroup group,
       RequestLimits limits,
       HookOptions hookOptions,
@@ -107,10 +107,10 @@ public final class MessagingService implements Messaging, FailureJudge {
       Clock clock,
       Timers timers,
       RandomSource random,
-      SerialExecutorFactory executors,
+      HookThreadPool hookThreads,
       Telemetry telemetry) {
     this.admission = admission;
-    this.diskReserve = diskReserve;
+    this.disk = disk;
     this.catalogue = group.catalogue().queues();
     this.group = group;
     this.limits = limits;
@@ -123,7 +123,7 @@ public final class MessagingService implements Messaging, FailureJudge {
             NAME_SHARES);
     this.clock = clock;
     this.scripts = new ScriptRunner(hookOptions, clock, telemetry);
-    this.hookThreads = new HookThreadPool(hookOptions, clock, executors);
+
     MessageIdGenerator ids = new MessageIdGenerator(clock, random);
     ScheduleTimes times = new ScheduleTimes(cron);
     this.enqueueHooks =
@@ -132,33 +132,17 @@ public final class MessagingService implements Messaging, FailureJudge {
         new RekeyRunner(group, hookThreads, enqueueHooks, limits.tenantBytesMax(), timers);
     this.schedules =
         new ScheduleRunner(
-            group,
-            hookThreads,
-            enqueueHooks,
-            diskReserve,
-            times,
-            ids,
-            clock,
-            limits.tenantBytesMax());
+            group, hookThreads, enqueueHooks, disk, times, ids, clock, limits.tenantBytesMax());
     this.lookups = new LookupService(group, clock, timers);
     this.failureHooks = new FailureHookStage(hookThreads, scripts);
     this.publishingAcks =
         new PublishingAckStage(group, hookThreads, enqueueHooks, limits, nameMemory);
-    this.batches = BatchResolver.ofProducers(catalogue);
+    this.batches = BatchResolver.ofProducers(group.catalogue());
   }
 
   /** Runs the Lua scripts and counts their failures. */
   public ScriptRunner scripts() {
     return scripts;
-  }
-
-  /**
-   * Stops the hook threads, and rejects the requests that wait for a script.
-   *
-   * @return completes when no request waits for a script
-   */
-  public CompletionStage<Void> close() {
-    return hookThreads.close();
   }
 
   @Override
@@ -180,7 +164,7 @@ public final class MessagingService implements Messaging, FailureJudge {
     if (queue == null) {
       return notFound(input.queue(), input.stream());
     }
-    Rejection full = diskReserve.refusal(queue.client());
+    Rejection full = disk.refusal(queue.client());
     if (full != null) {
       return rejected(full);
     }
@@ -321,9 +305,10 @@ public final class MessagingService implements Messaging, FailureJudge {
       }
       QueueDescriptor target = catalogue.find(next.queue());
       if (target == null) {
-        return notFound(next.queue(), null);
+        Rejection foreign = group.catalogue().foreign(Target.ofQueue(next.queue()));
+        return foreign == null ? notFound(next.queue(), null) : rejected(foreign);
       }
-      Rejection full = diskReserve.refusal(target.client());
+      Rejection full = disk.refusal(target.client());
       if (full != null) {
         return rejected(full);
       }
@@ -442,15 +427,19 @@ public final class MessagingService implements Messaging, FailureJudge {
 
   /**
    * Rejects a call for an unknown queue once it is certain that this node still leads the group: a
-   * deposed leader does not know new queues. If the queue exists after all, the caller has to
-   * repeat the call. Repeating it here could overtake messages that the caller has sent since.
+   * deposed leader does not know new queues. If the queue exists after all, or may exist in another
+   * group, the caller has to repeat the call. Repeating it here could overtake messages that the
+   * caller has sent since.
    */
   private <T> CompletionStage<Result<T>> notFound(String queue, @Nullable PublishSequence stream) {
     return group
         .catalogueIndex()
         .thenApply(
             index -> {
-              if (index instanceof Result.Accepted<Long> && catalogue.find(queue) == null) {
+              if (index instanceof Result.Accepted<Long>
+                  && catalogue.find(queue) == null
+                  && !group.catalogue().fence().isClosed()
+                  && group.catalogue().foreign(Target.ofQueue(queue)) == null) {
                 return Result.rejected(new Rejection.QueueNotFound(queue));
               }
               if (stream != null) {

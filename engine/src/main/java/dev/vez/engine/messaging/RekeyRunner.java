@@ -132,7 +132,7 @@ public final class RekeyRunner {
     Turn turn = new Turn(id, new CompletableFuture<>());
     CompletionStage<Void> _ =
         pagesOfClients.run(
-            queue == null ? new Client.OfQueue(id) : queue.client(),
+            queue == null ? new Client.OfQueue(group.id().number(), id) : queue.client(),
             () -> {
               pages.enter(() -> begin(turn));
               return turn.over();

@@ -8,7 +8,7 @@ import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.domain.message.NewMessage;
 import dev.vez.domain.record.KeyState;
-import dev.vez.engine.admission.DiskReserve;
+import dev.vez.engine.admission.GroupDisk;
 import dev.vez.engine.admission.KeyedOperationLimit;
 import dev.vez.engine.admission.OperationLimit;
 import dev.vez.engine.admission.ScopedKey;
@@ -62,7 +62,7 @@ final class ScheduleRunner {
   private final QueueGroup group;
   private final HookThreadPool threads;
   private final EnqueueHookStage hooks;
-  private final DiskReserve diskReserve;
+  private final GroupDisk disk;
   private final ScheduleTimes times;
   private final MessageIdGenerator ids;
   private final Clock clock;
@@ -78,7 +78,7 @@ final class ScheduleRunner {
       QueueGroup group,
       HookThreadPool threads,
       EnqueueHookStage hooks,
-      DiskReserve diskReserve,
+      GroupDisk disk,
       ScheduleTimes times,
       MessageIdGenerator ids,
       Clock clock,
@@ -86,7 +86,7 @@ final class ScheduleRunner {
     this.group = group;
     this.threads = threads;
     this.hooks = hooks;
-    this.diskReserve = diskReserve;
+    this.disk = disk;
     this.times = times;
     this.ids = ids;
     this.clock = clock;
@@ -109,7 +109,7 @@ final class ScheduleRunner {
     QueueDescriptor queue = group.catalogue().queues().find(id);
     var _ =
         roundsOfClients.run(
-            queue == null ? new Client.OfQueue(id) : queue.client(),
+            queue == null ? new Client.OfQueue(group.id().number(), id) : queue.client(),
             () -> {
               CompletableFuture<Done> over = new CompletableFuture<>();
               rounds.enter(() -> begin(id, over));
@@ -121,7 +121,7 @@ final class ScheduleRunner {
     List<ScheduleDue> due = waiting.take(id, ROUND_MAX);
     QueueDescriptor queue = group.catalogue().queues().find(id);
     CompletableFuture<?> answered =
-        due.isEmpty() || queue == null || diskReserve.refusal(queue.client()) != null
+        due.isEmpty() || queue == null || disk.refusal(queue.client()) != null
             ? CompletableFuture.completedFuture(null)
             : new DueRuns(queue, due).start();
     var _ =

@@ -3,12 +3,14 @@ package dev.vez.engine.standalone;
 import dev.vez.domain.command.AddMember;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
+import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.ReleaseLeases;
 import dev.vez.domain.command.RemoveMember;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.id.QueueId;
 import dev.vez.domain.message.LeasedMessage;
 import dev.vez.domain.queue.QueueStateMachine;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.RecordKey;
@@ -36,9 +38,9 @@ public final class RestoredState {
   private RestoredState() {}
 
   /**
-   * Returns the first log entry of the new broker. With it, leased messages return to their places
-   * without counting an attempt, and the members of the old cluster are forgotten. Everything else
-   * stays as in the checkpoint.
+   * Returns a group's first log entry in the new broker. With it, leased messages return to their
+   * places without counting an attempt, and the members of the old cluster are forgotten.
+   * Everything else stays as in the checkpoint.
    *
    * @param store contains the checkpoint
    * @param machine recovered from the store
@@ -61,6 +63,11 @@ public final class RestoredState {
                   member.clientAddress(),
                   MemberRecord.Role.LEARNER)));
       commands.add(new RemoveMember(member.nodeId(), /* returns= */ false));
+    }
+    DirectoryRecord directory = machine.queries().catalogue().directory();
+    if (directory.index() > 0) {
+      // Lifts the directory above the fences of the other groups, whose checkpoints may be newer.
+      commands.add(new GroupCommand.UpdateCapacity(directory.groupsMax(), List.of()));
     }
     AppliedPosition last = store.applied();
     long term = last.term() + 1;

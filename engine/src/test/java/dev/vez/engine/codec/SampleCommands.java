@@ -18,6 +18,7 @@ import dev.vez.domain.command.DetachConsumer;
 import dev.vez.domain.command.ExtendLease;
 import dev.vez.domain.command.FailLeases;
 import dev.vez.domain.command.GrantCredit;
+import dev.vez.domain.command.GroupCommand;
 import dev.vez.domain.command.KeepLeases;
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
@@ -40,6 +41,7 @@ import dev.vez.domain.command.StopJob;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
@@ -275,6 +277,19 @@ public final class SampleCommands {
             List.of("orders.*", "*"),
             "key-2",
             76),
-        new RequireAuthentication(true, "key-1"));
+        new RequireAuthentication(true, "key-1"),
+        new GroupCommand.UpdateCapacity(8, List.of(new GroupCommand.Candidate(2, 16))),
+        new GroupCommand.CreateGroup(
+            "billing",
+            new NamePatterns(List.of("billing-*"), List.of("stripe:*")),
+            List.of(3L, 1L, 2L),
+            List.of(new GroupCommand.Candidate(2, 16))),
+        new GroupCommand.AddPatterns("billing", NamePatterns.ofQueues("invoices")),
+        new GroupCommand.MoveGroup(
+            "billing", List.of(4L, 5L, 6L), List.of(new GroupCommand.Candidate(4, 8))),
+        new GroupCommand.ReleaseReplica(3, 1, 40),
+        new GroupCommand.RemoveGroup(3, true),
+        new GroupCommand.AdvanceFence(90, GroupSettings.DEFAULT, 1),
+        new GroupCommand.CloseGroup(true));
   }
 }

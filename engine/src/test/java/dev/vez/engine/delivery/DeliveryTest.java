@@ -2,6 +2,7 @@ package dev.vez.engine.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.Mutation;
@@ -352,7 +353,7 @@ class DeliveryTest {
     // The next entry of the engine gets the index after this one.
     node.crash(unsynced -> unsynced);
     node.replaceProcess();
-    var store = node.disk.open(QueueGroup.NUMBER);
+    var store = node.disk.open(GroupId.DEFAULT.number());
     store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
     store.sync();
     store.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.NackMessage;
 import dev.vez.domain.command.NackVerdict;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
@@ -11,7 +12,6 @@ import dev.vez.domain.record.Mutation;
 import dev.vez.domain.record.RecordKey;
 import dev.vez.engine.RecordingSink;
 import dev.vez.engine.TestNode;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.delivery.Delivery;
@@ -358,7 +358,7 @@ class FailureHookTest {
     // The next entry of the engine gets the index after this one.
     node.crash(unsynced -> unsynced);
     node.replaceProcess();
-    var store = node.disk.open(QueueGroup.NUMBER);
+    var store = node.disk.open(GroupId.DEFAULT.number());
     store.write(new StoreWrite(new AppliedPosition(applied.index() + 1, applied.term()), losses));
     store.sync();
     store.close();

@@ -1,5 +1,6 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.peers.PeerResponse;
 import dev.vez.ports.peers.PeerService;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -53,19 +55,32 @@ public final class SharedCalls<N> {
    * Returns a service at {@code node} whose calls are executed at the leader.
    *
    * @param peers sends the calls to other nodes
-   * @param service returns the service of a node
+   * @param service returns the service of a node's replica of a group
+   * @param routes returns the route of a call with these arguments
    */
-  public <S> S relayed(Class<S> type, N node, PeerTransport peers, Function<N, S> service) {
+  public <S> S relayed(
+      Class<S> type,
+      N node,
+      PeerTransport peers,
+      BiFunction<N, GroupId, S> service,
+      BiFunction<Method, Object[], Route> routes) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, method, arguments) -> {
-              Execution<N> call = at -> invoke(service.apply(at), method, arguments);
+              Route route = routes.apply(method, arguments);
+              Execution<N> call =
+                  at ->
+                      routers
+                          .apply(at)
+                          .callHere(
+                              route, group -> invoke(service.apply(at, group), method, arguments));
               return routers
                   .apply(node)
                   .call(
-                      () -> call.at(node),
+                      route,
+                      group -> invoke(service.apply(node, group), method, arguments),
                       leader ->
                           peers
                               .ask(leader.address(), Lane.ENGINE, keep(call), TIMEOUT_MILLIS)
@@ -88,10 +103,7 @@ public final class SharedCalls<N> {
   public PeerService serving(N node, PeerService others) {
     return (caller, request) ->
         request.size() > 0 && request.at(0) == RELAYED
-            ? routers
-                .apply(node)
-                .callHere(() -> ((Execution<N>) find(request)).at(node))
-                .thenApply(this::keep)
+            ? ((Execution<N>) find(request)).at(node).thenApply(this::keep)
             : others.asked(caller, request);
   }
 

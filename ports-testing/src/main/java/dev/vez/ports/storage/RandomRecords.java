@@ -36,6 +36,7 @@ import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
+import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -114,7 +115,7 @@ public final class RandomRecords {
   }
 
   private StateRecord record() {
-    return switch (random.nextInt(25)) {
+    return switch (random.nextInt(27)) {
       case 0 ->
           new GroupRecord(
               positive(),
@@ -256,6 +257,8 @@ public final class RandomRecords {
               oneOf(TENANTS),
               natural());
       case 18 -> new AuthenticationRecord();
+      case 25 -> SampleRecords.directory(number());
+      case 26 -> new FenceRecord(number(), random.nextBoolean());
       default ->
           new MemberRecord(
               1 + random.nextInt(3),

@@ -268,6 +268,8 @@ public final class RecordImage {
           OfSharedLimit(_),
           OfApiKey(_),
           OfAuthentication(),
+          RecordKey.OfDirectory(),
+          RecordKey.OfFence(),
           OfMember(_) ->
           false;
     };

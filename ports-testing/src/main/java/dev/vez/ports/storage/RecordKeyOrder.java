@@ -74,7 +74,7 @@ public final class RecordKeyOrder implements Comparator<RecordKey> {
       }
       case OfConfig(var name) -> compareText(name, ((OfConfig) right).name());
       case OfApiKey(var id) -> compareText(id, ((OfApiKey) right).id());
-      case OfAuthentication() -> 0;
+      case OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> 0;
       case OfMember(var nodeId) -> Long.compare(nodeId, ((OfMember) right).nodeId());
     };
   }

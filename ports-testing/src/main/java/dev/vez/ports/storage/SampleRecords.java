@@ -2,6 +2,7 @@ package dev.vez.ports.storage;
 
 import dev.vez.domain.access.Grant;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.NamePatterns;
 import dev.vez.domain.config.RateLimit;
 import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
@@ -9,6 +10,7 @@ import dev.vez.domain.config.Target;
 import dev.vez.domain.config.TenantSettings;
 import dev.vez.domain.hash.Digest;
 import dev.vez.domain.id.ConsumerId;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.id.MessagePosition;
@@ -35,7 +37,9 @@ import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
+import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -50,7 +54,9 @@ import dev.vez.domain.record.LaneTimerRecord;
 import dev.vez.domain.record.LeaseRecord;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.record.MessageRecord;
+import dev.vez.domain.record.NamedGroup;
 import dev.vez.domain.record.PayloadRecord;
+import dev.vez.domain.record.Placement;
 import dev.vez.domain.record.QueueRecord;
 import dev.vez.domain.record.SettingsRecord;
 import dev.vez.domain.record.SharedLimitRecord;
@@ -108,6 +114,8 @@ public final class SampleRecords {
             List.of(new Grant(Grant.Kind.PRODUCE, "*"), new Grant(Grant.Kind.ADMIN, "orders.*")),
             "key-2"),
         new AuthenticationRecord(),
+        directory(90),
+        new FenceRecord(90, true),
         delayed(queue, 1_700_000_060_123_456L, new MessagePosition(61, 62)),
         failure(queue, new MessagePosition(20, 1)),
         idempotencyKey(queue),
@@ -630,5 +638,17 @@ public final class SampleRecords {
         1_700_000_000_045L,
         0x4647_4849_5051_5253L,
         0x5455_5657_5859_6061L);
+  }
+
+  /** Returns a directory with a group that is moving from node 1 to node 4. */
+  static DirectoryRecord directory(long index) {
+    List<Placement.Replica> founders = List.of(new Placement.Replica(1, "folder-1", "n1:5556", 40));
+    List<Placement.Replica> wanted = List.of(new Placement.Replica(4, "folder-4", "n4:5556", 80));
+    NamedGroup group =
+        new NamedGroup(
+            new GroupId(3, "billing"),
+            new NamePatterns(List.of("billing-*", "invoices"), List.of("stripe:*")),
+            new Placement(40, 80, 3, founders, wanted, founders));
+    return new DirectoryRecord(index, 8, 5, List.of(group), List.of(2), GroupSettings.DEFAULT, 1);
   }
 }

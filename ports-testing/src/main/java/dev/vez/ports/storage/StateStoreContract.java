@@ -215,7 +215,9 @@ public abstract class StateStoreContract extends StoreFixture {
             RecordKey.Type.SHARED_LIMIT,
             RecordKey.Type.MEMBER,
             RecordKey.Type.API_KEY,
-            RecordKey.Type.AUTHENTICATION);
+            RecordKey.Type.AUTHENTICATION,
+            RecordKey.Type.DIRECTORY,
+            RecordKey.Type.FENCE);
   }
 
   @Test

@@ -1,10 +1,12 @@
 package dev.vez.ports.api;
 
+import dev.vez.domain.id.GroupId;
 import java.util.Optional;
 
 /**
  * Everything that clients can do. Every use case takes a caller and checks the caller's
- * permissions, so no call reaches the broker unchecked.
+ * permissions, so no call reaches the broker unchecked. An instance serves the queues of one Raft
+ * group; API keys, nodes and groups belong to the cluster.
  */
 public interface UseCases {
 
@@ -34,4 +36,10 @@ public interface UseCases {
 
   /** Administration of the cluster; empty on a standalone node. */
   Optional<ClusterAdmin> cluster(Caller caller);
+
+  /** Administration of Raft groups. */
+  GroupAdmin groups(Caller caller);
+
+  /** Returns the use cases of a group; empty if this node has no replica of it. */
+  Optional<UseCases> of(GroupId group);
 }

@@ -20,6 +20,9 @@ public record GroupView(
     long committedIndex,
     long snapshotIndex) {
 
+  /** The view of a node without an open replica. */
+  public static final GroupView UNKNOWN = new GroupView(0, 0, List.of(), 0, 0, 0);
+
   public GroupView {
     members = List.copyOf(members);
   }
@@ -27,5 +30,18 @@ public record GroupView(
   /** Returns a copy with another leader, 0 for none. */
   public GroupView withLeader(long nodeId) {
     return new GroupView(term, nodeId, members, lastIndex, committedIndex, snapshotIndex);
+  }
+
+  /** Returns the IDs of all members, in order. */
+  public List<Long> nodes() {
+    return members.stream().map(GroupMember::nodeId).toList();
+  }
+
+  /** Returns the IDs of the voters, in order. */
+  public List<Long> voters() {
+    return members.stream()
+        .filter(each -> each.role() == GroupMember.Role.VOTER)
+        .map(GroupMember::nodeId)
+        .toList();
   }
 }

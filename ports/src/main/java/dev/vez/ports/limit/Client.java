@@ -12,8 +12,11 @@ public sealed interface Client {
    */
   record Named(String id) implements Client {}
 
-  /** A queue that belongs to no client, and counts as a client of its own. */
-  record OfQueue(QueueId queue) implements Client {}
+  /**
+   * A queue that belongs to no client, and counts as a client of its own. Its ID is unique only
+   * within its Raft group.
+   */
+  record OfQueue(int group, QueueId queue) implements Client {}
 
   /** The sources of changes to the catalogue. The changes of each source keep their order. */
   enum OfCatalogue implements Client {

@@ -1,5 +1,7 @@
 package dev.vez.ports.result;
 
+import dev.vez.domain.config.Target;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.KeyClaim;
 
 /** Why a request was rejected. Texts are for users and never contain payloads or keys. */
@@ -110,6 +112,18 @@ public sealed interface Rejection {
    */
   record NodeBehind(long nodeId, long entries) implements Rejection {}
 
+  /** The Raft group does not exist. */
+  record GroupNotFound(String group) implements Rejection {}
+
+  /**
+   * The request joins names of different Raft groups. Nothing was done.
+   *
+   * @param name the queue or shared limit that belongs elsewhere
+   * @param owner the group that owns it, or a part of its prefix
+   * @param own the group of the request
+   */
+  record CrossGroup(Target name, GroupId owner, GroupId own) implements Rejection {}
+
   /** This node is not the leader. Nothing was done. */
   sealed interface NotLeader extends Rejection {
 
@@ -121,6 +135,9 @@ public sealed interface Rejection {
 
   /** This node is not the leader, and does not know which node is. */
   record LeaderUnknown() implements NotLeader {}
+
+  /** A named Raft group has no leader that this node can reach. */
+  record GroupUnavailable(String group) implements NotLeader {}
 
   /**
    * Another node is the leader.

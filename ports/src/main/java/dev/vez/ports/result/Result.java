@@ -34,6 +34,17 @@ public sealed interface Result<T> {
     return new Rejected<>(reason);
   }
 
+  /** Returns a stage that is already rejected. */
+  static <T> CompletionStage<Result<T>> completed(Rejection reason) {
+    return CompletableFuture.completedFuture(rejected(reason));
+  }
+
+  /** Runs a second step if the first one succeeds. */
+  static <T, R> CompletionStage<Result<R>> then(
+      CompletionStage<Result<T>> first, Function<T, CompletionStage<Result<R>>> second) {
+    return first.thenCompose(result -> flatten(result.map(second)));
+  }
+
   /** The result of an operation that has started, or the reason why it has not. */
   static <T> CompletionStage<Result<T>> flatten(Result<CompletionStage<Result<T>>> started) {
     return switch (started) {

@@ -1,10 +1,10 @@
 package dev.vez.simulation.cluster;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.EngineOptions;
 import dev.vez.engine.cluster.peer.ClusterSetup;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.hooks.HookCompiler;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.InMemoryCheckpoints;
@@ -92,7 +92,7 @@ public final class SimulatedCluster {
   /** Restores a copy of the state of another cluster. Call this before {@link #start}. */
   public void restore(RecordImage copy) {
     Path restored = Path.of("/restored");
-    checkpoints.put(BACKUP, QueueGroup.NUMBER, copy);
+    checkpoints.put(BACKUP, GroupId.DEFAULT.number(), copy);
     AppliedPosition position = nodes.getFirst().restore(BACKUP, restored);
     Interconnect links = interconnect;
     if (links != null) {

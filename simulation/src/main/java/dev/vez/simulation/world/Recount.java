@@ -18,7 +18,9 @@ import dev.vez.domain.record.ConfigRecord;
 import dev.vez.domain.record.ConsumerRecord;
 import dev.vez.domain.record.DelayedMessageRecord;
 import dev.vez.domain.record.DigestRecord;
+import dev.vez.domain.record.DirectoryRecord;
 import dev.vez.domain.record.FailureHistoryRecord;
+import dev.vez.domain.record.FenceRecord;
 import dev.vez.domain.record.FlowLimits;
 import dev.vez.domain.record.FlowRecord;
 import dev.vez.domain.record.GroupRecord;
@@ -337,6 +339,8 @@ final class Recount {
           ConfigRecord _,
           ApiKeyRecord _,
           AuthenticationRecord _,
+          DirectoryRecord _,
+          FenceRecord _,
           MemberRecord _ -> {}
     }
   }

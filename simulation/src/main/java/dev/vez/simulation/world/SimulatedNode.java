@@ -1,5 +1,6 @@
 package dev.vez.simulation.world;
 
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.queue.QueueStateMachine;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.UnsupportedMachineVersionException;
@@ -12,7 +13,6 @@ import dev.vez.engine.access.TokenHash;
 import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.codec.LogEntryCodec;
-import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.engine.group.GroupStatus;
 import dev.vez.engine.standalone.RestoredState;
 import dev.vez.ports.api.CallRouter;
@@ -334,8 +334,8 @@ public final class SimulatedNode {
     world.happened(new Event.Restored());
     FaultyStores stores =
         new FaultyStores(world, this, setup.disk(), lastIncarnation, /* isReplicated= */ false);
-    stores.restore(QueueGroup.NUMBER, checkpoint);
-    try (StateStore store = stores.open(QueueGroup.NUMBER)) {
+    stores.restore(GroupId.DEFAULT.number(), checkpoint);
+    try (StateStore store = stores.open(GroupId.DEFAULT.number())) {
       QueueStateMachine machine = QueueStateMachine.recover(store, Long.MAX_VALUE);
       LogEntry first =
           RestoredState.firstEntry(store, machine, machine.queries().settings().orElseThrow());

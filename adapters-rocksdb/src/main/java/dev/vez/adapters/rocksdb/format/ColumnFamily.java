@@ -89,7 +89,9 @@ public enum ColumnFamily {
           CONFIG,
           MEMBER,
           API_KEY,
-          AUTHENTICATION ->
+          AUTHENTICATION,
+          DIRECTORY,
+          FENCE ->
           STATE;
     };
   }

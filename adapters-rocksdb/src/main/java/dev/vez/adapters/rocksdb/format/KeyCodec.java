@@ -76,6 +76,8 @@ public final class KeyCodec {
       case OfApiKey(var id) -> NUMBERS_BYTES_MAX + OrderedText.sizeMax(id);
       case OfGroup(),
           OfAuthentication(),
+          RecordKey.OfDirectory(),
+          RecordKey.OfFence(),
           OfQueue(_),
           OfPayload(_, _),
           OfLease(_, _),
@@ -163,7 +165,7 @@ public final class KeyCodec {
       case OfSharedLimit(var sharedLimit) -> OrderedText.put(sharedLimit, target);
       case OfMember(var nodeId) -> target.putLong(nodeId);
       case OfApiKey(var id) -> OrderedText.put(id, target);
-      case OfAuthentication() -> {}
+      case OfAuthentication(), RecordKey.OfDirectory(), RecordKey.OfFence() -> {}
     }
   }
 
@@ -208,6 +210,8 @@ public final class KeyCodec {
       case MEMBER -> new OfMember(source.getLong());
       case API_KEY -> new OfApiKey(OrderedText.get(source));
       case AUTHENTICATION -> new OfAuthentication();
+      case DIRECTORY -> new RecordKey.OfDirectory();
+      case FENCE -> new RecordKey.OfFence();
     };
   }
 

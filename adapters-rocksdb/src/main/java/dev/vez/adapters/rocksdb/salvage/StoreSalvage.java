@@ -76,7 +76,8 @@ public final class StoreSalvage {
           RecordKey.Type.CONFIG,
           RecordKey.Type.MEMBER,
           RecordKey.Type.API_KEY,
-          RecordKey.Type.AUTHENTICATION);
+          RecordKey.Type.AUTHENTICATION,
+          RecordKey.Type.DIRECTORY);
 
   /** Leases first: if the deletion of a pending message is damaged, the lease is the newer row. */
   private static final List<RecordKey.Type> MESSAGES =
@@ -557,7 +558,9 @@ public final class StoreSalvage {
           RecordKey.OfSharedLimit _,
           RecordKey.OfMember _,
           RecordKey.OfApiKey _,
-          RecordKey.OfAuthentication _ ->
+          RecordKey.OfAuthentication _,
+          RecordKey.OfDirectory _,
+          RecordKey.OfFence _ ->
           QueueId.NONE;
     };
   }

@@ -1,5 +1,6 @@
 package dev.vez.domain.queue.state;
 
+import dev.vez.domain.catalogue.GroupRules;
 import dev.vez.domain.catalogue.QueueNames;
 import dev.vez.domain.config.GroupSettings;
 import dev.vez.domain.hash.Digest;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The in-memory state that all parts of the state machine share, with the indexes that flows,
  * leases and limits keep up to date.
  */
-public final class GroupState {
+public final class GroupState implements GroupRules {
 
   public final StateReader reader;
   public final EntryContext entry = new EntryContext();
@@ -83,6 +84,7 @@ public final class GroupState {
     this.reader = reader;
   }
 
+  @Override
   public GroupSettings settings() {
     if (settings == null) {
       throw new IllegalStateException(
@@ -96,10 +98,12 @@ public final class GroupState {
     return settings != null;
   }
 
+  @Override
   public void setSettings(GroupSettings next) {
     settings = next;
   }
 
+  @Override
   public int machineVersion() {
     return machineVersion;
   }

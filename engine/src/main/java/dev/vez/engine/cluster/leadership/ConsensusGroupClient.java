@@ -8,7 +8,6 @@ import dev.vez.engine.group.GroupReplica;
 import dev.vez.engine.group.ReplicaState;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.ConsensusGroup;
-import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.result.Result;
@@ -22,14 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the states of replicas on this and other nodes, and changes the members and the leader of
  * the group if this node leads it.
  */
 public final class ConsensusGroupClient {
-
-  private static final GroupView UNKNOWN = new GroupView(0, 0, List.of(), 0, 0, 0);
 
   /**
    * Time limit for reading a replica's state. A replica that is busy for longer is not reported.
@@ -47,30 +45,42 @@ public final class ConsensusGroupClient {
    */
   private static final long BEHIND_MAX = 64;
 
-  private final GroupReplica<?> replica;
-  private final int newestMachineVersion;
-  private final BooleanSupplier isDiskNearlyFull;
-  private final LeaderDirectory leaders;
+  /**
+   * This node, as the clients of all groups see it.
+   *
+   * @param newestMachineVersion the newest machine version that it supports
+   * @param groupsMax number of named groups for which it has memory
+   */
+  public record Host(
+      PeerClient peers,
+      Timers timers,
+      int newestMachineVersion,
+      int groupsMax,
+      BooleanSupplier isDiskNearlyFull) {}
+
+  private final Host host;
   private final PeerClient peerClient;
-  private final Timers timers;
+  private final int group;
+  private final @Nullable GroupReplica<?> replica;
+  private final BooleanSupplier isLeading;
 
   /**
-   * @param replica the replica on this node
-   * @param newestMachineVersion the newest machine version that this node supports
+   * @param group number of the group
+   * @param replica the replica on this node, null if it has none
+   * @param isLeading whether this node leads the group, and is ready for requests
    */
   public ConsensusGroupClient(
-      GroupReplica<?> replica,
-      int newestMachineVersion,
-      BooleanSupplier isDiskNearlyFull,
-      LeaderDirectory leaders,
-      PeerClient peerClient,
-      Timers timers) {
-    this.timers = timers;
+      Host host, int group, @Nullable GroupReplica<?> replica, BooleanSupplier isLeading) {
+    this.host = host;
+    this.peerClient = host.peers();
+    this.group = group;
     this.replica = replica;
-    this.newestMachineVersion = newestMachineVersion;
-    this.isDiskNearlyFull = isDiskNearlyFull;
-    this.leaders = leaders;
-    this.peerClient = peerClient;
+    this.isLeading = isLeading;
+  }
+
+  /** Whether this node leads the group, and is ready for requests. */
+  public boolean isLeading() {
+    return isLeading.getAsBoolean();
   }
 
   /**
@@ -79,17 +89,13 @@ public final class ConsensusGroupClient {
    * elect a leader nor remove the node, or the node may hold the only other copy of an entry.
    */
   public CompletionStage<Boolean> needs(long node) {
-    return leaders.isHere()
+    return isLeading()
         ? hasMajorityWithout(node, viewHere()).thenApply(isDispensable -> !isDispensable)
         : CompletableFuture.completedFuture(true);
   }
 
   private CompletionStage<Boolean> hasMajorityWithout(long node, GroupView view) {
-    List<Long> voters =
-        view.members().stream()
-            .filter(member -> member.role() == GroupMember.Role.VOTER)
-            .map(GroupMember::nodeId)
-            .toList();
+    List<Long> voters = view.voters();
     if (!voters.contains(node)) {
       return CompletableFuture.completedFuture(true);
     }
@@ -109,7 +115,7 @@ public final class ConsensusGroupClient {
    * leader. In an earlier term, the end of its log may differ from the leader's.
    */
   private CompletionStage<Boolean> hasCommittedEntries(long node, GroupView leader) {
-    return node == leaders.nodeId()
+    return node == peerClient.nodeId()
         ? CompletableFuture.completedFuture(true)
         : state(node)
             .thenApply(
@@ -123,7 +129,7 @@ public final class ConsensusGroupClient {
 
   /** The newest machine version that this node supports. */
   public int newestMachineVersionHere() {
-    return newestMachineVersion;
+    return host.newestMachineVersion();
   }
 
   /** State of a node's replica. Empty if the replica is not open or the node does not answer. */
@@ -133,12 +139,15 @@ public final class ConsensusGroupClient {
 
   /** State of a node. Empty if it does not answer. */
   public CompletionStage<Optional<NodeState>> state(long node) {
-    return node == leaders.nodeId()
+    return node == peerClient.nodeId()
         ? stateHere().thenApply(Optional::of)
         : peerClient
             .ask(
                 node,
-                peerClient.question().setNodeState(NodeStateRequest.getDefaultInstance()),
+                peerClient
+                    .question()
+                    .setGroup(group)
+                    .setNodeState(NodeStateRequest.getDefaultInstance()),
                 STATE_MILLIS_MAX,
                 answer -> answer.hasNodeState() ? PeerCodec.nodeState(answer.getNodeState()) : null)
             .thenApply(
@@ -165,24 +174,26 @@ public final class ConsensusGroupClient {
   /** State of this node. */
   public CompletionStage<NodeState> stateHere() {
     GroupView view = viewHere();
-    return timers
-        .within(REPLICA_MILLIS_MAX, replica.state(), Optional.empty())
-        .thenApply(
-            state ->
-                new NodeState(
-                    view.term(),
-                    view.lastIndex(),
-                    newestMachineVersion,
-                    isDiskNearlyFull.getAsBoolean(),
-                    state,
-                    replica.snapshotCopy()));
+    CompletionStage<Optional<ReplicaState>> read =
+        replica == null
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : host.timers().within(REPLICA_MILLIS_MAX, replica.state(), Optional.empty());
+    return read.thenApply(
+        state ->
+            new NodeState(
+                view,
+                host.groupsMax(),
+                host.newestMachineVersion(),
+                host.isDiskNearlyFull().getAsBoolean(),
+                state,
+                Optional.ofNullable(replica).flatMap(GroupReplica::snapshotCopy)));
   }
 
   /** The group as this node sees it. This node counts as the leader only if it is ready. */
   public GroupView viewHere() {
-    ConsensusGroup consensus = replica.consensus();
-    GroupView view = consensus == null ? UNKNOWN : consensus.view();
-    return leaders.isHere() ? view.withLeader(leaders.nodeId()) : view;
+    ConsensusGroup consensus = consensus();
+    GroupView view = consensus == null ? GroupView.UNKNOWN : consensus.view();
+    return isLeading() ? view.withLeader(peerClient.nodeId()) : view;
   }
 
   /** Changes the members of the group if this node is the leader. */
@@ -225,7 +236,7 @@ public final class ConsensusGroupClient {
 
   /** Reports to this node's replica that the process of its leader has ended. */
   public void reportLeaderDownHere(long gone) {
-    ConsensusGroup consensus = replica.consensus();
+    ConsensusGroup consensus = consensus();
     if (consensus != null) {
       consensus.reportLeaderDown(gone);
     }
@@ -233,9 +244,13 @@ public final class ConsensusGroupClient {
 
   private CompletionStage<ChangeResult> here(
       Function<ConsensusGroup, CompletionStage<ChangeResult>> change) {
-    ConsensusGroup consensus = replica.consensus();
-    return consensus == null || !leaders.isHere()
+    ConsensusGroup consensus = consensus();
+    return consensus == null || !isLeading()
         ? CompletableFuture.completedFuture(new ChangeResult.NotLeader())
         : change.apply(consensus);
+  }
+
+  private @Nullable ConsensusGroup consensus() {
+    return replica == null ? null : replica.consensus();
   }
 }

@@ -4,7 +4,6 @@ import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.catalogue.MemberView;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.cluster.peer.PeerClient;
-import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.peers.PeerWatch;
 import dev.vez.ports.runtime.Timers;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,8 @@ public final class LeaderFailureDetector {
   private final ClusterSetup setup;
   private final MemberView members;
   private final PeerClient peers;
-  private final ConsensusGroupClient control;
+  private final Supplier<List<ConsensusGroupClient>> groups;
+  private final LongConsumer onDown;
   private final Timers timers;
 
   // Guarded by this object.
@@ -45,16 +47,22 @@ public final class LeaderFailureDetector {
 
   private record Watched(String address, PeerWatch watch) {}
 
+  /**
+   * @param groups the groups with a replica on this node
+   * @param onDown called with the ID of a node whose process has ended
+   */
   public LeaderFailureDetector(
       ClusterSetup setup,
       MemberView members,
       PeerClient peers,
-      ConsensusGroupClient control,
+      Supplier<List<ConsensusGroupClient>> groups,
+      LongConsumer onDown,
       Timers timers) {
     this.setup = setup;
     this.members = members;
     this.peers = peers;
-    this.control = control;
+    this.groups = groups;
+    this.onDown = onDown;
     this.timers = timers;
   }
 
@@ -99,21 +107,18 @@ public final class LeaderFailureDetector {
 
   private void gone(long node) {
     LOG.info("Node {} is down", node);
-    replace(node);
+    onDown.accept(node);
+    groups.get().forEach(control -> replace(control, node));
   }
 
-  private void replace(long gone) {
+  private void replace(ConsensusGroupClient control, long gone) {
     GroupView view = control.viewHere();
     if (view.leaderNodeId() != gone) {
       return;
     }
-    List<Long> voters =
-        view.members().stream()
-            .filter(each -> each.role() == GroupMember.Role.VOTER && each.nodeId() != gone)
-            .map(GroupMember::nodeId)
-            .toList();
+    List<Long> voters = view.voters().stream().filter(node -> node != gone).toList();
     if (voters.contains(setup.nodeId())) {
-      standInTurn(gone, view.term(), voters);
+      standInTurn(control, gone, view.term(), voters);
     }
   }
 
@@ -123,7 +128,7 @@ public final class LeaderFailureDetector {
    * has probably lost its own network. It never becomes a candidate, because it could only disturb
    * the others.
    */
-  private void standInTurn(long gone, long term, List<Long> voters) {
+  private void standInTurn(ConsensusGroupClient control, long gone, long term, List<Long> voters) {
     List<Long> others = voters.stream().filter(node -> node != setup.nodeId()).toList();
     CompletionStage<Void> _ =
         control
@@ -135,11 +140,16 @@ public final class LeaderFailureDetector {
                     long ahead =
                         states.entrySet().stream()
                             .filter(
-                                each -> isAhead(each.getKey(), each.getValue().lastIndex(), voters))
+                                each ->
+                                    isAhead(
+                                        control,
+                                        each.getKey(),
+                                        each.getValue().lastIndex(),
+                                        voters))
                             .count();
                     timers.schedule(
                         TimeUnit.MILLISECONDS.toNanos(ahead * TURN_MILLIS),
-                        () -> standUnlessLed(gone, term));
+                        () -> standUnlessLed(control, gone, term));
                   }
                 });
   }
@@ -148,7 +158,8 @@ public final class LeaderFailureDetector {
    * Whether another voter becomes a candidate before this node. Ties in log length are broken by
    * list order.
    */
-  private boolean isAhead(long node, long lastIndex, List<Long> voters) {
+  private boolean isAhead(
+      ConsensusGroupClient control, long node, long lastIndex, List<Long> voters) {
     long here = control.viewHere().lastIndex();
     return lastIndex == here
         ? voters.indexOf(node) < voters.indexOf(setup.nodeId())
@@ -156,7 +167,7 @@ public final class LeaderFailureDetector {
   }
 
   /** Becomes a candidate unless there is another leader by now, or the old one is back. */
-  private void standUnlessLed(long gone, long term) {
+  private void standUnlessLed(ConsensusGroupClient control, long gone, long term) {
     GroupView view = control.viewHere();
     if (view.leaderNodeId() == 0 || (view.leaderNodeId() == gone && view.term() == term)) {
       control.reportLeaderDownHere(gone);

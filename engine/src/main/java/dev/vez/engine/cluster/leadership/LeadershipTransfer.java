@@ -1,8 +1,7 @@
 package dev.vez.engine.cluster.leadership;
 
-import dev.vez.engine.cluster.peer.ClusterSetup;
+import dev.vez.domain.id.GroupId;
 import dev.vez.ports.consensus.ChangeResult;
-import dev.vez.ports.consensus.GroupMember;
 import dev.vez.ports.runtime.Timers;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -21,15 +20,15 @@ public final class LeadershipTransfer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-  private final ClusterSetup setup;
-  private final LeaderDirectory leaders;
+  private final long nodeId;
+  private final GroupId group;
   private final ConsensusGroupClient control;
   private final Timers timers;
 
   public LeadershipTransfer(
-      ClusterSetup setup, LeaderDirectory leaders, ConsensusGroupClient control, Timers timers) {
-    this.setup = setup;
-    this.leaders = leaders;
+      long nodeId, GroupId group, ConsensusGroupClient control, Timers timers) {
+    this.nodeId = nodeId;
+    this.group = group;
     this.control = control;
     this.timers = timers;
   }
@@ -39,13 +38,15 @@ public final class LeadershipTransfer {
    * exceptionally.
    */
   public CompletionStage<Void> run(long limitMillis) {
-    return leaders.isHere()
+    return control.isLeading()
         ? timers
             .within(limitMillis, handOver(), false)
             .thenAccept(
                 done -> {
                   if (!done) {
-                    LOG.warn("Could not transfer leadership; the other nodes will elect a leader");
+                    LOG.warn(
+                        "{}Could not transfer leadership; the other nodes will elect a leader",
+                        group.logPrefix());
                   }
                 })
         : CompletableFuture.completedFuture(null);
@@ -53,11 +54,7 @@ public final class LeadershipTransfer {
 
   private CompletionStage<Boolean> handOver() {
     List<Long> voters =
-        control.viewHere().members().stream()
-            .filter(member -> member.role() == GroupMember.Role.VOTER)
-            .map(GroupMember::nodeId)
-            .filter(node -> node != setup.nodeId())
-            .toList();
+        control.viewHere().voters().stream().filter(node -> node != nodeId).toList();
     return control
         .states(voters)
         .thenCompose(
@@ -81,7 +78,7 @@ public final class LeadershipTransfer {
               if (!(result instanceof ChangeResult.Done)) {
                 return toFirst(voters);
               }
-              LOG.info("Transferred leadership to node {}", node);
+              LOG.info("{}Transferred leadership to node {}", group.logPrefix(), node);
               return CompletableFuture.completedFuture(true);
             });
   }

@@ -1,6 +1,7 @@
 package dev.vez.engine.cluster.membership;
 
 import dev.vez.domain.hash.Digest;
+import dev.vez.domain.id.GroupId;
 import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.group.ReplicaState;
 import java.util.Comparator;
@@ -66,13 +67,14 @@ public final class DivergenceDetector {
   }
 
   /** Compares the replicas, and logs an error if they have diverged. */
-  void check(Map<Long, NodeState> states) {
+  void check(GroupId group, Map<Long, NodeState> states) {
     List<Long> diverged = divergedNodes(states);
     long before = failedChecks;
     if (!diverged.isEmpty() && before % CHECKS_PER_ERROR == 0) {
       LOG.error(
-          "{} at the same log index. A leader change can lose or duplicate messages. See"
+          "{}{} at the same log index. A leader change can lose or duplicate messages. See"
               + " docs/operations.md#vezreplicasdiverged",
+          group.logPrefix(),
           summary(diverged));
     }
     failedChecks = diverged.isEmpty() ? 0 : before + 1;

@@ -1,6 +1,7 @@
 package dev.vez.engine.cluster.membership;
 
 import dev.vez.domain.command.AddMember;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.MemberRecord;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
@@ -8,6 +9,7 @@ import dev.vez.engine.cluster.peer.NodeState;
 import dev.vez.engine.delivery.QueueGroup;
 import dev.vez.ports.consensus.ChangeResult;
 import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.consensus.MembershipChange;
 import dev.vez.ports.consensus.SnapshotCopy;
 import dev.vez.ports.runtime.Timers;
 import java.util.List;
@@ -19,13 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds and removes replicas until every member of the cluster has one. This completes the steps
- * that let a node join a cluster or leave it. Also raises the machine version once all nodes
- * support a newer one, and compares the replicas.
+ * Adds and removes replicas of {@code default} until every member of the cluster has one. This
+ * completes the steps that let a node join a cluster or leave it. Also raises the machine version
+ * once all nodes support a newer one, and compares the replicas.
  *
  * <p>Runs on the leader. It executes one step at a time and then compares the actual and desired
  * state again, so that nothing is lost if the leader changes.
@@ -54,6 +57,7 @@ public final class MembershipReconciler {
   private final BooleanSupplier isLeading;
   private final ConsensusGroupClient control;
   private final Runnable announce;
+  private final Consumer<Map<Long, NodeState>> onStates;
   private final Timers timers;
   private final DivergenceDetector divergence = new DivergenceDetector();
 
@@ -79,6 +83,7 @@ public final class MembershipReconciler {
    *
    * @param isLeading whether this node leads the group
    * @param announce sends the addresses of this node to the leader
+   * @param onStates called on the leader with the states of the nodes that answer
    */
   public MembershipReconciler(
       ClusterSetup setup,
@@ -86,12 +91,14 @@ public final class MembershipReconciler {
       BooleanSupplier isLeading,
       ConsensusGroupClient control,
       Runnable announce,
+      Consumer<Map<Long, NodeState>> onStates,
       Timers timers) {
     this.setup = setup;
     this.queueGroup = queueGroup;
     this.isLeading = isLeading;
     this.control = control;
     this.announce = announce;
+    this.onStates = onStates;
     this.timers = timers;
   }
 
@@ -161,7 +168,8 @@ public final class MembershipReconciler {
             .states(nodes)
             .thenCompose(
                 states -> {
-                  divergence.check(states);
+                  divergence.check(GroupId.DEFAULT, states);
+                  onStates.accept(states);
                   upgrade(nodes, states);
                   return takeStep(states);
                 })
@@ -266,7 +274,7 @@ public final class MembershipReconciler {
     }
     List<ReplicaPlacement.Step> steps =
         new ReplicaPlacement(queueGroup.catalogue().members().all(), view, reachable).steps();
-    if (steps.isEmpty()) {
+    if (steps.isEmpty() || mustStay(steps.getFirst(), reachable)) {
       return CompletableFuture.completedFuture(false);
     }
     ReplicaPlacement.Step step = steps.get(failures.get() % steps.size());
@@ -278,6 +286,16 @@ public final class MembershipReconciler {
     return timers
         .within(STEP_MILLIS, result, NO_RESULT)
         .thenApply(outcome -> report(step, outcome, result, states));
+  }
+
+  /**
+   * A removed node that is the only voter of a named group needs the directory to hand that group
+   * over.
+   */
+  private boolean mustStay(ReplicaPlacement.Step step, Set<Long> reachable) {
+    return step instanceof ReplicaPlacement.Step.Change(MembershipChange.Remove(var node))
+        && reachable.contains(node)
+        && !queueGroup.catalogue().directory().groupsOn(node).isEmpty();
   }
 
   private boolean report(

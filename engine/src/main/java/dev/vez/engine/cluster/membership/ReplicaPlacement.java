@@ -92,7 +92,7 @@ public final class ReplicaPlacement {
     if (view.leaderNodeId() != nodeId) {
       return List.of(new Step.Change(new MembershipChange.Remove(nodeId)));
     }
-    return voters(view).stream()
+    return view.voters().stream()
         .filter(each -> each != nodeId && reachable.contains(each) && members.containsKey(each))
         .limit(1)
         .<Step>map(each -> new Step.Transfer(each))
@@ -100,8 +100,8 @@ public final class ReplicaPlacement {
   }
 
   private List<Step> join(GroupView view) {
-    List<Long> voters = voters(view);
-    List<Long> present = view.members().stream().map(GroupMember::nodeId).toList();
+    List<Long> voters = view.voters();
+    List<Long> present = view.nodes();
     long vacant = votersOf(members.values()) - voters.stream().filter(members::containsKey).count();
     List<Step> steps = new ArrayList<>();
     // A node that answers is preferred, because the others may never return.
@@ -129,12 +129,5 @@ public final class ReplicaPlacement {
 
   private static boolean mayVote(MemberRecord member) {
     return member.role() == MemberRecord.Role.VOTER;
-  }
-
-  private static List<Long> voters(GroupView view) {
-    return view.members().stream()
-        .filter(member -> member.role() == GroupMember.Role.VOTER)
-        .map(GroupMember::nodeId)
-        .toList();
   }
 }

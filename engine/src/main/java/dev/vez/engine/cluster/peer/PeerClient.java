@@ -43,6 +43,11 @@ public final class PeerClient {
     return members.addressOf(node);
   }
 
+  /** ID of this node. */
+  public long nodeId() {
+    return nodeId;
+  }
+
   /** A request without its kind. */
   public PeerRequest.Builder question() {
     return PeerRequest.newBuilder().setClusterId(clusterId).setFromNodeId(nodeId);

@@ -14,6 +14,8 @@ import dev.vez.engine.cluster.peer.proto.PeerReply;
 import dev.vez.engine.cluster.peer.proto.PeerRequest;
 import dev.vez.engine.cluster.peer.proto.SnapshotProgress;
 import dev.vez.engine.group.ReplicaState;
+import dev.vez.ports.consensus.GroupMember;
+import dev.vez.ports.consensus.GroupView;
 import dev.vez.ports.consensus.SnapshotCopy;
 import java.util.List;
 import java.util.Map;
@@ -76,11 +78,30 @@ public final class PeerCodec {
         member.getLearner() ? MemberRecord.Role.LEARNER : MemberRecord.Role.VOTER);
   }
 
+  private static Member groupMember(GroupMember member) {
+    return Member.newBuilder()
+        .setNodeId(member.nodeId())
+        .setAddress(member.address())
+        .setLearner(member.role() == GroupMember.Role.LEARNER)
+        .build();
+  }
+
+  private static GroupMember groupMember(Member member) {
+    return new GroupMember(
+        member.getNodeId(),
+        member.getAddress(),
+        member.getLearner() ? GroupMember.Role.LEARNER : GroupMember.Role.VOTER);
+  }
+
   public static NodeStateResponse nodeState(NodeState state) {
     NodeStateResponse.Builder encoded =
         NodeStateResponse.newBuilder()
             .setTerm(state.term())
             .setLastIndex(state.lastIndex())
+            .setGroupsMax(state.groupsMax())
+            .setLeaderNodeId(state.view().leaderNodeId())
+            .setCommittedIndex(state.view().committedIndex())
+            .addAllMembers(state.view().members().stream().map(PeerCodec::groupMember).toList())
             .setNewestMachineVersion(state.newestMachineVersion())
             .setDiskNearlyFull(state.isDiskNearlyFull());
     state
@@ -109,8 +130,14 @@ public final class PeerCodec {
   public static NodeState nodeState(NodeStateResponse state) {
     SnapshotProgress copy = state.getSnapshotCopy();
     return new NodeState(
-        state.getTerm(),
-        state.getLastIndex(),
+        new GroupView(
+            state.getTerm(),
+            state.getLeaderNodeId(),
+            state.getMembersList().stream().map(PeerCodec::groupMember).toList(),
+            state.getLastIndex(),
+            state.getCommittedIndex(),
+            /* snapshotIndex= */ 0),
+        state.getGroupsMax(),
         state.getNewestMachineVersion(),
         state.getDiskNearlyFull(),
         state.getOpen()

@@ -13,7 +13,7 @@ public final class RejectionCodec {
     return switch (rejection) {
       case Rejection.LeaderAt(var address) -> encoded.setNotLeader(address).build();
       // This node can serve again soon, or another one leads.
-      case Rejection.LeaderUnknown(), Rejection.Draining() -> encoded.setNotLeader("").build();
+      case Rejection.NotLeader _, Rejection.Draining() -> encoded.setNotLeader("").build();
       case Rejection.OutcomeUnknown(var why) -> encoded.setOutcomeUnknown(why).build();
       case Rejection.InvalidArgument(var field, var problem) -> invalid(field, problem);
       default -> invalid("request", rejection.toString());

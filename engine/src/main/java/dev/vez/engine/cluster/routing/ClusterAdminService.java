@@ -62,7 +62,7 @@ public final class ClusterAdminService implements ClusterAdmin {
                         members.withAway().stream()
                             .map(member -> node(member, states.get(member.nodeId())))
                             .toList(),
-                        group(view, states))));
+                        group(view, states, ReplicaPlacement.votersOf(members.all())))));
   }
 
   /** Asks all nodes, and returns their problems. */
@@ -107,13 +107,13 @@ public final class ClusterAdminService implements ClusterAdmin {
   @Override
   public CompletionStage<Result<Done>> transferLeadership(long nodeId) {
     if (members.find(nodeId) == null) {
-      return LeaderRouter.rejected(
+      return Result.completed(
           new Rejection.InvalidArgument(
               "node_id", "node " + nodeId + " is not a member of the cluster"));
     }
     return nodes(control.viewHere(), GroupMember.Role.VOTER).contains(nodeId)
         ? control.transfer(nodeId).thenApply(result -> settled(result, nodeId))
-        : LeaderRouter.rejected(
+        : Result.completed(
             new Rejection.InvalidArgument("node_id", "node " + nodeId + " is not a voter"));
   }
 
@@ -139,7 +139,9 @@ public final class ClusterAdminService implements ClusterAdmin {
         state == null ? Optional.empty() : state.snapshotCopy());
   }
 
-  private ClusterStatus.Group group(GroupView view, Map<Long, NodeState> states) {
+  /** Describes a group from one view of it, and the states of the nodes that have answered. */
+  public static ClusterStatus.Group group(
+      GroupView view, Map<Long, NodeState> states, int wantedVoters) {
     List<ClusterStatus.Replica> replicas = new ArrayList<>();
     for (GroupMember member : view.members()) {
       NodeState state = states.get(member.nodeId());
@@ -160,7 +162,7 @@ public final class ClusterAdminService implements ClusterAdmin {
         nodes(view, GroupMember.Role.LEARNER),
         view.committedIndex(),
         replicas,
-        ReplicaPlacement.votersOf(members.all()),
+        wantedVoters,
         DivergenceDetector.divergedNodes(states));
   }
 

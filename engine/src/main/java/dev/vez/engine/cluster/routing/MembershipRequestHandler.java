@@ -31,18 +31,21 @@ final class MembershipRequestHandler {
   private final LeaderDirectory leaders;
   private final MembershipService membership;
   private final ConsensusGroupClient control;
+  private final NamedGroupPeers namedGroups;
 
   MembershipRequestHandler(
       ClusterSetup setup,
       QueueGroup queueGroup,
       LeaderDirectory leaders,
       MembershipService membership,
-      ConsensusGroupClient control) {
+      ConsensusGroupClient control,
+      NamedGroupPeers namedGroups) {
     this.setup = setup;
     this.queueGroup = queueGroup;
     this.leaders = leaders;
     this.membership = membership;
     this.control = control;
+    this.namedGroups = namedGroups;
   }
 
   CompletionStage<PeerReply> removeNode(RemoveNodeRequest request) {
@@ -54,6 +57,7 @@ final class MembershipRequestHandler {
     return request.getOnlyIfDispensable()
         ? control
             .needs(node)
+            .thenCombine(namedGroups.need(node), Boolean::logicalOr)
             .thenCompose(
                 isNeeded ->
                     isNeeded
@@ -68,7 +72,7 @@ final class MembershipRequestHandler {
   /**
    * Adds a node to the cluster. Its ID may have belonged to a node that was removed, but it has
    * none of the entries that the old node acknowledged. It must wait until the old node has left
-   * the group.
+   * all groups.
    */
   CompletionStage<PeerReply> join(JoinRequest request) {
     MemberRecord member = PeerCodec.member(request.getMember());
@@ -108,13 +112,14 @@ final class MembershipRequestHandler {
           : answer(CompletableFuture.completedFuture(Result.accepted(Optional.of(existing))));
     }
     boolean hasReplica =
-        control.viewHere().members().stream().anyMatch(each -> each.nodeId() == member.nodeId());
+        control.viewHere().nodes().contains(member.nodeId())
+            || !queueGroup.catalogue().directory().groupsOn(member.nodeId()).isEmpty();
     return hasReplica ? CompletableFuture.completedFuture(notYet(member)) : enter(member);
   }
 
   /** Names the leader by its peer address. */
   private CompletionStage<PeerReply> notLeader() {
-    return done(LeaderRouter.rejected(Rejection.NotLeader.of(leaders.addressOf(leaders.known()))));
+    return done(Result.completed(Rejection.NotLeader.of(leaders.addressOf(leaders.known()))));
   }
 
   private static PeerReply notYet(MemberRecord member) {
@@ -139,6 +144,6 @@ final class MembershipRequestHandler {
   }
 
   private static CompletionStage<Result<Done>> rejected(String field, String reason) {
-    return LeaderRouter.rejected(new Rejection.InvalidArgument(field, reason));
+    return Result.completed(new Rejection.InvalidArgument(field, reason));
   }
 }

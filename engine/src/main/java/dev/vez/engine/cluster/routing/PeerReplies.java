@@ -1,5 +1,7 @@
 package dev.vez.engine.cluster.routing;
 
+import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.peer.PeerCodec;
 import dev.vez.engine.cluster.peer.RejectionCodec;
 import dev.vez.engine.cluster.peer.proto.Empty;
 import dev.vez.engine.cluster.peer.proto.PeerReply;
@@ -9,11 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /** Converts results to replies for other nodes. */
-final class PeerReplies {
+public final class PeerReplies {
 
   private PeerReplies() {}
 
-  static CompletionStage<PeerReply> done(CompletionStage<Result<Done>> result) {
+  /** Creates a reply without a value, or with a rejection. */
+  public static CompletionStage<PeerReply> done(CompletionStage<Result<Done>> result) {
     return reply(result, (reply, _) -> reply.setDone(Empty.getDefaultInstance()));
   }
 
@@ -33,5 +36,13 @@ final class PeerReplies {
           }
           return reply.build();
         });
+  }
+
+  /** Creates a reply with the state of this node in a group. */
+  public static CompletionStage<PeerReply> state(ConsensusGroupClient group) {
+    return group
+        .stateHere()
+        .thenApply(
+            state -> PeerReply.newBuilder().setNodeState(PeerCodec.nodeState(state)).build());
   }
 }

@@ -5,6 +5,7 @@ import static dev.vez.engine.cluster.routing.PeerReplies.reply;
 
 import com.google.protobuf.ByteString;
 import dev.vez.domain.command.CatalogueCommand;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.message.Bytes;
 import dev.vez.engine.access.ApiKeyChanges;
 import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
@@ -32,6 +33,7 @@ public final class PeerRequestHandler implements PeerService {
   private final LeaderDirectory leaders;
   private final ConsensusGroupClient control;
   private final ApiKeyChanges apiKeys;
+  private final NamedGroupPeers namedGroups;
   private final MembershipRequestHandler membership;
 
   /** Whether the error about requests from another cluster was logged. */
@@ -49,13 +51,16 @@ public final class PeerRequestHandler implements PeerService {
       LeaderDirectory leaders,
       MembershipService membership,
       ConsensusGroupClient control,
-      ApiKeyChanges apiKeys) {
+      ApiKeyChanges apiKeys,
+      NamedGroupPeers namedGroups) {
     this.setup = setup;
     this.queueGroup = queueGroup;
     this.leaders = leaders;
     this.control = control;
     this.apiKeys = apiKeys;
-    this.membership = new MembershipRequestHandler(setup, queueGroup, leaders, membership, control);
+    this.namedGroups = namedGroups;
+    this.membership =
+        new MembershipRequestHandler(setup, queueGroup, leaders, membership, control, namedGroups);
   }
 
   @Override
@@ -71,10 +76,10 @@ public final class PeerRequestHandler implements PeerService {
       case JOIN -> membership.join(request.getJoin());
       case REMOVE_NODE -> membership.removeNode(request.getRemoveNode());
       case NODE_STATE ->
-          control
-              .stateHere()
-              .thenApply(
-                  state -> PeerReply.newBuilder().setNodeState(PeerCodec.nodeState(state)).build());
+          request.getGroup() == GroupId.DEFAULT.number()
+              ? PeerReplies.state(control)
+              : namedGroups.handle(request);
+      case REPORT, GROUP_COMMAND, SPARE_NODE -> namedGroups.handle(request);
       case KIND_NOT_SET ->
           throw new IllegalArgumentException("This version does not support the request");
     };

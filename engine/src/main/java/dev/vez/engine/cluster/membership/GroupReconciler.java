@@ -1,0 +1,268 @@
+package dev.vez.engine.cluster.membership;
+
+import dev.vez.domain.command.GroupCommand;
+import dev.vez.domain.record.NamedGroup;
+import dev.vez.domain.record.Placement;
+import dev.vez.engine.catalogue.MemberView;
+import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.membership.ReplicaPlacement.Step;
+import dev.vez.engine.cluster.peer.NodeReports;
+import dev.vez.engine.cluster.peer.NodeState;
+import dev.vez.engine.delivery.QueueGroup;
+import dev.vez.ports.consensus.ChangeResult;
+import dev.vez.ports.consensus.ConsensusGroup;
+import dev.vez.ports.consensus.GroupView;
+import dev.vez.ports.result.Done;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * On the leader of a named group: moves the group to its wanted nodes, releases the replicas that
+ * have left, returns leadership to the preferred leader, and compares the replicas. It takes one
+ * step at a time from the current state, so any new leader can continue. Only its executor may call
+ * it.
+ */
+public final class GroupReconciler {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupReconciler.class);
+
+  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long this node's directory may lag before another replica takes over. */
+  private static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * How long the preferred leader must have been up to date, so that a node that keeps crashing
+   * does not lead.
+   */
+  private static final long PREFERRED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /**
+   * What the reconcilers of a node share.
+   *
+   * @param directory commits a command in {@code default}
+   */
+  public record Context(
+      long nodeId,
+      MemberView members,
+      NodeReports reports,
+      Function<GroupCommand, CompletionStage<Result<Done>>> directory,
+      Clock clock,
+      Executor executor) {}
+
+  private final Context context;
+  private final QueueGroup group;
+  private final ConsensusGroupClient control;
+  private final DivergenceDetector divergence = new DivergenceDetector();
+  private final Streak lagging;
+  private final Streak preferredInSync;
+
+  /** The term in which a step is in progress, or 0. A change of members cannot outlast its term. */
+  private long busyTerm;
+
+  private long nextNanos;
+
+  /** Steps started since the last success. */
+  private int attempts;
+
+  /** The directory index that this node is catching up with. */
+  private long awaitedIndex;
+
+  /**
+   * The commit index at the last check. A replica that has reached it by the next check is up to
+   * date.
+   */
+  private long committedBefore;
+
+  public GroupReconciler(Context context, QueueGroup group, ConsensusGroupClient control) {
+    this.context = context;
+    this.group = group;
+    this.control = control;
+    lagging = new Streak(context.clock());
+    preferredInSync = new Streak(context.clock());
+    nextNanos = context.clock().monotonicNanos();
+  }
+
+  /**
+   * Whether this node is the leader, and its last check has found that replicas have diverged.
+   * Thread-safe.
+   */
+  public boolean hasFoundDivergence() {
+    return divergence.hasDiverged();
+  }
+
+  /** Starts the next step, unless one is in progress or has just failed. */
+  public void check() {
+    if (!control.isLeading() && !group.replica().isWaitingToLead()) {
+      divergence.reset();
+      lagging.reset();
+      preferredInSync.reset();
+      return;
+    }
+    GroupView view = control.viewHere();
+    handOverIfLagging(view);
+    if (busyTerm == view.term() || context.clock().monotonicNanos() - nextNanos < 0) {
+      return;
+    }
+    busyTerm = view.term();
+    var _ =
+        control
+            .states(view.nodes())
+            .thenComposeAsync(states -> step(view.term(), states), context.executor())
+            .exceptionally(
+                failure -> {
+                  LOG.warn(
+                      "{}Membership check failed; will retry", group.id().logPrefix(), failure);
+                  return false;
+                })
+            .thenAcceptAsync(isDone -> finish(view.term(), isDone), context.executor());
+  }
+
+  private void finish(long term, boolean isDone) {
+    if (busyTerm == term) {
+      busyTerm = 0;
+      attempts = isDone ? 0 : attempts;
+      nextNanos = context.clock().monotonicNanos() + (isDone ? 0 : CALM_NANOS);
+    }
+  }
+
+  /**
+   * A leader with a stale directory delays revocations and moves, and cannot serve at all if it is
+   * behind the fence.
+   */
+  private void handOverIfLagging(GroupView view) {
+    long ownIndex = group.catalogue().directory().index();
+    long best =
+        view.voters().stream()
+            .filter(node -> context.reports().of(node, group.id().number()).getSince() > 0)
+            .max(Comparator.comparingLong(this::directoryIndexOf))
+            .orElse(context.nodeId());
+    long bestIndex = directoryIndexOf(best);
+    if (ownIndex >= awaitedIndex) {
+      awaitedIndex = bestIndex;
+      lagging.reset();
+    }
+    ConsensusGroup consensus = group.replica().consensus();
+    if (lagging.hasLasted(bestIndex > ownIndex && hasReachedFence(best), LAG_NANOS_MAX)
+        && consensus != null) {
+      LOG.warn(
+          "{}Transferring leadership to node {}, because this node lags behind in group default",
+          group.id().logPrefix(),
+          best);
+      lagging.reset();
+      var _ = consensus.transferLeadership(best);
+    }
+  }
+
+  private long directoryIndexOf(long node) {
+    return context.reports().of(node).getDirectoryIndex();
+  }
+
+  private boolean hasReachedFence(long node) {
+    return directoryIndexOf(node) >= group.catalogue().fence().index();
+  }
+
+  /** Returns whether a step has succeeded. */
+  private CompletionStage<Boolean> step(long term, Map<Long, NodeState> states) {
+    boolean isLeading = control.isLeading();
+    GroupView view = control.viewHere();
+    NamedGroup listed = group.catalogue().directory().find(group.id().number());
+    // Once the fence includes a placement, no later leader can act on an older one.
+    if (!isLeading
+        || view.term() != term
+        || view.leaderNodeId() != context.nodeId()
+        || listed == null
+        || group.catalogue().fence().index() < listed.placement().changedIndex()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    divergence.check(group.id(), states);
+    Placement placement = listed.placement();
+    List<Supplier<CompletionStage<Boolean>>> steps = new ArrayList<>();
+    placement.leaving().stream()
+        .filter(each -> !view.nodes().contains(each.nodeId()))
+        .forEach(each -> steps.add(() -> release(each, term)));
+    new GroupMoves(
+            placement,
+            view,
+            node -> context.members().find(node) != null,
+            node -> isRunning(placement.on(node)))
+        .steps()
+        .forEach(each -> steps.add(() -> take(each)));
+    if (isPreferredReady(placement.preferredLeader(), view, states) && steps.isEmpty()) {
+      steps.add(() -> take(new Step.Transfer(placement.preferredLeader())));
+    }
+    if (steps.isEmpty()) {
+      attempts = 0;
+      return CompletableFuture.completedFuture(false);
+    }
+    // After a failure, another step is tried, so that one node does not block the others.
+    return steps.get(Math.floorMod(attempts++, steps.size())).get();
+  }
+
+  private boolean isRunning(Placement.@Nullable Replica replica) {
+    return replica != null
+        && context.reports().of(replica.nodeId(), group.id().number()).getSince()
+            == replica.since();
+  }
+
+  private boolean isPreferredReady(long preferred, GroupView view, Map<Long, NodeState> states) {
+    NodeState state = states.get(preferred);
+    boolean isInSync =
+        preferred != context.nodeId()
+            && view.voters().contains(preferred)
+            && state != null
+            && state.replica().isPresent()
+            && state.view().committedIndex() >= committedBefore;
+    committedBefore = view.committedIndex();
+    return preferredInSync.hasLasted(isInSync, PREFERRED_NANOS) && hasReachedFence(preferred);
+  }
+
+  /**
+   * The view shows the latest members, committed or not. A later entry of the same term proves that
+   * they are committed.
+   */
+  private CompletionStage<Boolean> release(Placement.Replica replica, long term) {
+    return Result.then(
+            group.catalogueIndex(),
+            _ ->
+                control.viewHere().term() == term
+                    ? context
+                        .directory()
+                        .apply(
+                            new GroupCommand.ReleaseReplica(
+                                group.id().number(), replica.nodeId(), replica.since()))
+                    : Result.<Done>completed(new Rejection.LeaderUnknown()))
+        .thenApply(result -> result instanceof Result.Accepted<Done>);
+  }
+
+  private CompletionStage<Boolean> take(Step step) {
+    CompletionStage<ChangeResult> taken =
+        switch (step) {
+          case Step.Change(var change) -> control.change(change);
+          case Step.Transfer(var node) -> control.transfer(node);
+        };
+    return taken.thenApply(
+        result -> {
+          if (result instanceof ChangeResult.Done) {
+            LOG.info("{}Completed: {}", group.id().logPrefix(), step);
+          } else if (result instanceof ChangeResult.Failed(var why)) {
+            LOG.warn("{}Failed, will retry: {}: {}", group.id().logPrefix(), step, why);
+          }
+          return result instanceof ChangeResult.Done;
+        });
+  }
+}

@@ -1,0 +1,28 @@
+package dev.vez.engine.cluster.routing;
+
+import dev.vez.engine.cluster.leadership.ConsensusGroupClient;
+import dev.vez.engine.cluster.peer.NodeState;
+import dev.vez.engine.cluster.peer.proto.PeerReply;
+import dev.vez.engine.cluster.peer.proto.PeerRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The named groups, as the membership of the cluster and the requests of other nodes see them. */
+public interface NamedGroupPeers {
+
+  /** Handles a checked request that concerns named groups. */
+  CompletionStage<PeerReply> handle(PeerRequest request);
+
+  /** Whether any named group {@linkplain ConsensusGroupClient#needs needs} a node. */
+  CompletionStage<Boolean> need(long nodeId);
+
+  /** Returns the named groups with a replica on this node. */
+  List<ConsensusGroupClient> hosted();
+
+  /** Called when the process of another node has ended. */
+  void onNodeDown(long nodeId);
+
+  /** Called on the leader of {@code default} about once a second, with the nodes that answer. */
+  void onNodeStates(Map<Long, NodeState> states);
+}

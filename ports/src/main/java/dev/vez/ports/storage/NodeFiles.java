@@ -1,0 +1,30 @@
+package dev.vez.ports.storage;
+
+import dev.vez.ports.runtime.ClockOffsetStore;
+
+/**
+ * What a node keeps across restarts besides its stores and logs. None of it is replicated. All
+ * methods may block.
+ */
+public interface NodeFiles {
+
+  /** Returns the clock offset of a group. Each group has its own log time. */
+  ClockOffsetStore clockOffset(int group);
+
+  /** Deletes the clock offset of a group, if there is one. */
+  void deleteClockOffset(int group);
+
+  /**
+   * Returns the last saved list; {@link ReplicaList#EMPTY} if there is none.
+   *
+   * @throws StoreException if it is unreadable or damaged
+   */
+  ReplicaList loadReplicas();
+
+  /**
+   * Saves the list atomically, and blocks until it is durable.
+   *
+   * @throws StoreException if it cannot be written
+   */
+  void saveReplicas(ReplicaList list);
+}
