@@ -124,6 +124,12 @@ public sealed interface Rejection {
    */
   record CrossGroup(Target name, GroupId owner, GroupId own) implements Rejection {}
 
+  /**
+   * A publish stream of one Raft group has received a request for a queue of another. Nothing was
+   * done.
+   */
+  record WrongGroup(String queue, GroupId owner) implements Rejection {}
+
   /** This node is not the leader. Nothing was done. */
   sealed interface NotLeader extends Rejection {
 

@@ -50,6 +50,7 @@ public enum AuditedAnswer {
           Rejection.BatchClosed _,
           Rejection.UniqueKeyConflict _,
           Rejection.NodeBehind _,
+          Rejection.WrongGroup _,
           Rejection.NodeFailed _,
           Rejection.NotLeader _,
           Rejection.ScriptFailed _,

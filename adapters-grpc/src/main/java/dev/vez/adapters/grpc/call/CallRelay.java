@@ -8,6 +8,7 @@ import dev.vez.adapters.grpc.connection.CallOrigin;
 import dev.vez.domain.message.Bytes;
 import dev.vez.ports.api.CallRouter;
 import dev.vez.ports.api.CallRouter.Leader;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.protos.vez.v1.ErrorReason;
@@ -38,7 +39,7 @@ public final class CallRelay {
   /** No-op relay, for a standalone node and for calls that every node executes locally. */
   public static final CallRelay NONE =
       new CallRelay(
-          CallRouter.STANDALONE,
+          CallRouter.LOCAL,
           address -> {
             throw new IllegalStateException("Relaying is off; cannot reach " + address);
           });
@@ -63,8 +64,8 @@ public final class CallRelay {
   <A> CompletionStage<Result<Reply<A>>> call(
       ServerCall<?, A> call, Bytes request, Supplier<CompletionStage<Result<Reply<A>>>> here) {
     return CallOrigin.of(call).isRelayed()
-        ? router.callHere(here)
-        : router.call(here, leader -> send(leader, call, request));
+        ? router.callHere(Route.DEFAULT, _ -> here.get())
+        : router.call(Route.DEFAULT, _ -> here.get(), leader -> send(leader, call, request));
   }
 
   private <A> CompletionStage<Result<Reply<A>>> send(
@@ -145,7 +146,11 @@ public final class CallRelay {
     if (CallOrigin.of(call).isRelayed()) {
       return here.get();
     }
-    CompletableFuture<Result<Optional<Leader>>> found = router.find().toCompletableFuture();
+    CompletableFuture<Result<Optional<Leader>>> found =
+        router
+            .find(Route.DEFAULT)
+            .thenApply(it -> it.map(CallRouter.Destination::leader))
+            .toCompletableFuture();
     return found.isDone()
         ? start(found.join(), call, calls, here)
         : DelayedListener.after(found, result -> start(result, call, calls, here));

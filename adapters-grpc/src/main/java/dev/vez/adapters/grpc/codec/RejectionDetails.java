@@ -1,5 +1,6 @@
 package dev.vez.adapters.grpc.codec;
 
+import dev.vez.domain.config.Target;
 import dev.vez.domain.message.KeyClaim;
 import dev.vez.ports.result.Rejection;
 import dev.vez.protos.vez.v1.ErrorReason;
@@ -118,6 +119,36 @@ record RejectionDetails(
               "node %d must apply %d more log entries before it can become the leader",
               nodeId,
               entries);
+      case Rejection.GroupNotFound(var group) ->
+          of(
+              Code.NOT_FOUND,
+              ErrorReason.GROUP_NOT_FOUND,
+              "group \"%s\" does not exist; see vez group list",
+              group);
+      case Rejection.CrossGroup(var name, var owner, var own) ->
+          of(
+              Code.FAILED_PRECONDITION,
+              ErrorReason.CROSS_GROUP,
+              "%s \"%s\" belongs to group \"%s\", so it cannot be used from group \"%s\". Choose names of one group (vez group list), or add an unused name to the group (vez group add)",
+              name.kind() == Target.Kind.LIMIT ? "shared limit" : "queue",
+              name.name(),
+              owner.name(),
+              own.name());
+      case Rejection.WrongGroup(var queue, var owner) ->
+          of(
+                  Code.UNAVAILABLE,
+                  ErrorReason.WRONG_GROUP,
+                  "queue \"%s\" belongs to group \"%s\", but this stream belongs to the group of its first request; use another stream",
+                  queue,
+                  owner.name())
+              .retried(NOT_LEADER_RETRY_MILLIS, "");
+      case Rejection.GroupUnavailable(var group) ->
+          of(
+                  Code.UNAVAILABLE,
+                  ErrorReason.NOT_LEADER,
+                  "group \"%s\" has no reachable leader; try again, and see vez group list if this persists",
+                  group)
+              .retried(NOT_LEADER_RETRY_MILLIS, "");
       case Rejection.NotLeader notLeader ->
           of(
                   Code.UNAVAILABLE,
