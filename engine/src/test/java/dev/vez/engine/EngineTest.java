@@ -177,7 +177,7 @@ class EngineTest {
     node.scheduler.runReady();
 
     assertThatThrownBy(() -> node.ready().toCompletableFuture().join())
-        .hasRootCauseMessage("Expected the store of group 0 to be closed, but it is open");
+        .hasRootCauseMessage("The store of group 0 is open");
     assertThat(node.engine().status()).isInstanceOf(GroupStatus.Failed.class);
   }
 
@@ -211,7 +211,7 @@ class EngineTest {
     List<CompletableFuture<Result<MessageId>>> calls =
         IntStream.range(0, 30).mapToObj(i -> node.publish("orders", "m" + i)).toList();
 
-    CompletableFuture<Void> stopped = node.engine().stop().toCompletableFuture();
+    CompletableFuture<Void> stopped = node.broker().stop().toCompletableFuture();
     CompletableFuture<Result<MessageId>> late = node.publish("orders", "late");
     node.scheduler.runUntil(stopped::isDone);
 

@@ -56,12 +56,12 @@ class NodeMonitorTest {
 
   @Test
   void shouldReadTheReplica() {
-    assertThat(node.engine().monitor().isServing()).isTrue();
-    ReplicaReading before = node.engine().monitor().replica().orElseThrow();
+    assertThat(node.broker().monitor().isServing()).isTrue();
+    ReplicaReading before = node.broker().monitor().replica().orElseThrow();
 
     node.published("orders", "hello");
 
-    assertThat(node.engine().monitor().replica())
+    assertThat(node.broker().monitor().replica())
         .contains(new ReplicaReading(true, 1, before.appliedIndex() + 1, false));
   }
 
@@ -78,11 +78,11 @@ class NodeMonitorTest {
   void shouldReportThatTheNodeHasStopped() {
     node.stop();
 
-    assertThat(node.engine().monitor().isServing()).isFalse();
-    assertThat(node.engine().monitor().replica().map(ReplicaReading::isLeader)).contains(false);
+    assertThat(node.broker().monitor().isServing()).isFalse();
+    assertThat(node.broker().monitor().replica().map(ReplicaReading::isLeader)).contains(false);
   }
 
   private QueueReadings readings() {
-    return node.accepted(node.engine().monitor().queues());
+    return node.accepted(node.broker().monitor().queues());
   }
 }

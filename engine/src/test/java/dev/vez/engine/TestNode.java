@@ -15,10 +15,10 @@ import dev.vez.domain.record.RecordKey;
 import dev.vez.domain.statemachine.MachineVersion;
 import dev.vez.engine.admin.AdminOptions;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.OnScriptError;
+import dev.vez.engine.node.Node;
 import dev.vez.engine.standalone.StandaloneConsensusGroup;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.PublishInput;
@@ -38,13 +38,14 @@ import dev.vez.ports.delivery.Subscription;
 import dev.vez.ports.hooks.FakeHookCompiler;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.ClockOffsetStore;
 import dev.vez.ports.runtime.FakeCronParser;
-import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.SeededRandomSource;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.ports.storage.AppliedPosition;
 import dev.vez.ports.storage.FakeFreeSpace;
+import dev.vez.ports.storage.InMemoryNodeFiles;
 import dev.vez.ports.storage.InMemoryStateStore;
 import dev.vez.ports.storage.InMemoryStateStores;
 import dev.vez.ports.storage.StateStore;
@@ -85,7 +86,8 @@ public final class TestNode {
 
   public final VirtualScheduler scheduler;
   public final InMemoryStateStores disk = new InMemoryStateStores();
-  public final InMemoryClockOffsetStore clockOffset = new InMemoryClockOffsetStore();
+  public final InMemoryNodeFiles files = new InMemoryNodeFiles();
+  public final ClockOffsetStore clockOffset = files.clockOffset(0);
   public final FakeFreeSpace freeSpace = new FakeFreeSpace();
 
   /** Disk space of deleted messages that was not reclaimed yet. */
@@ -101,7 +103,7 @@ public final class TestNode {
       (group, applied, members) -> new StandaloneConsensusGroup(applied);
   public final RecordingTelemetry telemetry = new RecordingTelemetry();
   private VirtualProcess process;
-  private Engine engine;
+  private Node broker;
 
   /** Outlives a process, because the next one may create message IDs in the same millisecond. */
   private final SeededRandomSource random = new SeededRandomSource(1);
@@ -116,7 +118,7 @@ public final class TestNode {
     this.scheduler = scheduler;
     this.options = options;
     this.process = scheduler.process();
-    this.engine = newEngine();
+    this.broker = newBroker();
   }
 
   /** Creates a node and starts it. */
@@ -141,7 +143,7 @@ public final class TestNode {
   }
 
   public void beginStart() {
-    ready = engine.start();
+    ready = broker.start();
   }
 
   public CompletionStage<Void> ready() {
@@ -150,7 +152,7 @@ public final class TestNode {
 
   /** Shuts the node down regularly. */
   public void stop() {
-    CompletableFuture<Void> stopped = engine.stop().toCompletableFuture();
+    CompletableFuture<Void> stopped = broker.stop().toCompletableFuture();
     scheduler.runUntil(stopped::isDone);
     stopped.join();
   }
@@ -164,7 +166,7 @@ public final class TestNode {
   /** Creates a new process on the same disk, without starting it. */
   public void replaceProcess() {
     process = scheduler.process();
-    engine = newEngine();
+    broker = newBroker();
   }
 
   /** Simulates a power loss that loses all unsynced data, and restarts the node. */
@@ -189,11 +191,15 @@ public final class TestNode {
 
   public void useConsensus(ConsensusGroupFactory newConsensus) {
     consensus = newConsensus;
-    engine = newEngine();
+    broker = newBroker();
   }
 
   public Engine engine() {
-    return engine;
+    return broker.defaultEngine();
+  }
+
+  public Node broker() {
+    return broker;
   }
 
   public VirtualProcess process() {
@@ -205,7 +211,7 @@ public final class TestNode {
   }
 
   public String createQueue(String name) {
-    return accepted(engine.admin().createQueue(new NewQueue(name, "", "", 0)));
+    return accepted(engine().admin().createQueue(new NewQueue(name, "", "", 0)));
   }
 
   /** Creates a queue with declared settings. */
@@ -216,11 +222,11 @@ public final class TestNode {
 
   /** Declares or overrides settings. */
   public CompletionStage<Result<SettingsAdmin.View>> change(SettingsChange change) {
-    return engine.settings().change(change, /* isDryRun= */ false);
+    return engine().settings().change(change, /* isDryRun= */ false);
   }
 
   public String createQueue(String name, String onEnqueueScript) {
-    return accepted(engine.admin().createQueue(new NewQueue(name, onEnqueueScript, "", 0)));
+    return accepted(engine().admin().createQueue(new NewQueue(name, onEnqueueScript, "", 0)));
   }
 
   public CompletableFuture<Result<MessageId>> publish(String queue, String body) {
@@ -234,7 +240,7 @@ public final class TestNode {
   /** Publishes a message as a unary call does. */
   public CompletableFuture<Result<MessageId>> publish(
       String queue, PublishInput.Message message, long origin) {
-    return engine
+    return engine()
         .messaging()
         .publish(PublishInput.of(queue, message, origin))
         .thenApply(result -> Result.single(result).map(PublishedMessage::id))
@@ -243,7 +249,7 @@ public final class TestNode {
 
   public CompletableFuture<Result<List<Result<MessageId>>>> publishAll(
       String queue, long origin, String... bodies) {
-    return ids(engine.messaging().publish(batch(queue, origin, bodies))).toCompletableFuture();
+    return ids(engine().messaging().publish(batch(queue, origin, bodies))).toCompletableFuture();
   }
 
   /** Returns only the IDs of messages, whether they are new or duplicates. */
@@ -310,12 +316,12 @@ public final class TestNode {
 
   public CompletableFuture<Result<Subscription>> consumeLater(
       String queue, int window, RecordingSink sink) {
-    return sink.consume(engine.messaging(), queue, window).toCompletableFuture();
+    return sink.consume(engine().messaging(), queue, window).toCompletableFuture();
   }
 
   /** Subscribes a consumer with explicit credit. Its sink hands over every delivery at once. */
   public Subscription subscribe(SubscribeRequest request, RecordingSink sink) {
-    Subscription subscription = accepted(engine.messaging().subscribe(request, sink));
+    Subscription subscription = accepted(engine().messaging().subscribe(request, sink));
     sink.subscribed(subscription);
     return subscription;
   }
@@ -354,7 +360,7 @@ public final class TestNode {
 
   /** Settles a message as a unary call does. */
   private CompletableFuture<Result<Settled>> settle(String queue, Settlement settlement) {
-    return engine
+    return engine()
         .messaging()
         .settle(SettleInput.of(queue, settlement))
         .thenApply(Result::single)
@@ -366,11 +372,11 @@ public final class TestNode {
   }
 
   public QueueStats stats(String queue) {
-    return accepted(engine.admin().queueStats(queue));
+    return accepted(engine().admin().queueStats(queue));
   }
 
   public List<QueueSummary> queues() {
-    return accepted(engine.admin().listQueues());
+    return accepted(engine().admin().listQueues());
   }
 
   /** Runs the node until a call is answered. */
@@ -402,21 +408,20 @@ public final class TestNode {
     return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private Engine newEngine() {
-    return new Engine(
+  private Node newBroker() {
+    return new Node(
         new EnginePorts(
             process,
-            clockOffset,
+            files,
             process,
             process,
             random,
             new OpenedStores(),
             freeSpace,
             consensus,
-            hooks,
+            _ -> hooks,
             new FakeCronParser(),
-            new ConfigView(),
-            _ -> {},
+            (_, _) -> {},
             telemetry),
         options,
         null,

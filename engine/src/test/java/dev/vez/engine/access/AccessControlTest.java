@@ -84,7 +84,10 @@ class AccessControlTest {
 
   private Result<Done> confirmed(Caller caller) {
     return access
-        .confirmed(caller, () -> CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE)))
+        .confirmed(
+            caller,
+            () -> CompletableFuture.completedFuture(Result.accepted(Done.INSTANCE)),
+            this::refresh)
         .toCompletableFuture()
         .join();
   }

@@ -38,6 +38,7 @@ class AdminAccessTest {
               process,
               process,
               CompletableFuture::new),
+          CompletableFuture::new,
           process);
 
   /** Calls that have started and not ended. */
@@ -85,7 +86,7 @@ class AdminAccessTest {
     TestNode node = TestNode.started();
     node.hooks.deciding("script", _ -> EnqueueHookOutput.DEFAULT);
     ClientAccess clients =
-        node.engine().access(new AccessOptions(TokenHash.of("key"), () -> 1, 10));
+        node.broker().access(new AccessOptions(TokenHash.of("key"), () -> 1, 10));
     Caller caller =
         node.accepted(clients.authentication().ask(clients.authentication().credential("key")));
 

@@ -42,7 +42,7 @@ class CheckedQueueAdminTest {
 
   private final TestNode node = TestNode.started();
   private final ClientAccess clients =
-      node.engine().access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10));
+      node.broker().access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10));
 
   /** Deleting the queue would otherwise delete the messages of somebody else. */
   @Test
@@ -116,7 +116,7 @@ class CheckedQueueAdminTest {
     String script = "script";
     node.hooks.deciding(script, _ -> EnqueueHookOutput.DEFAULT);
     ClientAccess strict =
-        node.engine()
+        node.broker()
             .access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10, RequiredRole.SUPERADMIN));
     Caller admin = adminOf("orders", "invoices");
     QueueAdmin queues = strict.useCases().queues(admin);

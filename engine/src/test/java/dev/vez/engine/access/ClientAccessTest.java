@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vez.domain.command.CatalogueCommand;
 import dev.vez.domain.command.RequireAuthentication;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.record.ApiKeyRecord;
 import dev.vez.engine.catalogue.ApiKeyView;
 import dev.vez.engine.catalogue.ApiKeyViews;
@@ -12,6 +13,7 @@ import dev.vez.ports.api.Caller;
 import dev.vez.ports.api.Checkpoints;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.Monitoring;
 import dev.vez.ports.api.QueueAdmin;
@@ -112,6 +114,16 @@ class ClientAccessTest {
   }
 
   private static final class NoUseCases implements UseCases {
+
+    @Override
+    public GroupAdmin groups(Caller caller) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<UseCases> of(GroupId group) {
+      return Optional.empty();
+    }
 
     @Override
     public Messaging messaging(Caller caller) {

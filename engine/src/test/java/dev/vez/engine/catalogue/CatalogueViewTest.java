@@ -22,7 +22,7 @@ class CatalogueViewTest {
   private static final QueueId SECOND = new QueueId(2, 0);
 
   private final ConfigView config = new ConfigView();
-  private final CatalogueView view = new CatalogueView(new FakeHookCompiler(), config);
+  private final CatalogueView view = new CatalogueView(0, new FakeHookCompiler(), config);
 
   @Test
   void shouldNameAQueueAsLongAsItExists() {

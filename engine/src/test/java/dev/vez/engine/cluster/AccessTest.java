@@ -45,7 +45,7 @@ class AccessTest {
       access.put(
           node,
           cluster
-              .engine(node)
+              .node(node)
               .access(
                   new AccessOptions(
                       node == 1 ? TokenHash.of(ROOT) : null, new SeededRandomSource(node), 10)));

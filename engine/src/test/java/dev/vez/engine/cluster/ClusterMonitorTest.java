@@ -37,7 +37,7 @@ class ClusterMonitorTest {
     List<ReplicaReading> readings =
         LongStream.rangeClosed(1, 3)
             .boxed()
-            .flatMap(node -> cluster.engine(node).monitor().replica().stream())
+            .flatMap(node -> cluster.node(node).monitor().replica().stream())
             .toList();
 
     assertThat(readings).hasSize(3);
@@ -114,7 +114,7 @@ class ClusterMonitorTest {
   }
 
   private boolean hasFoundDivergence(long node) {
-    return cluster.engine(node).monitor().replica().orElseThrow().hasFoundDivergence();
+    return cluster.node(node).monitor().replica().orElseThrow().hasFoundDivergence();
   }
 
   private List<String> problemsAt(long node) {
@@ -125,7 +125,7 @@ class ClusterMonitorTest {
   }
 
   private Stream<String> queuesOf(long node) {
-    return cluster.await(cluster.engine(node).monitor().queues())
+    return cluster.await(cluster.node(node).monitor().queues())
             instanceof Result.Accepted<QueueReadings>(var readings)
         ? readings.queues().stream().map(QueueReading::name)
         : Stream.of();

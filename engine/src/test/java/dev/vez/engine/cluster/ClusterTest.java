@@ -7,6 +7,7 @@ import dev.vez.domain.config.Setting;
 import dev.vez.domain.config.Settings;
 import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.config.Target;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.Bytes;
@@ -86,7 +87,7 @@ class ClusterTest {
     assertThat(cluster.status(1).nodes())
         .extracting(ClusterStatus.Node::snapshotCopy)
         .containsExactly(Optional.empty(), Optional.empty(), Optional.of(copy));
-    assertThat(cluster.engine(3).monitor().snapshotCopy()).contains(copy);
+    assertThat(cluster.node(3).monitor().snapshotCopy()).contains(copy);
   }
 
   /** logback-test.xml sends the log to standard output. */
@@ -346,10 +347,10 @@ class ClusterTest {
     AtomicBoolean isReplaced = new AtomicBoolean();
     Runnable _ =
         cluster
-            .engine(other)
+            .node(other)
             .router()
             .whenReplaced(
-                new CallRouter.Leader(leader, TestCluster.address(leader)),
+                new CallRouter.Leader(GroupId.DEFAULT, leader, TestCluster.address(leader)),
                 () -> isReplaced.set(true));
     cluster.network.pause(TestCluster.address(leader));
     CompletableFuture<Result<MessageId>> lost = cluster.publish(other, "orders", "lost");
@@ -526,7 +527,7 @@ class ClusterTest {
     cluster.scheduler.advanceMillis(10);
     CompletableFuture<Result<MessageId>> call = cluster.publish(2, "orders", "a");
     cluster.scheduler.advanceMillis(100);
-    CompletionStage<Void> _ = cluster.engine(2).stop();
+    CompletionStage<Void> _ = cluster.node(2).stop();
     cluster.scheduler.runReady();
     assertThat(call).isCompletedWithValue(Result.rejected(new Rejection.LeaderUnknown()));
   }
@@ -694,7 +695,7 @@ class ClusterTest {
 
   @Test
   void shouldTransferTheLeadershipBeforeItStops() {
-    CompletableFuture<Void> done = cluster.engine(1).transferLeadership().toCompletableFuture();
+    CompletableFuture<Void> done = cluster.node(1).transferLeadership().toCompletableFuture();
     cluster.scheduler.runUntil(done::isDone);
     assertThat(cluster.leader()).isNotEqualTo(1L);
   }
@@ -773,8 +774,7 @@ class ClusterTest {
     long leader = lagging.leader();
     long back = lagging.behind();
 
-    CompletableFuture<Void> done =
-        cluster.engine(leader).transferLeadership().toCompletableFuture();
+    CompletableFuture<Void> done = cluster.node(leader).transferLeadership().toCompletableFuture();
     cluster.scheduler.runUntil(done::isDone);
 
     assertThat(cluster.leader()).isNotIn(leader, back);

@@ -12,6 +12,7 @@ import dev.vez.ports.consensus.ProposalResult;
 import dev.vez.ports.consensus.SnapshotCopy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,9 +30,15 @@ final class SharedLogs {
   private record LogEntry(long index, long term, Bytes bytes) {}
 
   private final Log log = new Log();
+  private final Map<Integer, SharedLogs> named = new TreeMap<>();
+
+  /** Returns the log of a group. This object is that of {@code default}. */
+  SharedLogs group(int number) {
+    return number == 0 ? this : named.computeIfAbsent(number, _ -> new SharedLogs());
+  }
 
   ConsensusGroupFactory of(long nodeId) {
-    return (_, _, initialMembers) -> new Member(log, nodeId, initialMembers);
+    return (number, _, initialMembers) -> new Member(group(number).log, nodeId, initialMembers);
   }
 
   @Override
@@ -101,6 +108,7 @@ final class SharedLogs {
     private final TreeMap<Long, GroupMember> members = new TreeMap<>();
     private final TreeMap<Long, Member> open = new TreeMap<>();
     private long term;
+    private long firstLeader;
     private long leader;
     private long failsView;
     private long heldBack;
@@ -161,7 +169,8 @@ final class SharedLogs {
     Member(Log log, long nodeId, List<GroupMember> initialMembers) {
       this.log = log;
       this.nodeId = nodeId;
-      if (log.members.isEmpty()) {
+      if (log.members.isEmpty() && !initialMembers.isEmpty()) {
+        log.firstLeader = initialMembers.getFirst().nodeId();
         initialMembers.forEach(each -> log.members.put(each.nodeId(), each));
       }
     }
@@ -183,7 +192,7 @@ final class SharedLogs {
         return;
       }
       catchUp();
-      if (log.leader == 0) {
+      if (log.leader == 0 && (log.term > 0 || log.firstLeader == nodeId)) {
         log.lead(nodeId);
       } else {
         newListener.onLeaderKnown(log.leader);

@@ -2,6 +2,7 @@ package dev.vez.engine.cluster;
 
 import dev.vez.domain.config.ConfigLimits;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.SettingsChange;
 import dev.vez.domain.id.LeaseId;
 import dev.vez.domain.id.MessageId;
 import dev.vez.domain.message.LeasedMessage;
@@ -15,20 +16,23 @@ import dev.vez.engine.RecordingTelemetry;
 import dev.vez.engine.TestNode;
 import dev.vez.engine.admin.AdminOptions;
 import dev.vez.engine.admission.RequestLimits;
-import dev.vez.engine.catalogue.ConfigView;
 import dev.vez.engine.cluster.membership.JoinClient;
 import dev.vez.engine.cluster.peer.ClusterSetup;
 import dev.vez.engine.group.GroupOptions;
 import dev.vez.engine.hooks.HookOptions;
 import dev.vez.engine.hooks.OnScriptError;
+import dev.vez.engine.node.Node;
 import dev.vez.ports.api.ClusterAdmin;
 import dev.vez.ports.api.ClusterStatus;
 import dev.vez.ports.api.ConfigAdmin;
+import dev.vez.ports.api.GroupAdmin;
 import dev.vez.ports.api.Messaging;
 import dev.vez.ports.api.NewQueue;
 import dev.vez.ports.api.PublishInput;
 import dev.vez.ports.api.PublishedMessage;
 import dev.vez.ports.api.QueueAdmin;
+import dev.vez.ports.api.Redrive;
+import dev.vez.ports.api.Route;
 import dev.vez.ports.api.SettingsAdmin;
 import dev.vez.ports.api.SharedCalls;
 import dev.vez.ports.delivery.Delivery;
@@ -41,15 +45,18 @@ import dev.vez.ports.peers.InMemoryNetwork;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
 import dev.vez.ports.runtime.FakeCronParser;
-import dev.vez.ports.runtime.InMemoryClockOffsetStore;
 import dev.vez.ports.runtime.SeededRandomSource;
 import dev.vez.ports.runtime.VirtualProcess;
 import dev.vez.ports.runtime.VirtualScheduler;
 import dev.vez.ports.storage.FakeFreeSpace;
+import dev.vez.ports.storage.InMemoryNodeFiles;
 import dev.vez.ports.storage.InMemoryStateStores;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -63,17 +70,26 @@ final class TestCluster {
   /** A script that gives every message the shared limit {@code k}. */
   static final String THROTTLED = "throttled";
 
+  /** A script whose tenant shows the entries {@code tenant} and {@code throttle.k}. */
+  static final String CONFIGURED = "configured";
+
   final VirtualScheduler scheduler = new VirtualScheduler();
   final SharedLogs logs = new SharedLogs();
   final InMemoryNetwork network = new InMemoryNetwork(scheduler.process().serial("wire"));
   final FakeFreeSpace freeSpace = new FakeFreeSpace();
-  private final Map<Long, Engine> engines = new TreeMap<>();
-  private final SharedCalls<Engine> calls = new SharedCalls<>(Engine::router);
+  private final Map<Long, Node> running = new TreeMap<>();
+  private final SharedCalls<Node> calls = new SharedCalls<>(Node::router);
+  private final Map<Long, InMemoryStateStores> disks = new TreeMap<>();
+  private final int groupsMax;
+
+  /** Nodes whose disks are full, whatever {@link #freeSpace} says. */
+  final Set<Long> fullDisks = new TreeSet<>();
 
   /** The newest machine version that a node supports, for nodes that differ from the others. */
   private final Map<Long, Integer> machineVersions;
 
-  private TestCluster(Map<Long, Integer> machineVersions) {
+  private TestCluster(Map<Long, Integer> machineVersions, int groupsMax) {
+    this.groupsMax = groupsMax;
     this.machineVersions = machineVersions;
   }
 
@@ -88,7 +104,15 @@ final class TestCluster {
    * @param machineVersions the newest machine version that a node supports
    */
   static TestCluster of(int nodes, Map<Long, Integer> machineVersions) {
-    TestCluster cluster = new TestCluster(machineVersions);
+    return start(new TestCluster(machineVersions, 0), nodes);
+  }
+
+  /** Starts a cluster that allows named groups. */
+  static TestCluster withGroups(int nodes, int groupsMax) {
+    return start(new TestCluster(Map.of(), groupsMax), nodes);
+  }
+
+  private static TestCluster start(TestCluster cluster, int nodes) {
     cluster.add(1, true);
     for (long node = 2; node <= nodes; node++) {
       cluster.join(node, "folder-" + node);
@@ -104,8 +128,8 @@ final class TestCluster {
   }
 
   private boolean isWhole() {
-    return logs.members().size() == engines.size()
-        && engines.values().stream().allMatch(Engine::isServing);
+    return logs.members().size() == running.size()
+        && running.values().stream().allMatch(Node::isServing);
   }
 
   /** Starts a voter. */
@@ -132,29 +156,41 @@ final class TestCluster {
   private CompletionStage<Void> add(MemberRecord self, boolean founder) {
     long node = self.nodeId();
     VirtualProcess process = scheduler.process();
-    Engine engine =
-        new Engine(
+    disks.put(node, new InMemoryStateStores());
+    Node broker =
+        new Node(
             new EnginePorts(
                 process,
-                new InMemoryClockOffsetStore(),
+                new InMemoryNodeFiles(),
                 process,
                 process,
                 new SeededRandomSource(node),
-                new InMemoryStateStores(),
-                freeSpace,
+                disk(node),
+                () -> fullDisks.contains(node) ? 0 : freeSpace.bytes(),
                 logs.of(node),
-                new FakeHookCompiler()
-                    .deciding(THROTTLED, _ -> new EnqueueHookOutput("a", 1, List.of("k"))),
+                config ->
+                    new FakeHookCompiler()
+                        .deciding(
+                            CONFIGURED,
+                            _ ->
+                                new EnqueueHookOutput(
+                                    config.get("tenant").orElse("none")
+                                        + "/"
+                                        + config.get("throttle.k").orElse("none"),
+                                    1,
+                                    List.of()))
+                        .deciding(THROTTLED, _ -> new EnqueueHookOutput("a", 1, List.of("k"))),
                 new FakeCronParser(),
-                new ConfigView(),
-                _ -> {},
+                (_, _) -> {},
                 new RecordingTelemetry()),
-            options(node).withNewestMachineVersion(newestMachineVersion(node)),
+            options(node)
+                .withGroupsMax(groupsMax)
+                .withNewestMachineVersion(newestMachineVersion(node)),
             new ClusterSetup(CLUSTER_ID, self, founder, CONSENSUS),
             network.peersOf(node, address(node)));
-    engines.put(node, engine);
-    network.serve(address(node), calls.serving(engine, engine.peerService().orElseThrow()));
-    return engine.start();
+    running.put(node, broker);
+    network.serve(address(node), calls.serving(broker, broker.peerService().orElseThrow()));
+    return broker.start();
   }
 
   /**
@@ -205,12 +241,25 @@ final class TestCluster {
     return machineVersions.getOrDefault(node, MachineVersion.NEWEST);
   }
 
+  InMemoryStateStores disk(long node) {
+    return Objects.requireNonNull(disks.get(node));
+  }
+
   Engine engine(long node) {
-    Engine engine = engines.get(node);
-    if (engine == null) {
+    return node(node).defaultEngine();
+  }
+
+  /** Administration of groups at the leader. */
+  GroupAdmin groups() {
+    return node(leader()).groupAdmin();
+  }
+
+  Node node(long node) {
+    Node broker = running.get(node);
+    if (broker == null) {
       throw new AssertionError("Expected node " + node);
     }
-    return engine;
+    return broker;
   }
 
   /** Sending and settling at a node, which relays the calls to the leader. */
@@ -220,7 +269,12 @@ final class TestCluster {
 
   /** Administration of the cluster at a node, which relays the calls to the leader. */
   ClusterAdmin clusterAdmin(long node) {
-    return relayed(ClusterAdmin.class, node, engine -> engine.clusterAdmin().orElseThrow());
+    return calls.relayed(
+        ClusterAdmin.class,
+        node(node),
+        network.peersOf(node, address(node)),
+        (at, _) -> at.clusterAdmin().orElseThrow(),
+        (_, _) -> Route.DEFAULT);
   }
 
   /** Administration at a node, which relays the calls to the leader. */
@@ -239,7 +293,25 @@ final class TestCluster {
   }
 
   private <S> S relayed(Class<S> type, long node, Function<Engine, S> service) {
-    return calls.relayed(type, engine(node), network.peersOf(node, address(node)), service);
+    return calls.relayed(
+        type,
+        node(node),
+        network.peersOf(node, address(node)),
+        (at, group) -> service.apply(at.engine(group).orElseThrow()),
+        (_, arguments) -> arguments == null ? Route.DEFAULT : routeOf(type, arguments[0]));
+  }
+
+  private static Route routeOf(Class<?> service, Object request) {
+    return switch (request) {
+      case String text ->
+          service == ConfigAdmin.class ? new Route.ToConfigKey(text) : Route.ofQueue(text);
+      case NewQueue it -> Route.ofQueue(it.name());
+      case PublishInput it -> Route.ofQueue(it.queue());
+      case SettleInput it -> Route.ofQueue(it.queue());
+      case Redrive it -> Route.ofQueue(it.deadLetterQueue());
+      case SettingsChange it -> new Route.ToOwner(it.target());
+      default -> Route.DEFAULT;
+    };
   }
 
   void createQueue(long node, String name) {
@@ -263,7 +335,14 @@ final class TestCluster {
 
   RecordingSink consume(long node, String queue, int window) {
     RecordingSink sink = new RecordingSink();
-    accepted(sink.consume(engine(node).messaging(), queue, window));
+    accepted(
+        sink.consume(
+            node(node)
+                .engine(Objects.requireNonNull(node(node).router().groupOf(Route.ofQueue(queue))))
+                .orElseThrow()
+                .messaging(),
+            queue,
+            window));
     return sink;
   }
 
@@ -278,7 +357,7 @@ final class TestCluster {
   }
 
   ClusterStatus status(long node) {
-    return accepted(engine(node).clusterAdmin().orElseThrow().status());
+    return accepted(node(node).clusterAdmin().orElseThrow().status());
   }
 
   <T> Result<T> await(CompletionStage<Result<T>> call) {
@@ -316,13 +395,13 @@ final class TestCluster {
     return "n" + node + ":5555";
   }
 
-  private static EngineOptions options(long node) {
+  private EngineOptions options(long node) {
     return new EngineOptions(
         new GroupOptions(8, 4_096, 2, 10_000, 1 << 29, 100, 0, false),
         2_000,
         RequestLimits.DEFAULT,
         new HookOptions(2, 100, 512 << 10, OnScriptError.DEFAULT, true),
-        new AdminOptions(node, new ConfigLimits(5, 300)),
+        new AdminOptions(node, groupsMax == 0 ? new ConfigLimits(5, 300) : ConfigLimits.DEFAULT),
         GroupSettings.DEFAULT,
         10_000,
         1_000,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Tick;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.Proposal;
 import dev.vez.ports.result.Rejection;
 import dev.vez.ports.result.Result;
@@ -96,7 +97,7 @@ class GroupReplicaFailureTest {
     group.commitAll();
 
     assertThat(request.answer()).isInstanceOf(Rejection.OutcomeUnknown.class);
-    assertStopped("The store of group 7 was told to fail");
+    assertStopped("The store of group 0 was told to fail");
   }
 
   /** Snapshots fail when the disk is full, possibly on all nodes at once. */
@@ -133,7 +134,7 @@ class GroupReplicaFailureTest {
             request -> assertThat(request.answer()).isInstanceOf(Rejection.OutcomeUnknown.class));
     assertThat(requests.get(2).answer()).isEqualTo(NOT_LEADER);
     assertThat(group.events).doesNotContain("durable own [r0]", "durable own [r1]");
-    assertStopped("The store of group 7 was told to fail");
+    assertStopped("The store of group 0 was told to fail");
   }
 
   @Test
@@ -257,7 +258,7 @@ class GroupReplicaFailureTest {
     GroupReplica<ScriptedMachine> replica =
         new GroupReplica<>(
             new GroupDefinition<>(
-                1,
+                GroupId.DEFAULT,
                 new BecomeLeader(GroupSettings.DEFAULT, 1),
                 reader -> {
                   throw broken;

@@ -4,6 +4,7 @@ import dev.vez.domain.command.BecomeLeader;
 import dev.vez.domain.command.Command;
 import dev.vez.domain.command.DeleteQueue;
 import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.id.GroupId;
 import dev.vez.domain.statemachine.ApplyResult;
 import dev.vez.domain.statemachine.LogEntry;
 import dev.vez.domain.statemachine.Proposal;
@@ -28,8 +29,6 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
 
   static final String LOOP = "group-loop";
   static final String SYNC = "group-sync";
-
-  private static final int NUMBER = 7;
 
   /** The default options, but with all syncs on a thread that tests can pause. */
   private static final GroupOptions SYNCING_APART =
@@ -57,7 +56,7 @@ final class TestGroup implements GroupListener<ScriptedMachine> {
     replica =
         new GroupReplica<>(
             new GroupDefinition<>(
-                NUMBER, new BecomeLeader(GroupSettings.DEFAULT, 1), reader -> machine),
+                GroupId.DEFAULT, new BecomeLeader(GroupSettings.DEFAULT, 1), reader -> machine),
             new GroupPorts(
                 new BusyClock(),
                 clockOffset,

@@ -474,7 +474,7 @@ class HookThreadPoolTest {
 
     @Override
     public Client client() {
-      return new Client.OfQueue(queue);
+      return new Client.OfQueue(0, queue);
     }
 
     @Override

@@ -86,6 +86,7 @@ class PendingPublishTest {
     PublishInput.Message message = TestNode.message(Map.of(), Bytes.wrap(new byte[10]));
     return new PendingPublish(
         new QueueDescriptor(
+            0,
             "orders",
             new QueueId(1, 1),
             "",

@@ -440,7 +440,7 @@ class TenantsTest {
   }
 
   private ClientAccess access() {
-    return node.engine().access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10));
+    return node.broker().access(new AccessOptions(TokenHash.of(ROOT), () -> 1, 10));
   }
 
   private Caller caller(ClientAccess clients, String token) {

@@ -1,0 +1,384 @@
+package dev.vez.engine.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vez.domain.access.Grant;
+import dev.vez.domain.config.DynamicGroupSetting;
+import dev.vez.domain.config.GroupSettings;
+import dev.vez.domain.config.NamePatterns;
+import dev.vez.domain.config.Setting;
+import dev.vez.domain.config.Settings;
+import dev.vez.domain.config.SettingsChange;
+import dev.vez.domain.config.Target;
+import dev.vez.domain.id.GroupId;
+import dev.vez.domain.record.NamedGroup;
+import dev.vez.domain.record.Placement;
+import dev.vez.engine.Engine;
+import dev.vez.engine.access.AccessOptions;
+import dev.vez.engine.access.ClientAccess;
+import dev.vez.engine.access.TokenHash;
+import dev.vez.ports.api.ApiKeyAdmin;
+import dev.vez.ports.api.GroupAdmin;
+import dev.vez.ports.api.Problem;
+import dev.vez.ports.api.SettingsAdmin;
+import dev.vez.ports.result.Rejection;
+import dev.vez.ports.result.Result;
+import dev.vez.ports.runtime.SeededRandomSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Named Raft groups on five nodes. The group "billing" starts on nodes 2, 3 and 4. */
+class GroupsTest {
+
+  private static final GroupId BILLING = new GroupId(1, "billing");
+  private static final String QUEUE = "billing-eu";
+
+  private final TestCluster cluster = TestCluster.withGroups(5, 6);
+  private final SharedLogs log = cluster.logs.group(BILLING.number());
+
+  @BeforeEach
+  void createGroup() {
+    cluster.accepted(
+        cluster
+            .groups()
+            .create(
+                "billing",
+                new NamePatterns(List.of("billing-*"), List.of("stripe:*", "customer:a")),
+                List.of(2L, 3L, 4L)));
+    cluster.createQueue(5, QUEUE);
+  }
+
+  @Test
+  void shouldServeAQueueThroughEveryNodeWhileDefaultHasNoLeader() {
+    cluster.lead(0);
+    log.lead(3);
+    cluster.scheduler.advanceMillis(10_000);
+    for (long node = 1; node <= 5; node++) {
+      cluster.accepted(cluster.publish(node, QUEUE, "m"));
+      assertThat(cluster.node(node).isServing()).isTrue();
+    }
+    assertThat(nodesWithStore()).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void shouldNameAGroupWithoutALeader() {
+    cluster.createQueue(1, "orders");
+    log.lead(0);
+    cluster.scheduler.advanceMillis(100);
+
+    assertThat(cluster.rejected(cluster.publish(5, QUEUE, "m")))
+        .isEqualTo(new Rejection.GroupUnavailable("billing"));
+    cluster.accepted(cluster.publish(5, "orders", "m"));
+    assertThat(cluster.accepted(cluster.engine(5).monitoring().health()).problems())
+        .extracting(Problem::summary)
+        .containsExactly("Group billing has no leader");
+  }
+
+  @Test
+  void shouldHoldACallUntilAStaleNodeKnowsTheGroup() {
+    cluster.logs.holdBack(5);
+    cluster.accepted(cluster.groups().addPatterns("billing", NamePatterns.ofQueues("invoices")));
+    cluster.createQueue(1, "invoices");
+
+    var published = cluster.publish(5, "invoices", "m");
+    cluster.scheduler.advanceMillis(500);
+    assertThat(published).isNotDone();
+    cluster.logs.holdBack(0);
+    cluster.accepted(published);
+  }
+
+  @Test
+  void shouldRejectPatternsThatOverlapOrAreInUse() {
+    cluster.accepted(
+        declare(
+            "orders",
+            Settings.of(Setting.DEAD_LETTER_QUEUE, "failed")
+                .with(Setting.SHARED_LIMITS, List.of("user:{tenant}"))));
+
+    assertThat(problemOf(NamePatterns.ofQueues("bill*"))).contains("overlap", "billing");
+    assertThat(problemOf(NamePatterns.ofQueues("billing-us"))).contains("overlap");
+    assertThat(problemOf(NamePatterns.ofQueues("ord*"))).contains("queue orders");
+    assertThat(problemOf(NamePatterns.ofQueues("failed"))).contains("settings of orders");
+    assertThat(problemOf(new NamePatterns(List.of(), List.of("user:ann"))))
+        .contains("settings of orders");
+    assertThat(problemOf(NamePatterns.ofQueues("a*b"))).contains("at the end");
+    assertThat(problemOf(NamePatterns.ofQueues("a.dlq"))).contains("omit .dlq");
+  }
+
+  @Test
+  void shouldRejectSettingsThatJoinTwoGroups() {
+    assertThat(cluster.rejected(declare("orders", limits("stripe:eu"))))
+        .isEqualTo(new Rejection.CrossGroup(Target.ofLimit("stripe:eu"), BILLING, GroupId.DEFAULT));
+    assertThat(cluster.rejected(declare(QUEUE, Settings.of(Setting.DEAD_LETTER_QUEUE, "failed"))))
+        .isEqualTo(new Rejection.CrossGroup(Target.ofQueue("failed"), GroupId.DEFAULT, BILLING));
+    for (String queue : List.of("orders", QUEUE)) {
+      assertThat(cluster.rejected(declare(queue, limits("customer:{tenant}"))))
+          .isInstanceOf(Rejection.CrossGroup.class);
+    }
+    assertThat(cluster.rejected(cluster.config(5).setConfig("throttle.customer:*", "1,1")))
+        .isInstanceOf(Rejection.CrossGroup.class);
+    cluster.accepted(declare(QUEUE, limits("stripe:{tenant}")));
+  }
+
+  @Test
+  void shouldRejectAScriptsLimitUntilTheGroupOwnsIt() {
+    cluster.accepted(declare(QUEUE, Settings.of(Setting.ON_ENQUEUE, TestCluster.THROTTLED)));
+    assertThat(cluster.rejected(cluster.publish(1, QUEUE, "m")))
+        .isInstanceOf(Rejection.CrossGroup.class);
+
+    cluster.accepted(
+        cluster.groups().addPatterns("billing", new NamePatterns(List.of(), List.of("k"))));
+    cluster.accepted(cluster.publish(1, QUEUE, "m"));
+  }
+
+  @Test
+  void shouldShowScriptsTheClustersConfigurationButOnlyTheirOwnSettings() {
+    cluster.accepted(declare(QUEUE, Settings.of(Setting.ON_ENQUEUE, TestCluster.CONFIGURED)));
+    cluster.accepted(cluster.config(5).setConfig("throttle.k", "1,1"));
+    cluster.accepted(cluster.config(5).setConfig("tenant", "acme"));
+    cluster.accepted(cluster.publish(1, QUEUE, "m"));
+
+    assertThat(cluster.accepted(cluster.admin(1).queueStats(QUEUE)).toString())
+        .contains("acme/none");
+  }
+
+  @Test
+  void shouldPassTheRulesOfDefaultOnWithTheFence() {
+    cluster.accepted(cluster.config(5).setConfig("idempotency.window_ms", "5000"));
+
+    int all = GroupSettings.DEFAULT.leasesPerGroupMax();
+    assertThat(settingsOf(cluster.engine(1)).leasesPerGroupMax()).isEqualTo(all / 2);
+    assertThat(settingsOf(cluster.node(2).engine(BILLING).orElseThrow()))
+        .isEqualTo(
+            GroupSettings.DEFAULT
+                .withLeasesPerGroupMax(all / 12)
+                .with(DynamicGroupSetting.IDEMPOTENCY_WINDOW_MILLIS, 5_000));
+  }
+
+  @Test
+  void shouldNotServeBehindTheFence() {
+    cluster.logs.holdBack(3);
+    cluster.accepted(cluster.config(1).setConfig("tenant", "acme"));
+
+    log.lead(3);
+    cluster.scheduler.advanceMillis(500);
+    assertThat(cluster.node(3).engine(BILLING).orElseThrow().isLeading()).isFalse();
+    cluster.accepted(cluster.publish(5, QUEUE, "m"));
+    assertThat(log.leader()).isNotEqualTo(3);
+  }
+
+  @Test
+  void shouldReplaceALeaderThatHoldsUpTheFence() {
+    cluster.logs.holdBack(2);
+    cluster.accepted(cluster.config(1).setConfig("tenant", "acme"));
+    assertThat(log.leader()).isNotEqualTo(2);
+  }
+
+  @Test
+  void shouldGrantAccessButNotConfirmARevocationWhileAGroupIsLost() {
+    ClientAccess access =
+        cluster
+            .node(1)
+            .access(new AccessOptions(TokenHash.of("root"), new SeededRandomSource(1), 10));
+    ApiKeyAdmin keys =
+        access
+            .useCases()
+            .apiKeys(
+                Objects.requireNonNull(
+                    access.authentication().find(access.authentication().credential("root"))));
+    log.lead(0);
+    String key = cluster.accepted(keys.create("app", 0, false, "")).id();
+    cluster.accepted(keys.setGrants(key, List.of(new Grant(Grant.Kind.PRODUCE, "*"))));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(cluster.rejected(keys.revoke(key)))
+          .isInstanceOf(Rejection.OutcomeUnknown.class)
+          .asString()
+          .contains("billing");
+    }
+    log.lead(3);
+    assertThat(cluster.rejected(keys.revoke(key))).isInstanceOf(Rejection.ApiKeyNotFound.class);
+  }
+
+  @Test
+  void shouldMoveAGroupAndBackWithoutEverHavingFewerVoters() {
+    cluster.accepted(cluster.publish(1, QUEUE, "m"));
+    for (List<Long> nodes : List.of(List.of(5L, 1L, 4L), List.of(2L, 3L, 4L))) {
+      cluster.accepted(cluster.groups().move("billing", nodes));
+      for (int i = 0; i < 200; i++) {
+        cluster.scheduler.advanceMillis(50);
+        assertThat(log.members()).hasSizeBetween(3, 4);
+      }
+      assertThat(nodesWithStore())
+          .isEqualTo(log.members())
+          .containsExactlyInAnyOrderElementsOf(nodes);
+      assertThat(log.leader()).isEqualTo(nodes.getFirst());
+      assertThat(cluster.accepted(cluster.admin(1).queueStats(QUEUE)).activeTenants()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void shouldNotGiveAVoteToAReplicaThatItsNodeWillDelete() {
+    cluster.logs.holdBack(4);
+    for (long third : List.of(5L, 4L)) {
+      cluster.accepted(cluster.groups().move("billing", List.of(2L, 3L, third)));
+      cluster.scheduler.advanceMillis(10_000);
+    }
+    assertThat(log.members()).containsExactly(2L, 3L, 5L);
+
+    cluster.logs.holdBack(0);
+    cluster.scheduler.advanceMillis(10_000);
+    assertThat(log.members()).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void shouldReplaceARemovedLeader() {
+    cluster.accepted(cluster.clusterAdmin(1).removeNode(2));
+    cluster.scheduler.advanceMillis(10_000);
+
+    assertThat(log.members()).containsExactly(1L, 3L, 4L);
+    assertThat(cluster.logs.members()).doesNotContain(2L);
+    cluster.accepted(cluster.publish(5, QUEUE, "m"));
+  }
+
+  @Test
+  void shouldReturnLeadershipToThePreferredLeaderAfter30Seconds() {
+    log.lead(4);
+    cluster.scheduler.advanceMillis(29_000);
+    assertThat(log.leader()).isEqualTo(4);
+    cluster.scheduler.advanceMillis(5_000);
+    assertThat(log.leader()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldRejectMessagesOnlyIfANodeOfTheGroupIsFull() {
+    cluster.fullDisks.add(5L);
+    cluster.scheduler.advanceMillis(3_000);
+    cluster.accepted(cluster.publish(1, QUEUE, "m"));
+
+    cluster.fullDisks.add(4L);
+    cluster.scheduler.advanceMillis(3_000);
+    assertThat(cluster.rejected(cluster.publish(1, QUEUE, "m"))).asString().contains("node 4");
+  }
+
+  @Test
+  void shouldDeleteOnlyAGroupWithoutQueues() {
+    assertThat(cluster.rejected(cluster.groups().delete("billing", false)))
+        .asString()
+        .contains("queue " + QUEUE);
+    assertThat(cluster.rejected(cluster.groups().delete("billing", true)))
+        .asString()
+        .contains("lost its majority");
+
+    cluster.accepted(cluster.admin(5).deleteQueue(QUEUE));
+    cluster.accepted(cluster.groups().delete("billing", false));
+    cluster.createQueue(2, QUEUE);
+    cluster.scheduler.advanceMillis(2_000);
+
+    assertThat(nodesWithStore()).isEmpty();
+    assertThat(cluster.engine(1).group().catalogue().queues().find(QUEUE)).isNotNull();
+  }
+
+  @Test
+  void shouldDeleteALostGroupByForceOnceItsNodesAreRemoved() {
+    log.lead(0);
+    for (long node : List.of(3L, 4L)) {
+      cluster.network.cutOff(TestCluster.address(node));
+    }
+    cluster.scheduler.advanceMillis(5_000);
+    cluster.rejected(cluster.groups().delete("billing", true));
+
+    for (long node : List.of(3L, 4L)) {
+      cluster.accepted(cluster.clusterAdmin(1).removeNode(node));
+    }
+    cluster.scheduler.advanceMillis(20_000);
+    cluster.accepted(cluster.groups().delete("billing", true));
+    cluster.scheduler.advanceMillis(2_000);
+
+    assertThat(cluster.disk(2).exists(BILLING.number())).isFalse();
+    assertThat(cluster.disk(2).salvageable(BILLING.number())).isPresent();
+  }
+
+  @Test
+  void shouldSpreadTheGroupsOfConcurrentlyCreatedQueuesUpToTheLimit() {
+    cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
+    Stream.of("a", "b", "c", "d")
+        .map(queue -> declare(queue, Settings.NONE))
+        .toList()
+        .forEach(cluster::accepted);
+    List<Placement> placements = listed().stream().map(NamedGroup::placement).toList();
+    assertThat(List.of(1L, 2L, 3L, 4L, 5L))
+        .allSatisfy(
+            node -> assertThat(placements).filteredOn(each -> each.on(node) != null).hasSize(3));
+    assertThat(placements.stream().map(Placement::preferredLeader).distinct())
+        .hasSizeGreaterThanOrEqualTo(4);
+
+    cluster.createQueue(5, "e");
+    assertThat(cluster.rejected(declare("f", Settings.NONE)))
+        .isInstanceOf(Rejection.ResourceExhausted.class);
+  }
+
+  @Test
+  void shouldCreateNoGroupForAMentionedQueueOrARejectedDeclaration() {
+    cluster.accepted(declare("orders", Settings.of(Setting.DEAD_LETTER_QUEUE, "failed")));
+    cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
+
+    cluster.createQueue(5, "failed");
+    assertThat(cluster.rejected(declare("mail", limits("smtp"))))
+        .isInstanceOf(Rejection.CrossGroup.class);
+    assertThat(listed()).extracting(NamedGroup::name).containsExactly("billing");
+  }
+
+  @Test
+  void shouldDeleteTheGroupOfAQueueOnlyWhenNoOverrideRemains() {
+    cluster.accepted(cluster.config(1).setConfig("groups.per_queue", "true"));
+    cluster.accepted(cluster.config(5).setConfig("paused.mail", "true"));
+    cluster.createQueue(5, "mail");
+    cluster.accepted(cluster.admin(5).deleteQueue("mail"));
+    cluster.scheduler.advanceMillis(60_000);
+    assertThat(listed()).extracting(NamedGroup::name).contains("queue:mail");
+
+    cluster.accepted(cluster.config(5).setConfig("paused.mail", ""));
+    cluster.scheduler.advanceMillis(32_000);
+    assertThat(listed()).extracting(NamedGroup::name).containsExactly("billing");
+  }
+
+  private List<NamedGroup> listed() {
+    return cluster.accepted(cluster.node(5).groupAdmin().list()).groups().stream()
+        .map(GroupAdmin.Status::group)
+        .toList();
+  }
+
+  private List<Long> nodesWithStore() {
+    return LongStream.rangeClosed(1, 5)
+        .filter(node -> cluster.disk(node).exists(BILLING.number()))
+        .boxed()
+        .toList();
+  }
+
+  private GroupSettings settingsOf(Engine leader) {
+    return cluster.accepted(
+        leader.group().<GroupSettings>ask(queries -> queries.settings().orElseThrow()));
+  }
+
+  private String problemOf(NamePatterns patterns) {
+    return ((Rejection.InvalidArgument)
+            cluster.rejected(cluster.groups().create("other", patterns, List.of())))
+        .problem();
+  }
+
+  private CompletionStage<Result<SettingsAdmin.View>> declare(String queue, Settings settings) {
+    return cluster
+        .settings(5)
+        .change(SettingsChange.declare(Target.ofQueue(queue), settings), false);
+  }
+
+  private static Settings limits(String limit) {
+    return Settings.of(Setting.SHARED_LIMITS, List.of(limit));
+  }
+}
