@@ -174,10 +174,13 @@ class RatisFailureTest {
   }
 
   @Test
-  void shouldGoOnWithoutASnapshotThatCannotBeTaken() {
+  void shouldGoOnWithoutASnapshotThatCannotBeTaken() throws IOException {
     ConsensusGroup group = startAndLead(GROUP, listener);
     var _ = propose(group, "before");
     Conditions.await(() -> listener.entries.size() == 1);
+    // Ratis counts the entry only after the listener has returned, and skips a snapshot of nothing.
+    var info = groups.division(GROUP).getInfo();
+    Conditions.await(() -> info.getLastAppliedIndex() > 0);
 
     CompletableFuture<ChangeResult> snapshot = group.takeSnapshot().toCompletableFuture();
 
@@ -226,7 +229,7 @@ class RatisFailureTest {
     ConsensusGroup group = startAndLead(GROUP, listener);
     StateMachine machine = groups.division(GROUP).getStateMachine();
     group.stop("stopped by the test");
-    assertThatThrownBy(() -> groups.division(GROUP)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> groups.division(GROUP)).hasMessageContaining("is not open");
     LogEntryProto left =
         LogEntryProto.newBuilder()
             .setTerm(1)
