@@ -1,0 +1,14 @@
+CREATE TABLE IF NOT EXISTS vez_outbox (
+  id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+  idempotency_key text NOT NULL DEFAULT gen_random_uuid()::text,
+  created_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  queue text COLLATE "C" NOT NULL,
+  tenant text COLLATE "C" NOT NULL DEFAULT '',
+  type text NOT NULL DEFAULT '',
+  payload bytea NOT NULL,
+  options bytea,
+  error text,
+  retry_at timestamptz
+);
+CREATE INDEX IF NOT EXISTS vez_outbox_pending ON vez_outbox (queue, tenant, id)
+  WHERE error IS NULL OR retry_at IS NOT NULL;
