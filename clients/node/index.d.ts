@@ -168,6 +168,12 @@ export class Message {
   readonly queue: string;
   readonly type?: string;
   private readonly brand: unknown; // Keeps other objects with a queue from passing as messages.
+
+  /**
+   * Returns the values to insert into the table `vez_outbox`, by column (see docs/outbox.md). The options include the
+   * current trace. Insert the row at once, because a delay counts from the insert.
+   */
+  outboxRow(): { queue: string; tenant: string; type: string; payload: Buffer; options: Buffer };
 }
 
 /** A synchronous Standard Schema (https://standardschema.dev), such as one from Zod, Valibot or ArkType. */

@@ -3,6 +3,8 @@
 
 const { randomUUID } = require('node:crypto');
 const { types } = require('node:util');
+const { root } = require('./protocol.js');
+const { inject } = require('./tracing.js');
 const validate = require('./validate.js');
 
 const { DURATION_MS_MAX, USED_MAX, fail, identifier, isBinary, json, number, optional, record, unicode } = validate;
@@ -11,6 +13,8 @@ const { DURATION_MS_MAX, USED_MAX, fail, identifier, isBinary, json, number, opt
 const WEEK_MS = 604_800_000;
 const HEADERS_MAX = 128;
 const LIMITS_MAX = 16;
+
+const NewMessage = root.lookupType('vez.v1.NewMessage');
 
 // In the order of vez.v1.OnConflict.
 const ON_CONFLICT = ['fail', 'skip', 'replace'];
@@ -158,6 +162,13 @@ class Message {
     this.#atMs = given.at?.getTime();
     this.type = given.type;
     Object.freeze(this);
+  }
+
+  outboxRow() {
+    const { tenant, type = '', payload, ...options } = encode(this);
+    inject(options.headers);
+    const encoded = Buffer.from(NewMessage.encode(options).finish());
+    return { queue: this.queue, tenant, type, payload: Buffer.from(payload), options: encoded };
   }
 
   /** Otherwise, `publish(queue, message)` would silently lose the payload. */

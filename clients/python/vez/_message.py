@@ -170,6 +170,14 @@ class Message:
         """The name of the queue."""
         return self._queue
 
+    def outbox_row(self) -> dict[str, Any]:
+        """Returns the values to insert into the table ``vez_outbox``, by column. See docs/outbox.md.
+
+        They are the strings ``queue``, ``tenant`` and ``type``, and the bytes ``payload`` and ``options``. The options
+        include the current trace. Insert the row at once, because a delay counts from the insert.
+        """
+        return outbox_row(*encode(self))
+
     def _check_keys(self, on_conflict: OnConflict) -> None:
         """The broker checks this too, but for ``job.then`` only after the work is done, and never in a unit test."""
         fields = self._fields
@@ -237,6 +245,13 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
     else:
         message = Message(first, payload, **options)
     return encode(message, default_handle=True)
+
+
+def outbox_row(queue: str, message: service_pb2.NewMessage) -> dict[str, Any]:
+    """Moves the fields that have their own columns out of an encoded message."""
+    row = {"queue": queue, "tenant": message.tenant, "type": message.type, "payload": message.payload}
+    message.tenant, message.type, message.payload = "", "", b""
+    return {**row, "options": message.SerializeToString()}
 
 
 def make_follow_up(message: service_pb2.NewMessage, source: Message, timeout: float | timedelta) -> None:
