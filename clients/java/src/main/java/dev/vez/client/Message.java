@@ -259,6 +259,24 @@ public final class Message {
     return schedule(repeat.setZone(Objects.requireNonNull(zone, "zone").getId()));
   }
 
+  /**
+   * Validates the message, and returns its row for the outbox, with the current trace.
+   *
+   * @throws IllegalArgumentException if the payload is invalid
+   * @throws VezException if a field is too large, or options conflict
+   */
+  public OutboxRow outboxRow() {
+    return headers(Tracing.headers()).outboxRow(JsonCodec.DEFAULT);
+  }
+
+  OutboxRow outboxRow(JsonCodec codec) {
+    return new OutboxRow(queue, withRelativeDelay().checked(codec).build());
+  }
+
+  private Message withRelativeDelay() {
+    return deliverAt == null ? this : delay(Duration.between(Instant.now(), deliverAt));
+  }
+
   private Message schedule(Repeat.Builder repeat) {
     return with(
         fields.toBuilder().setRepeat(repeat).setKeepMs(hasDefaultKeep() ? 0 : fields.getKeepMs()));
@@ -411,8 +429,7 @@ public final class Message {
       throw new IllegalArgumentException(
           "idempotencyKey is not allowed because a job or batch publishes each message exactly once. To skip unfinished work, use uniqueKey and onConflict");
     }
-    Message now = deliverAt == null ? this : delay(Duration.between(Instant.now(), deliverAt));
-    return now.checked(codec).setTenant(tenant);
+    return withRelativeDelay().checked(codec).setTenant(tenant);
   }
 
   /** Returns a copy that opens a batch. */
