@@ -12,3 +12,5 @@ CREATE TABLE IF NOT EXISTS vez_outbox (
 );
 CREATE INDEX IF NOT EXISTS vez_outbox_pending ON vez_outbox (queue, tenant, id)
   WHERE error IS NULL OR retry_at IS NOT NULL;
+CREATE INDEX IF NOT EXISTS vez_outbox_rejected ON vez_outbox (id)
+  WHERE error IS NOT NULL AND retry_at IS NULL;
