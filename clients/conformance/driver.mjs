@@ -156,6 +156,7 @@ const optionsOf = (headers) => ({
   onConflict: headers.on_conflict,
   idempotencyKey: headers.key,
   lane: headers.lane,
+  handle: headers.handle === 'true',
   keepMs: headers.keep_ms && Number(headers.keep_ms),
   everyMs: headers.every_ms && Number(headers.every_ms),
   cron: headers.cron,

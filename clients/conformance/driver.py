@@ -145,6 +145,7 @@ def options_of(headers):
         "type": headers.get("type", ""),
         "idempotency_key": headers.get("key", ""),
         "lane": headers.get("lane"),
+        "handle": headers.get("handle") == "true",
         "keep": seconds(headers, "keep_ms"),
         "every": seconds(headers, "every_ms"),
         "cron": headers.get("cron"),

@@ -134,12 +134,12 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 	return config, nil
 }
 
-// Publish publishes a message and waits until it is durable. Its result is a Handle for Lookup and Cancel.
+// Publish publishes a message and waits until it is durable. To pass its result to Lookup or Cancel, see WithHandle.
 //
 // If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
 // not in the queue and will not be sent, even if ctx has ended.
 func (c *Client) Publish(ctx context.Context, message Message) (Published, error) {
-	encoded, err := message.single().encodeOrdinary(c.injector(ctx))
+	encoded, err := message.encodeOrdinary(c.injector(ctx))
 	if err != nil {
 		return Published{}, err
 	}

@@ -23,7 +23,7 @@ func (k Key) key() Key {
 func keyOf(handle Handle) (Key, error) {
 	if handle == nil || handle.key().UniqueKey == "" {
 		return Key{}, invalid("the handle has no unique key, so the broker cannot find its message. Publish the message " +
-			"with UniqueKey, or, unless it has an IdempotencyKey, with WithHandle(true) or Keep")
+			"with WithHandle(true) or, if it has an IdempotencyKey, with UniqueKey")
 	}
 	return handle.key(), nil
 }

@@ -22,25 +22,26 @@ func TestPublishSkipsOrReplacesOnlyOnRequest(t *testing.T) {
 	}
 }
 
-func TestBulkMessagesHaveHandlesOnlyOnRequest(t *testing.T) {
+func TestMessagesHaveHandlesOnlyOnRequest(t *testing.T) {
 	queue := newQueue(t)
 	plain := vez.NewMessage(queue, nil, vez.Tenant("acme"))
+	typed := vez.JobType[int]{Name: "t", Queue: queue, Defaults: []vez.Option{vez.WithHandle(true)}}.Message(1, vez.Tenant("acme"))
 	bulk, err := broker.Client.PublishAll(background, []vez.Message{
 		plain, vez.NewMessage(queue, nil, vez.WithHandle(true)), vez.NewMessage(queue, nil, vez.Keep(time.Hour)),
 	})
 	must(t, err)
-	for _, handle := range []vez.Handle{publishMessage(t, plain), publishMessage(t, plain).Key, bulk[1], bulk[2]} {
+	for _, handle := range []vez.Handle{publishMessage(t, typed), publishMessage(t, typed).Key, bulk[1], bulk[2]} {
 		lookup(t, handle, 0, vez.StatePending)
 	}
-	for _, handle := range []vez.Handle{bulk[0], publishMessage(t, vez.NewMessage(queue, nil, vez.WithHandle(false))), nil} {
+	for _, handle := range []vez.Handle{bulk[0], publishMessage(t, plain), nil} {
 		_, err := broker.Client.Cancel(background, handle)
-		assertContains(t, err, "has no unique key")
+		assertContains(t, err, "WithHandle(true)")
 	}
 }
 
 func TestCancelledJobStopsBeforeItsNextExtensionAndPublishesNothing(t *testing.T) {
 	queue := newQueue(t)
-	published := publishMessage(t, vez.NewMessage(queue, nil))
+	published := publishMessage(t, vez.NewMessage(queue, nil, vez.WithHandle(true)))
 	consume(t, broker.Client, queue, 1, func(ctx context.Context, job *vez.Job) error {
 		broker.Client.Cancel(background, published)
 		select {

@@ -85,7 +85,7 @@ type Job struct {
 
 // NewJob returns the job that a handler would get for a message, for unit tests. It validates the message as Publish does.
 func NewJob(message Message) (*Job, error) {
-	encoded, err := message.single().encodeOrdinary(nil)
+	encoded, err := message.encodeOrdinary(nil)
 	if err != nil {
 		return nil, err
 	}

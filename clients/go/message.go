@@ -28,7 +28,6 @@ type Message struct {
 	payload           any
 	defaults, options []Option
 	err               error
-	handleByDefault   bool
 }
 
 // NewMessage returns an untyped message. A payload of type []byte or string is sent unchanged, and nil is an empty payload.
@@ -40,17 +39,10 @@ func NewMessage(queue string, payload any, options ...Option) Message {
 // draft is a message whose options are being applied.
 type draft struct {
 	*proto.NewMessage
-	requiresHandle bool
-}
-
-// single returns the message with the defaults of Client.Publish.
-func (m Message) single() Message {
-	m.handleByDefault = true
-	return m
 }
 
 func (m Message) draft() (*draft, error) {
-	encoded := &draft{NewMessage: &proto.NewMessage{Headers: map[string]string{}, Type: m.jobType, IdAsKey: m.handleByDefault}}
+	encoded := &draft{NewMessage: &proto.NewMessage{Headers: map[string]string{}, Type: m.jobType}}
 	for _, option := range slices.Concat(m.defaults, m.options) {
 		if option.apply == nil {
 			continue // The zero value is for options that apply only under a condition.
@@ -93,7 +85,7 @@ func (m *draft) check() error {
 	switch {
 	case m.UniqueKey == "" && (m.Repeat != nil || m.OnConflict != proto.OnConflict_ON_CONFLICT_FAIL):
 		return invalid("UniqueKey is required for a schedule, and for OnConflict")
-	case m.UniqueKey == "" && m.IdempotencyKey != "" && (m.KeepMs > 0 || m.requiresHandle):
+	case m.UniqueKey == "" && m.IdempotencyKey != "" && (m.KeepMs > 0 || m.IdAsKey):
 		return invalid("UniqueKey is required to combine IdempotencyKey with Keep or WithHandle")
 	case m.MaxDelayMs > 0 && m.OnConflict != proto.OnConflict_ON_CONFLICT_REPLACE:
 		return invalid("MaxDelay requires UniqueKey and OnConflict(Replace)")
@@ -126,7 +118,7 @@ func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessa
 			return nil, invalid("Headers must be valid UTF-8, but contains %.40q: %.40q", name, value)
 		}
 	}
-	encoded.IdAsKey = (encoded.IdAsKey || encoded.KeepMs > 0) && encoded.UniqueKey == "" && encoded.IdempotencyKey == ""
+	encoded.IdAsKey = (encoded.IdAsKey || encoded.KeepMs > 0) && encoded.UniqueKey == ""
 	return encoded.NewMessage, nil
 }
 

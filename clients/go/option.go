@@ -85,10 +85,10 @@ func OnConflict(policy ConflictPolicy) Option {
 }
 
 // WithHandle says whether a message without a UniqueKey gets its ID as its key, for Client.Lookup and Client.Cancel. Keys cost
-// throughput, so the default is true only for Client.Publish. Keep implies true. With an IdempotencyKey, set a UniqueKey instead.
+// throughput, so the default is false. Keep implies true. With an IdempotencyKey, set a UniqueKey instead.
 func WithHandle(enabled bool) Option {
 	return Option{func(m *draft) error {
-		m.IdAsKey, m.requiresHandle = enabled, enabled
+		m.IdAsKey = enabled
 		return nil
 	}}
 }

@@ -48,8 +48,8 @@ export interface MessageOptions {
   onConflict?: 'fail' | 'skip' | 'replace';
 
   /**
-   * Whether a message without a key gets its ID as its unique key, so that its handle works. By default, true only in
-   * `Client.publish`. With an `idempotencyKey`, a handle requires a `uniqueKey`.
+   * Whether a message without a key gets its ID as its unique key, for `lookup` and `cancel`. False by default, because
+   * keys cost throughput. With an `idempotencyKey`, a handle requires a `uniqueKey`.
    */
   handle?: boolean;
 
@@ -578,7 +578,7 @@ export class Client {
   declareLimit(name: string, settings: Limits & { paused?: boolean }): Promise<void>;
 
   /**
-   * Publishes a message, and resolves to its handle once it is durable. Rejects with a VezError if it was not
+   * Publishes a message, and resolves once it is durable. Rejects with a VezError if it was not
    * accepted, or if its outcome is unknown (reason `OUTCOME_UNKNOWN`).
    *
    * Concurrent publishes share a request. Messages for the same queue are sent in call order.

@@ -248,6 +248,7 @@ func optionsOf(headers map[string]string) []vez.Option {
 		vez.IdempotencyKey(headers["key"]),
 		vez.UniqueKey(headers["unique_key"]),
 		vez.Lane(headers["lane"]),
+		vez.WithHandle(headers["handle"] == "true"),
 		vez.Keep(millis(headers["keep_ms"])),
 	}
 	if name := headers["type"]; name != "" {

@@ -38,9 +38,6 @@ const LOOKUP_PAUSE_MS = 20;
 // Waiting cannot change these states.
 const FINAL = ['SUCCEEDED', 'DEAD', 'CANCELLED', 'EXPIRED', 'UNKNOWN', 'RECURRING'];
 
-// The default of the option `handle` in `publish`. In bulk calls, it is false.
-const HANDLE_BY_DEFAULT = true;
-
 // The properties of a handle, including an open batch. A job is no handle: its tenant may not be the requested one.
 const HANDLE = { queue: undefined, tenant: '', uniqueKey: '', id: '', status: '', publish: undefined };
 
@@ -58,8 +55,8 @@ const targetOf = (method, [first, ...args], defaults) => {
   const { queue, tenant, uniqueKey } = validate.options('the handle', first, HANDLE);
   if (!uniqueKey) {
     throw new TypeError(
-      `${method} needs a handle with a unique key. A message gets none in a bulk call, with handle: false, or with an ` +
-        'idempotencyKey. Publish it with a uniqueKey, or with handle: true',
+      `${method} needs a handle with a unique key. Publish the message with handle: true or, if it has an ` +
+        'idempotencyKey, with a uniqueKey',
     );
   }
   const given = validate.options('options', options, defaults);
@@ -208,7 +205,7 @@ class Client {
 
   async publish(...args) {
     const message = messageOf(...args);
-    return this.#publish(message.queue, encode(message, HANDLE_BY_DEFAULT));
+    return this.#publish(message.queue, encode(message));
   }
 
   async publishAll(messages, ...rest) {

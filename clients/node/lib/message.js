@@ -74,7 +74,7 @@ const OPTIONS = {
   type: undefined,
   uniqueKey: undefined,
   onConflict: 'fail',
-  handle: undefined,
+  handle: false,
   maxDelayMs: 0,
   lane: undefined,
   keepMs: 0,
@@ -134,7 +134,7 @@ const fieldsOf = (payload, given) => {
     ttlMs: given.ttlMs === undefined ? undefined : number('ttlMs', given.ttlMs, 0, DURATION_MS_MAX),
     uniqueKey: optional('uniqueKey', given.uniqueKey),
     onConflict: ON_CONFLICT.indexOf(given.onConflict) || undefined,
-    idAsKey: given.handle === undefined ? undefined : validate.boolean('handle', given.handle),
+    idAsKey: validate.boolean('handle', given.handle),
     maxDelayMs: number('maxDelayMs', given.maxDelayMs, 0, DURATION_MS_MAX),
     lane: given.lane === undefined || given.lane === '' ? given.lane : identifier('lane', given.lane),
     keepMs: number('keepMs', given.keepMs, 0, WEEK_MS) || undefined,
@@ -176,14 +176,14 @@ class Message {
     throw new TypeError('A Message cannot be a payload. It contains its queue, so call publish(message)');
   }
 
-  [ENCODE](handleByDefault, isFollowUp) {
+  [ENCODE](isFollowUp) {
     const encoded = { ...this.#fields };
     if (isFollowUp) {
       const unfit = ['delayMs', 'maxDelayMs', 'ttlMs', ON_CONFLICT[encoded.onConflict] === 'replace' && 'onConflict'];
       unfit.filter((field) => INHERITED.get(this)?.includes(field)).forEach((field) => delete encoded[field]);
     }
-    const wantsKey = encoded.keepMs > 0 || (encoded.idAsKey ?? handleByDefault);
-    encoded.idAsKey = (wantsKey && !encoded.uniqueKey && !encoded.idempotencyKey) || undefined;
+    const wantsKey = encoded.keepMs > 0 || encoded.idAsKey;
+    encoded.idAsKey = (wantsKey && !encoded.uniqueKey) || undefined;
     encoded.headers = { ...encoded.headers }; // Each publish adds its own trace.
     if (this.#atMs !== undefined) {
       encoded.delayMs = Math.max(0, this.#atMs - Date.now());
@@ -193,11 +193,11 @@ class Message {
 }
 
 /** Returns the vez.v1.NewMessage for one publish of a Message. */
-const encode = (message, handleByDefault = false, isFollowUp = false) => {
+const encode = (message, isFollowUp = false) => {
   if (!message?.[ENCODE]) {
     throw new TypeError("A Message is required. Use a job type's message(payload), or new Message(queue, payload)");
   }
-  return message[ENCODE](handleByDefault, isFollowUp);
+  return message[ENCODE](isFollowUp);
 };
 
 /** Returns the Message for the arguments of `publish`: a message, or a queue, a payload and options. */
@@ -212,7 +212,7 @@ const messageOf = (first, ...rest) => {
 
 /** Returns the vez.v1.NewMessage that opens a batch. */
 const encodeFollowUp = (message, options = {}) => {
-  const encoded = encode(message, false, true);
+  const encoded = encode(message, true);
   const { timeoutMs } = validate.options('batch options', options, { timeoutMs: WEEK_MS });
   if (encoded.idempotencyKey || ON_CONFLICT[encoded.onConflict] === 'replace') {
     throw new TypeError(

@@ -371,7 +371,7 @@ test('skips a job whose lease has expired while another handler blocked the even
 test('keeps extending the lease of a job that is redelivered while it runs', async (t) => {
   const client = clientOf(t);
   const queue = await createQueue({ visibilityTimeoutMs: 1_000 });
-  const published = await client.publish(queue, 'x');
+  const published = await client.publish(queue, 'x', { handle: true });
   const worker = program(
     t,
     `import { execSync } from 'node:child_process';

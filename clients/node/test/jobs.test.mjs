@@ -83,7 +83,7 @@ describe('a job', () => {
 
   it('logs only that its messages were not published if it is cancelled', async (t) => {
     const [log, client, queue] = [logOf(t), clientOf(t), await createQueue()];
-    const published = await client.publish(queue, 'x');
+    const published = await client.publish(queue, 'x', { handle: true });
     client.consume(queue, async (job) => {
       job.then(new Message(queue, 'next'));
       await client.cancel(published);

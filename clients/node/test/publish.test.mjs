@@ -5,7 +5,7 @@ import { finished, pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import { Client, Message } from 'vez-client';
+import { Client, Message, jobType } from 'vez-client';
 import {
   call,
   clientOf,
@@ -256,25 +256,26 @@ test('replaces or skips a job only on request', async (t) => {
   assert.deepEqual(texts(await take(queue, 1)), ['replace']);
 });
 
-test('returns a handle for each publish of a message, and in bulk only on request', async (t) => {
+test('returns a handle for each publish of a message that asks for one', async (t) => {
   const [client, queue] = [clientOf(t), await createQueue()];
   const [plain, ...asking] = [{}, { handle: true }, { keepMs: 1_000 }].map(
     (options) => new Message(queue, 'x', { tenant: 'acme', ...options }),
   );
-  const single = [await client.publish(plain), await client.publish(plain)];
+  const typed = jobType('t', { queue, handle: true }).message({});
+  const single = [await client.publish(typed), await client.publish(typed)];
   const [keyless, ...bulk] = await client.publishAll([plain, ...asking]);
   for (const handle of [...single, ...bulk]) {
     assert.equal((await client.lookup(handle)).id, handle.id);
     assert.equal(await client.cancel(JSON.parse(JSON.stringify(handle))), 'CANCELLED');
   }
   await assert.rejects(client.cancel(keyless), /handle: true/);
-  await assert.rejects(client.lookup(await client.publish(queue, 'x', { handle: false })), /handle: true/);
+  await assert.rejects(client.lookup(await client.publish(queue, 'x')), /handle: true/);
 });
 
 test('keeps the time of a message that is published later', async (t) => {
   const [client, queue] = [clientOf(t), await createQueue()];
   const at = new Date(Date.now() + 3_600_000);
-  const message = new Message(queue, 'x', { at });
+  const message = new Message(queue, 'x', { at, handle: true });
   t.mock.method(Date, 'now', () => at.getTime());
   assert.equal((await client.lookup(await client.publish(message))).state, 'PENDING');
 });

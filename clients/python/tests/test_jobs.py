@@ -247,7 +247,7 @@ def test_cancellation_needs_no_extension_and_is_logged_once(broker, client, capl
         job.stop.wait()
 
     monkeypatch.setattr("vez._consumer._EXTEND_SECONDS", 600)
-    published = client.publish(broker.create_queue(lease_ms=600_000), "x")
+    published = client.publish(broker.create_queue(lease_ms=600_000), "x", handle=True)
     client.consume(published.queue, handler)
     wait_until(lambda: "not published" in caplog.text)
     assert (len(caplog.records), broker.depth(published.queue)) == (1, 0)

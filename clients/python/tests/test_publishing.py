@@ -223,18 +223,18 @@ def test_held_key_only_skips_or_replaces_on_request(broker, client, queue):
 
 
 def test_each_publish_of_a_message_has_its_own_handle(client, queue):
-    message = vez.Message(queue, "x", tenant="acme")
+    message = vez.JobType("t", dict, queue=queue, handle=True).message({}, tenant="acme")
     first, second = client.publish(message), client.publish(message)
     assert (client.cancel(first), client.lookup(second).state) == ("CANCELLED", "PENDING")
     assert client.cancel(queue, second.id, tenant="acme") == "CANCELLED"
 
 
-def test_bulk_calls_only_give_a_handle_on_request(broker, client, queue):
+def test_messages_only_get_a_handle_on_request(broker, client, queue):
     other = broker.create_queue()
     plain, *found = client.publish_all(
         [vez.Message(queue, "x"), vez.Message(other, "x", handle=True), vez.Message(queue, "x", keep=60)]
     )
     assert [(each.queue, client.cancel(each)) for each in found] == [(other, "CANCELLED"), (queue, "CANCELLED")]
-    for each in (plain, client.publish(queue, "x", handle=False)):
+    for each in (plain, client.publish(queue, "x")):
         with pytest.raises(ValueError, match="handle=True"):
             client.lookup(each)

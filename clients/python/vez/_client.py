@@ -153,7 +153,9 @@ class Client:
     def publish(
         self, first: Message | str, /, payload: object = ABSENT, **options: Unpack[MessageOptions]
     ) -> Published:
-        """Publishes a `Message`, waits until it is durable, and returns a handle for `lookup` and `cancel`.
+        """Publishes a `Message`, and waits until it is durable.
+
+        With ``handle=True``, ``keep`` or a unique key, the result is a handle for `lookup` and `cancel`.
 
         ``publish(queue, payload, **options)`` is short for ``publish(Message(queue, payload, **options))``.
 
@@ -497,8 +499,8 @@ def _locate(target: Handle | str, unique_key: str, tenant: str) -> tuple[str, st
             raise TypeError("unique_key and tenant cannot be combined with a handle, which contains both")
         if not target.unique_key:
             raise ValueError(
-                "This message has no unique key, so it cannot be looked up or cancelled. With send() or publish_all(), "
-                "set handle=True. With an idempotency key, set unique_key"
+                "This message has no unique key, so it cannot be looked up or cancelled. Publish it with "
+                "handle=True or, if it has an idempotency key, with unique_key"
             )
         return target.queue, target.unique_key, target.tenant
     if not isinstance(target, str):

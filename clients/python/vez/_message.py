@@ -46,7 +46,7 @@ class MessageOptions(TypedDict, total=False):
     type: str
     unique_key: str
     on_conflict: OnConflict
-    handle: bool | None
+    handle: bool
     max_delay: float | timedelta | None
     lane: str | None
     keep: float | timedelta | None
@@ -78,8 +78,8 @@ class Message:
         unique_key: identifies unfinished work within the queue and tenant, at most 128 bytes; empty for none.
         on_conflict: what happens if an unfinished message holds the unique key. "fail" raises `UniqueKeyConflict`,
             "skip" keeps the existing message, and "replace" replaces it.
-        handle: whether a message without a unique key gets its ID as its key, for ``lookup`` and ``cancel``. By
-            default, only ``Client.publish`` does this, and only for a message without an idempotency key.
+        handle: whether a message without a unique key gets its ID as its key, for ``lookup`` and ``cancel``.
+            Keys cost throughput. A message with an idempotency key needs a unique key instead.
         max_delay: with "replace": however often messages replace each other, the delay ends at the latest this long
             after the first of them was accepted. Unlimited by default.
         lane: at most 128 bytes; empty for none. The lanes of a tenant take turns, and have the queue's ``per_lane``
@@ -108,7 +108,7 @@ class Message:
         type: str = "",
         unique_key: str = "",
         on_conflict: OnConflict = "fail",
-        handle: bool | None = None,
+        handle: bool = False,
         max_delay: float | timedelta | None = None,
         lane: str | None = None,
         keep: float | timedelta | None = None,
@@ -127,7 +127,7 @@ class Message:
                 f"{min(unknown)}: unknown option. Expected one of: {', '.join(MessageOptions.__annotations__)}"
             )
         self._queue = _arguments.queue_name(queue)
-        self._handle = None if handle is None else _arguments.boolean("handle", handle)
+        self._handle = _arguments.boolean("handle", handle)
         self._headers = {} if headers is None else _arguments.mapping("headers", headers)
         for key, each in self._headers.items():
             _arguments.text(f"headers[{key!r}]", each)
@@ -201,7 +201,7 @@ class Published:
         status: "created", or "replaced" if the message has replaced another. Nothing was stored if it is "skipped" (the
             unique key is held) or "duplicate" (the idempotency key is known).
         queue, tenant: as they were published.
-        unique_key: empty if the message has none. It then cannot be looked up or cancelled.
+        unique_key: empty if the message has none (see the option ``handle``). It then cannot be looked up or cancelled.
     """
 
     id: str
@@ -218,7 +218,7 @@ def type_name(field: str, value: object) -> str:
     return name
 
 
-def encode(message: Message, *, default_handle: bool = False) -> tuple[str, service_pb2.NewMessage]:
+def encode(message: Message) -> tuple[str, service_pb2.NewMessage]:
     """Returns the queue, and a new copy of the message with the current trace."""
     if not isinstance(message, Message):
         raise _arguments.wrong_type("message", "a vez.Message(queue, payload) or come from JobType.message()", message)
@@ -229,8 +229,8 @@ def encode(message: Message, *, default_handle: bool = False) -> tuple[str, serv
     encoded = service_pb2.NewMessage(headers=headers, **message._fields)
     if message._at:
         encoded.delay_ms = _arguments.millis("at", _arguments.until("at", message._at))
-    if not encoded.unique_key and not encoded.idempotency_key:
-        encoded.id_as_key = encoded.keep_ms > 0 or (default_handle if message._handle is None else message._handle)
+    if not encoded.unique_key:
+        encoded.id_as_key = encoded.keep_ms > 0 or message._handle
     return message.queue, encoded
 
 
@@ -244,7 +244,7 @@ def encode_single(first: Message | str, payload: object, options: MessageOptions
         raise _arguments.wrong_type("message", "a vez.Message(queue, payload)", first)
     else:
         message = Message(first, payload, **options)
-    return encode(message, default_handle=True)
+    return encode(message)
 
 
 def outbox_row(queue: str, message: service_pb2.NewMessage) -> dict[str, Any]:

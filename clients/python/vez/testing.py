@@ -46,7 +46,7 @@ def job(
     With a `stop_reason`, the job has already been told to stop. To tell it later, call ``job.stop.set()``. With
     `counts`, it is the follow-up of a batch. `progress` is what an earlier attempt has reported.
     """
-    first = _delivered(*_message.encode_single(message, _message.ABSENT, {}), "default", "", StopSignal(stop_reason))
+    first = _delivered(*_message.encode(message), "default", "", StopSignal(stop_reason))
     if progress is not None:
         first.set_progress(progress)
     return replace(first, attempts=attempts, is_last_attempt=is_last_attempt, counts=counts)

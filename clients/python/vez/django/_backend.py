@@ -146,7 +146,7 @@ class Backend(BaseTaskBackend):
         result_id = _hash(task.queue_name, task) + key + tenant
         result = self._result(task, result_id, args=args, kwargs=kwargs, enqueued_at=timezone.now())
         payload = {"task": task.module_path, "id": result_id, "args": result.args, "kwargs": result.kwargs}
-        options: Any = {"tenant": tenant, "at": task.run_after and task.run_after.astimezone(), "handle": False}
+        options: Any = {"tenant": tenant, "at": task.run_after and task.run_after.astimezone()}
         with suppress(ValueError):  # The type is only for operators, so a path that is too long is omitted.
             options["type"] = type_name("type", task.module_path)
         if self.supports_get_result:

@@ -34,6 +34,9 @@ public @interface JobType {
   /** Lowers the queue's {@link Settings#timeout}; 0 for the queue's value. */
   int timeoutSeconds() default 0;
 
+  /** The default for {@link Message#handle}. */
+  boolean handle() default false;
+
   /** The default for {@link Message#keep}, up to 7 days. Does not apply to schedules. */
   int keepSeconds() default 0;
 

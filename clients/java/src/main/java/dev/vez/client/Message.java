@@ -42,16 +42,14 @@ public final class Message {
   private final @Nullable Object json;
 
   private final @Nullable Instant deliverAt;
-
-  /** Null if the method that publishes the message decides. */
-  private final @Nullable Boolean handle;
+  private final boolean handle;
 
   private Message(
       String queue,
       NewMessage fields,
       @Nullable Object json,
       @Nullable Instant deliverAt,
-      @Nullable Boolean handle) {
+      boolean handle) {
     this.queue = queue;
     this.fields = fields;
     this.json = json;
@@ -94,7 +92,7 @@ public final class Message {
       throw new IllegalArgumentException(
           "payload must be data, not a lambda. Put the code in the worker's handler");
     } else {
-      Message message = new Message(queue, fields.build(), payload, null, null);
+      Message message = new Message(queue, fields.build(), payload, null, false);
       return message.jobType() == null
           ? message
           : message.typed(Arguments.jobType(payload.getClass()));
@@ -107,7 +105,8 @@ public final class Message {
   }
 
   private Message typed(JobType type) {
-    Message typed = type(type.name()).keep(Duration.ofSeconds(type.keepSeconds()));
+    Message typed =
+        type(type.name()).handle(type.handle()).keep(Duration.ofSeconds(type.keepSeconds()));
     return type.lane().isEmpty() ? typed : typed.lane(type.lane());
   }
 
@@ -208,8 +207,8 @@ public final class Message {
 
   /**
    * Says whether a message without a unique key gets its ID as the key, so that it can be looked up
-   * and cancelled. Keys cost throughput, so the default is true only in {@link Publisher#publish}.
-   * A message with an idempotency key needs a {@link #uniqueKey} instead.
+   * and cancelled. Keys cost throughput, so the default is false. A message with an idempotency key
+   * needs a {@link #uniqueKey} instead.
    */
   public Message handle(boolean isWanted) {
     return new Message(queue, fields, json, deliverAt, isWanted);
@@ -308,8 +307,7 @@ public final class Message {
   /** Returns the message as it is sent, except for the delay until {@link #deliveryTime}. */
   NewMessage encode(JsonCodec codec) {
     boolean needsKey =
-        fields.getUniqueKey().isEmpty()
-            && (fields.getKeepMs() > 0 || fields.hasRepeat() || (handle != null && handle));
+        fields.getUniqueKey().isEmpty() && (fields.getKeepMs() > 0 || fields.hasRepeat() || handle);
     if (json == null && !needsKey) {
       return fields;
     }
@@ -350,12 +348,7 @@ public final class Message {
   }
 
   static Message encoded(String queue, NewMessage fields) {
-    return new Message(queue, fields, null, null, null);
-  }
-
-  /** Asks for a handle, unless the program has decided, or has set a key. */
-  Message withDefaultHandle() {
-    return handle == null && !hasKey() ? handle(true) : this;
+    return new Message(queue, fields, null, null, false);
   }
 
   /**
@@ -373,7 +366,7 @@ public final class Message {
     return List.copyOf(messages).stream()
         .map(
             each ->
-                new Message(each.queue, each.checked(codec).build(), null, each.deliverAt, null))
+                new Message(each.queue, each.checked(codec).build(), null, each.deliverAt, false))
         .toList();
   }
 
@@ -457,32 +450,31 @@ public final class Message {
     return deliverAt;
   }
 
-  /**
-   * Messages are equal if all their fields except {@link #handle} are. Payloads that are objects
-   * use their equals.
-   */
+  /** Messages are equal if all their fields are. Payloads that are objects use their equals. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Message that
         && queue.equals(that.queue)
         && fields.equals(that.fields)
         && Objects.equals(json, that.json)
-        && Objects.equals(deliverAt, that.deliverAt);
+        && Objects.equals(deliverAt, that.deliverAt)
+        && handle == that.handle;
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(queue, fields, json, deliverAt);
+    return Objects.hash(queue, fields, json, deliverAt, handle);
   }
 
   /** Describes all fields, including the payload. */
   @Override
   public String toString() {
-    return "Message[%s: %s%s%s]"
+    return "Message[%s: %s%s%s%s]"
         .formatted(
             queue,
             json == null ? "" : json + " ",
             deliverAt == null ? "" : "at " + deliverAt + " ",
+            handle ? "with handle " : "",
             fields.toString().strip().replaceAll("\\s*\n\\s*", " "));
   }
 }

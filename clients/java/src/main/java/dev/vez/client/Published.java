@@ -29,7 +29,7 @@ public record Published(String id, Status status, String queue, String tenant, S
       throw new IllegalArgumentException(
           "Cannot look up or cancel message "
               + id
-              + " because it has no unique key. Publish it with uniqueKey or, if it has no idempotency key, with handle(true)");
+              + " because it has no unique key. Publish it with handle(true) or, if it has an idempotency key, with uniqueKey");
     }
     return uniqueKey;
   }

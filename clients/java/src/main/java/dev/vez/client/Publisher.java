@@ -24,16 +24,15 @@ public interface Publisher {
   CompletionStage<Published> send(Message message);
 
   /**
-   * Publishes a message, and waits until it is durable. The result is its {@linkplain
-   * Message#handle handle}.
+   * Publishes a message, and waits until it is durable. To look it up or cancel it with the result,
+   * see {@link Message#handle}.
    *
    * @throws UniqueKeyConflictException if an unfinished message holds its unique key
    * @throws VezException if the message was not accepted, or its outcome is unknown (reason {@code
    *     OUTCOME_UNKNOWN})
    */
   default Published publish(Message message) {
-    return publishAll(List.of(Objects.requireNonNull(message, "message").withDefaultHandle()))
-        .get(0);
+    return publishAll(List.of(Objects.requireNonNull(message, "message"))).get(0);
   }
 
   /**

@@ -73,17 +73,17 @@ final class HandlerTesterTest {
   }
 
   @Test
-  void shouldGiveAHandleToSingleMessagesAndToThoseThatAsk() {
+  void shouldGiveAHandleOnlyToMessagesThatAsk() {
     Message plain = Message.of("q", "x");
 
-    assertThat(tester.publish(plain)).matches(each -> each.uniqueKey().equals(each.id()));
-    assertThat(tester.publish(plain.handle(false)).uniqueKey()).isEmpty();
+    assertThat(tester.publish(plain.handle(true)))
+        .matches(each -> each.uniqueKey().equals(each.id()));
+    assertThat(tester.publish(plain).uniqueKey()).isEmpty();
     assertThat(
             tester.publishAll(List.of(plain, plain.handle(true), plain.keep(Duration.ofHours(1)))))
         .map(each -> each.uniqueKey().equals(each.id()))
         .containsExactly(false, true, true);
-    assertThatThrownBy(tester.publish(plain.idempotencyKey("k"))::requiredKey)
-        .hasMessageContaining("has no unique key");
+    assertThatThrownBy(tester.publish(plain)::requiredKey).hasMessageContaining("handle(true)");
     assertThatThrownBy(() -> tester.publish(plain.idempotencyKey("k").handle(true)))
         .hasMessageContaining("uniqueKey is required");
   }

@@ -161,4 +161,14 @@ final class JobTypeTest {
       assertThat(broker.nacks().getFirst().hasPermanent()).isTrue();
     }
   }
+
+  @JobType(name = "remind", queue = "q", handle = true)
+  record Reminder(int cart) {}
+
+  @Test
+  void shouldAskForAHandleUnlessTheMessageDeclines() {
+    Message message = Message.of(new Reminder(7));
+
+    assertThat(message).isEqualTo(message.handle(true)).isNotEqualTo(message.handle(false));
+  }
 }

@@ -87,7 +87,8 @@ abstract class ChainAndBatchScenarios {
   @EnumSource
   void shouldPublishNothingForACancelledJobAndSaySo(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "cancelled-then", Map.of());
-    String id = queue.publish("job", Map.of("then", queue.name, "awaits_stop", "return"));
+    String id =
+        queue.publish("job", Map.of("then", queue.name, "awaits_stop", "return", "handle", "true"));
     queue.consume(1);
     queue.awaitStart("job");
 

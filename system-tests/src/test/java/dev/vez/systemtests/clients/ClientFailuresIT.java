@@ -355,7 +355,7 @@ final class ClientFailuresIT extends SharedBroker {
     int port = LoopbackPorts.free();
     try (LinkProxy proxy = LinkProxy.open(port, broker.address().port());
         ClientDriver driver = start(language, Map.of("VEZ_ADDR", address(port)))) {
-      String id = publish(driver, queue, Map.of("awaits_stop", "throw"));
+      String id = publish(driver, queue, Map.of("awaits_stop", "throw", "handle", "true"));
       driver.consume(queue, 1);
       driver.await("started", "job");
 

@@ -493,6 +493,7 @@ final class JavaDriver {
                     headers.getOrDefault("on_conflict", "fail").toUpperCase(Locale.ROOT)))
             .idempotencyKey(headers.getOrDefault("key", ""))
             .lane(headers.getOrDefault("lane", ""))
+            .handle(Boolean.parseBoolean(headers.get("handle")))
             .keep(millis(headers, "keep_ms", 0));
     if (headers.containsKey("type")) {
       message = message.type(headers.get("type"));

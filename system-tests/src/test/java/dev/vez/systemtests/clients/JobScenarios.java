@@ -480,7 +480,8 @@ abstract class JobScenarios {
   void shouldLookUpAndCancelWithAHandle(Language language) throws Exception {
     ScenarioQueue queue = new ScenarioQueue(suite, language, "handle", Map.of());
     for (String tenant : List.of("", "a", "acme")) {
-      Map<String, String> headers = tenant.isEmpty() ? Map.of() : Map.of("tenant", tenant);
+      Map<String, String> headers =
+          tenant.isEmpty() ? Map.of("handle", "true") : Map.of("handle", "true", "tenant", tenant);
 
       assertThat(queue.useHandle(() -> queue.publish("job", headers)))
           .containsExactly("PENDING", "CANCELLED", "UNKNOWN");

@@ -128,6 +128,8 @@ abstract class KeyScenarios {
 
     assertThat(queue.useHandle(() -> queue.publishMany("a", 1, Map.of())))
         .containsOnly("INVALID_ARGUMENT");
+    assertThat(queue.useHandle(() -> queue.publish("job", Map.of())))
+        .containsOnly("INVALID_ARGUMENT");
     assertThat(queue.useHandle(() -> queue.publish("job", Map.of("key", "request 1"))))
         .containsOnly("INVALID_ARGUMENT");
     assertThat(queue.useHandle(() -> queue.publishMany("a", 2, Map.of("keep_ms", HOUR))))

@@ -56,10 +56,7 @@ final class KnownMessages {
         String queue = QUEUES.get(i % QUEUES.size());
         known.payloads.put(
             producer
-                .publish(
-                    Message.of(queue, body)
-                        .headers(Map.of("tenant", "t" + random.nextInt(9)))
-                        .handle(false))
+                .publish(Message.of(queue, body).headers(Map.of("tenant", "t" + random.nextInt(9))))
                 .id(),
             body);
       }

@@ -268,7 +268,7 @@ final class SalvageIT {
                   Message.of("jobs", "follow-up"),
                   members -> members.publish(Message.of("jobs", "member")));
           assertThat(vez.cancel(batch)).isEqualTo(CancelResult.CANCELLED);
-          handles.add(vez.publish(Message.of("jobs", "cancelled later")));
+          handles.add(vez.publish(Message.of("jobs", "cancelled later").handle(true)));
           vez.publish(Message.of("jobs", "last").type("report"));
         });
 
