@@ -178,6 +178,7 @@ public final class Auditor {
         cost.scheduled(scheduled);
         stores.scheduled(scheduled, at);
         keys.scheduled(scheduled);
+        scheduled.leases().forEach(it -> order.leased(it.published(), it.lease(), stores.log()));
         scheduled.leases().forEach(lease -> undelivered.put(lease.lease(), lease));
         scheduled.sharedDeadLetters().stream()
             .map(messages::get)

@@ -351,6 +351,7 @@ public sealed interface Event {
    */
   record LeaseBegun(
       LeaseId lease,
+      MessagePosition published,
       QueueId queue,
       String key,
       String lane,

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the order of messages: the positions of a stream's messages, and the order in which
  * messages of a tenant are first delivered. Delivery order can only be checked if all leases were
  * observed, so only within the term of one leader, and until a consumer leaves.
+ *
+ * <p>A lease that expires before it can be sent, for example during a slow commit, is never
+ * delivered. Its message must then have been leased in order.
  */
 final class OrderAudit {
 
@@ -22,6 +25,8 @@ final class OrderAudit {
   private record Stretch(String queue, long term) {}
 
   private record Sender(long origin, String queue) {}
+
+  private record Leased(MessagePosition message, long term) {}
 
   private record First(MessageStory message, MessagePosition position) {}
 
@@ -31,12 +36,12 @@ final class OrderAudit {
   /** Delivered messages of each stream, in the order of their calls. */
   private final Map<Sender, NavigableMap<Long, First>> sent = new LinkedHashMap<>();
 
-  /** Position of the message that was first delivered last, by tenant. */
-  private final Map<Stretch, Map<String, MessagePosition>> lastPlaces = new HashMap<>();
+  /** The first lease of each message in each term, whether or not it was delivered. */
+  private final Map<Leased, LeaseId> firstLeases = new HashMap<>();
 
   /**
-   * First deliveries of each tenant, sorted by lease. Used if deliveries pass through several nodes
-   * and may arrive in another order.
+   * First deliveries of each tenant, sorted by first lease. If deliveries pass through several
+   * nodes, they may arrive in another order, and are only checked at the end.
    */
   private final Map<Stretch, Map<String, NavigableMap<LeaseId, First>>> firsts =
       new LinkedHashMap<>();
@@ -47,6 +52,11 @@ final class OrderAudit {
   OrderAudit(boolean isRouted, Findings findings) {
     this.isRouted = isRouted;
     this.findings = findings;
+  }
+
+  /** An entry has leased the message that was published at this position. */
+  void leased(MessagePosition message, LeaseId lease, GroupLog log) {
+    firstLeases.putIfAbsent(new Leased(message, log.term(lease.index())), lease);
   }
 
   /**
@@ -78,17 +88,21 @@ final class OrderAudit {
         && message.position != null
         && message.tenant != null
         && message.position.index() > log.firstIndexOf(term)) {
-      if (isRouted) {
-        firsts
-            .computeIfAbsent(stretch, _ -> new LinkedHashMap<>())
-            .computeIfAbsent(message.tenant, _ -> new TreeMap<>())
-            .put(lease.id, new First(message, message.position));
+      NavigableMap<LeaseId, First> deliveries =
+          firsts
+              .computeIfAbsent(stretch, _ -> new LinkedHashMap<>())
+              .computeIfAbsent(message.tenant, _ -> new TreeMap<>());
+      LeaseId firstLease = firstLeases.getOrDefault(new Leased(message.position, term), lease.id);
+      First first = new First(message, message.position);
+      Map.Entry<LeaseId, First> last = deliveries.lastEntry();
+      deliveries.put(firstLease, first);
+      if (isRouted || last == null) {
+        return;
+      }
+      if (firstLease.equals(lease.id)) {
+        checkTenant(last.getValue().position(), first);
       } else {
-        MessagePosition before =
-            lastPlaces
-                .computeIfAbsent(stretch, _ -> new HashMap<>())
-                .put(message.tenant, message.position);
-        checkTenant(before, new First(message, message.position));
+        checkTenant(deliveries);
       }
     }
   }
@@ -124,7 +138,7 @@ final class OrderAudit {
     for (long term = firstTerm; term <= lastTerm; term++) {
       Stretch stretch = new Stretch(queue, term);
       spoilt.add(stretch);
-      lastPlaces.remove(stretch);
+
       firsts.remove(stretch);
     }
   }

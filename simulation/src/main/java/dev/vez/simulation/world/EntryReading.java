@@ -148,6 +148,7 @@ final class EntryReading {
     LaneRef lane = lease.message().lane();
     return new LeaseBegun(
         lease.id(),
+        lease.message().published(),
         lease.queue(),
         lease.tenant(),
         lane.isActive() ? lane.name() : "",

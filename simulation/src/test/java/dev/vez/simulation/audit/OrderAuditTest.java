@@ -8,6 +8,8 @@ import dev.vez.domain.message.Publication;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OrderAuditTest {
 
@@ -37,8 +39,22 @@ class OrderAuditTest {
     assertThat(findings.first()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, false", "22, true", "23, true"})
+  void shouldOrderAMessageByItsFirstLeaseEvenIfThatWasNeverSent(long leasedAt, boolean isBreach) {
+    audit.leased(new MessagePosition(10, 0), new LeaseId(leasedAt, 1), log);
+    deliver(2, 11, 21, AuditedAnswer.ACCEPTED);
+    deliver(1, 10, 23, AuditedAnswer.ACCEPTED);
+
+    assertThat(findings.first().isPresent()).isEqualTo(isBreach);
+  }
+
   /** Delivers the message of a call, which lies in this log entry. */
   private void deliver(long call, long index, AuditedAnswer answer) {
+    deliver(call, index, index, answer);
+  }
+
+  private void deliver(long call, long index, long leasedAt, AuditedAnswer answer) {
     MessageStory message =
         new MessageStory(
             new Event.PublishCalled(
@@ -48,7 +64,8 @@ class OrderAuditTest {
     message.position = new MessagePosition(index, 0);
     message.tenant = "key";
     message.answer = answer;
-    LeaseId lease = new LeaseId(index, 1);
+    LeaseId lease = new LeaseId(leasedAt, 1);
+    audit.leased(message.position, lease, log);
     LeaseStory story =
         new LeaseStory(
             lease,
