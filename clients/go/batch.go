@@ -32,7 +32,9 @@ func (b *Batch) Publish(member Message) error {
 // If fill returns an error or panics, or a member is not accepted, the batch is cancelled: members that have not started are
 // dropped, and the key is held until the last member has ended. Batch returns the follow-up along with the error, so that Lookup
 // can wait for that. If the batch times out, or is cancelled or purged while it is open, the error matches ErrBatchClosed.
-func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *Batch) error) (Published, error) {
+func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *Batch) error) (published Published, err error) {
+	ctx, end := c.observe(ctx, followUp)
+	defer func() { end(published.ID, err) }()
 	message, err := followUp.encodeFollowUp(c.injector(ctx))
 	if err != nil {
 		return Published{}, err
@@ -41,7 +43,7 @@ func (c *Client) Batch(ctx context.Context, followUp Message, fill func(batch *B
 		return Published{}, invalid("fill must not be nil")
 	}
 	message.IdempotencyKey = randomText()
-	published, err := c.publish(ctx, followUp.queue, message)
+	published, err = c.publish(ctx, followUp.queue, message)
 	if err != nil {
 		return Published{}, err
 	}

@@ -42,6 +42,10 @@ func (l cellLogger) Warn(message string, args ...any) {
 	l.logger.Warn("Cell "+l.name+": "+message, args...)
 }
 
+func (l cellLogger) Error(message string, args ...any) {
+	l.logger.Error("Cell "+l.name+": "+message, args...)
+}
+
 func newCells(options Options) (*cells, error) {
 	c := &cells{pins: map[string]*cell{}}
 	addresses := []string{options.Address}

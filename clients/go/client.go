@@ -48,14 +48,18 @@ type Options struct {
 	// WorkerName identifies this worker to operators, in up to 128 bytes; host:pid by default.
 	WorkerName string
 
-	// Logger receives warnings: failed handlers, lost leases, outages, and failed messages that nobody awaits. By
-	// default, they go to the standard log package.
+	// Logger receives failed jobs, lost leases, outages, and failed messages that nobody awaits; by default, slog's default logger.
 	Logger Logger
 
-	// Inject adds the trace of the context to the headers of a message, and Extract returns a context with the trace in
-	// the headers. The README shows both for OpenTelemetry.
-	Inject  func(ctx context.Context, headers map[string]string)
-	Extract func(ctx context.Context, headers map[string]string) context.Context
+	// Middleware runs around every handler. The first one is the outermost.
+	Middleware []Middleware
+
+	// Headers returns context, such as a request ID, for all published messages except schedules. A message's own headers take
+	// precedence. For Job.Then, it gets the handler's context.
+	Headers func(ctx context.Context) map[string]string
+
+	// OnPublish lets tracers, such as the module vezotel, observe publishing.
+	OnPublish PublishObserver
 }
 
 // Client is a client of a broker or cluster. Create one and share it. It connects lazily to one of the
@@ -86,6 +90,10 @@ func NewClient(options Options) (*Client, error) {
 	}
 	host, _ := os.Hostname()
 	options.WorkerName = first(options.WorkerName, fmt.Sprintf("%s:%d", strings.ToValidUTF8(host, "?"), os.Getpid()))
+	options.Middleware = slices.Clone(options.Middleware)
+	if slices.ContainsFunc(options.Middleware, func(each Middleware) bool { return each == nil }) {
+		return nil, invalid("Middleware must not contain nil")
+	}
 	if options.Logger == nil {
 		options.Logger = standardLogger{}
 	}
@@ -138,7 +146,9 @@ func trust(config *tls.Config, file string) (*tls.Config, error) {
 //
 // If the outcome is unknown, Publish returns an Error with the reason OUTCOME_UNKNOWN. After any other error, the message is
 // not in the queue and will not be sent, even if ctx has ended.
-func (c *Client) Publish(ctx context.Context, message Message) (Published, error) {
+func (c *Client) Publish(ctx context.Context, message Message) (published Published, err error) {
+	ctx, end := c.observe(ctx, message)
+	defer func() { end(published.ID, err) }()
 	encoded, err := message.encodeOrdinary(c.injector(ctx))
 	if err != nil {
 		return Published{}, err
@@ -159,13 +169,18 @@ func (c *Client) publish(ctx context.Context, queue string, message *proto.NewMe
 //
 // It returns one entry for each message, which is empty if that message has failed, and the first error. To learn the error of
 // each, use Send.
-func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...Option) ([]Published, error) {
+func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...Option) (_ []Published, err error) {
+	messages = slices.Clone(messages)
+	for i := range messages {
+		messages[i].options = slices.Concat(options, messages[i].options)
+	}
+	ctx, end := c.observe(ctx, messages...)
+	defer func() { end("", err) }()
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	encoded := make([]*proto.NewMessage, len(messages))
 	errs := make([]error, len(messages))
 	for i, message := range messages {
-		message.options = slices.Concat(options, message.options)
 		if encoded[i], errs[i] = message.encodeOrdinary(c.injector(ctx)); errs[i] != nil {
 			return make([]Published, len(messages)), errs[i]
 		}
@@ -202,6 +217,20 @@ func (c *Client) PublishAll(ctx context.Context, messages []Message, options ...
 // a broker restarts, or a limit is reached. It also does so if the outcome is unknown, for example because a connection
 // breaks, and the broker accepts the message only once (see Options.DisableIdempotency).
 func (c *Client) Send(ctx context.Context, message Message) (*Result, error) {
+	ctx, end := c.observe(ctx, message)
+	result, err := c.send(ctx, message)
+	if err != nil {
+		end("", err)
+	} else if c.options.OnPublish != nil {
+		go func() {
+			<-result.done
+			end(result.published.ID, result.err)
+		}()
+	}
+	return result, err
+}
+
+func (c *Client) send(ctx context.Context, message Message) (*Result, error) {
 	encoded, err := message.encodeOrdinary(c.injector(ctx))
 	if err != nil {
 		return nil, err
@@ -231,14 +260,6 @@ func checkShared(messages []Message, encoded []*proto.NewMessage, options []Opti
 		}
 	}
 	return nil
-}
-
-// injector returns a function that adds the trace of a context to headers; nil without Options.Inject.
-func (c *Client) injector(ctx context.Context) func(map[string]string) {
-	if c.options.Inject == nil {
-		return nil
-	}
-	return func(headers map[string]string) { c.options.Inject(ctx, headers) }
 }
 
 // CancelResult reports what happened to a cancelled message.

@@ -3,7 +3,6 @@ package vez
 import (
 	"context"
 	"fmt"
-	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
@@ -168,34 +167,22 @@ func (c *consumer) resume(task *task) {
 	}
 }
 
-// work runs a handler. Only a handler that returns nil is acked: recover cannot tell runtime.Goexit and panic(nil) from that.
+// work runs a job, and settles its message even after runtime.Goexit.
 func (c *consumer) work(task *task, job *Job) {
-	result := failed("the handler ended with runtime.Goexit or a panic")
-	stack := ""
+	result, delivery := failed(errExited.Error()), job.delivery
 	defer func() {
 		recover() // Printing the reason of a panic has panicked.
 		if done, err := task.effects.end(); err != nil && !result.isFailed {
-			result.isFailed, result.failure = true, failed("cannot publish the job's messages: "+fmt.Sprint(err)).failure
+			result.isFailed, result.failure = true, failed(task.effects.failure().Error()).failure
 		} else if !result.isFailed {
 			result.done = done
 		}
-		c.finish(task, result, stack)
-	}()
-	defer func() {
-		if reason := recover(); reason != nil {
-			stack = "\n" + string(debug.Stack())
-			result = failed(fmt.Sprint("panic: ", reason))
-			result.stack = shortened(stack[1:], stackBytes)
-		}
+		c.finish(task, delivery, result)
 	}()
 	ctx, cancel := task.signal.withTimeout(task.signal.ctx, durationOf(job.delivery.TimeoutMs))
 	defer cancel()
-	if c.client.options.Extract != nil {
-		ctx = c.client.options.Extract(ctx, job.Headers)
-	}
-	task.effects.inject = c.client.injector(ctx)
 	task.effects.warn = func(err error) { c.warn("the progress of message %s was not reported: %v", task, err) }
-	result = reportOf(c.handler.Handle(ctx, job))
+	result = reportOf(c.client.handle(ctx, job, c.client.options.Middleware, c.handler))
 	var err error
 	if result.used, err = copyUsed(job.Used); err != nil {
 		c.warn("the usage of message %s was not reported: %v", task, err)
@@ -203,7 +190,7 @@ func (c *consumer) work(task *task, job *Job) {
 }
 
 // finish settles the message of a handler that has ended, unless the consumer has given the handler up.
-func (c *consumer) finish(task *task, result report, stack string) {
+func (c *consumer) finish(task *task, delivery *proto.Delivery, result report) {
 	defer task.signal.end()
 	if verdict := result.verdict; verdict != nil {
 		if err := verdict.check(); err != nil {
@@ -212,13 +199,13 @@ func (c *consumer) finish(task *task, result report, stack string) {
 			c.warn("the verdict for message %s was shortened from %s to the maximum of 7 days", task, verdict.Duration)
 		}
 	}
-	if result.isFailed && (result.verdict == nil || result.verdict.Kind != KindSnooze && result.verdict.Kind != KindPause) {
+	if result.isFailed {
 		reason := task.signal.reason()
-		if reason != "" {
+		if reason != "" && !result.isPostponed() {
 			result.failure = fmt.Sprintf("stopped (%s): %s", reason, result.failure)
 		}
 		if reason != StopCancelled || !result.isCanceled {
-			c.warn("the handler failed for message %s: %s%s", task, result.failure, stack)
+			c.logFailure(task, delivery, result, "the handler failed for message "+task.String())
 		}
 	}
 	c.mutex.Lock()
@@ -245,12 +232,13 @@ func (c *consumer) watch(task *task) {
 		return
 	}
 	task.isIgnoring = true
-	c.warn("the handler of message %s ignores the stop signal (%s) and may overlap with the next delivery. "+
-		"Return when the context is done", task, task.stopReason)
+	result := failed(fmt.Sprintf("stopped (%s): the handler ignored the stop signal", task.stopReason))
+	c.logFailure(task, task.lease, result, fmt.Sprintf("the handler of message %s ignores the stop signal (%s) and may overlap "+
+		"with the next delivery. Return when the context is done", task, task.stopReason))
 	if task.stopReason != StopLeaseLost { // The broker accepts a late ack if nobody else has the job.
 		task.isGivenUp = true
 		c.ignoring++
-		c.settle(task, failed(fmt.Sprintf("stopped (%s): the handler ignored the stop signal", task.stopReason)))
+		c.settle(task, result)
 	}
 }
 
@@ -278,12 +266,12 @@ func (c *consumer) settle(task *task, result report) {
 // reject dead-letters a job whose ack cannot be applied, because a retry would repeat its work.
 func (c *consumer) reject(task *task, why string) {
 	result := failed("cannot publish the job's messages or store its result: " + why)
-	c.warn("message %s failed: %s", task, result.failure)
 	delete(c.acked, task.id)
 	if c.running[task.id] == nil {
 		c.running[task.id] = task
 	}
 	result.used, result.isRejected = task.used, true
+	c.logFailure(task, task.lease, result, "message "+task.String()+" failed")
 	c.settle(task, result)
 }
 

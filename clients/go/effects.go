@@ -20,16 +20,17 @@ const (
 // effects are what a handler reports to the broker: its progress, its result, and the messages to publish with its ack.
 type effects struct {
 	keepsResult bool
-	batch       *proto.BatchRef // The batch that the job belongs to.
-	cell        *cell           // Only if the job has no tenant, so that its messages may belong to other cells.
-	inject      func(headers map[string]string)
+	batch       *proto.BatchRef         // The batch that the job belongs to.
+	cell        *cell                   // Only if the job has no tenant, so that its messages may belong to other cells.
 	warn        func(progressErr error) // Nil without a worker.
 	warnOnce    sync.Once
 
 	requestedTenant string
 	isLastOfType    atomic.Bool // Whether the job type allows no further attempt.
+	hasKnownType    atomic.Bool
 
 	mutex    sync.Mutex
+	inject   func(headers map[string]string)
 	progress string
 	result   []byte
 	publish  []*proto.PublishRequest
@@ -116,7 +117,10 @@ func (j *Job) encode(
 	message Message, encode func(Message, func(map[string]string)) (*proto.NewMessage, error),
 ) (*proto.NewMessage, error) {
 	own := j.own()
-	encoded, err := encode(message, own.inject)
+	own.mutex.Lock()
+	inject := own.inject
+	own.mutex.Unlock()
+	encoded, err := encode(message, inject)
 	if err == nil && own.cell != nil {
 		err = own.cell.checkStays(message)
 	}
@@ -214,6 +218,22 @@ func (j *Job) own() *effects {
 		j.effects = &effects{}
 	}
 	return j.effects
+}
+
+func (e *effects) setInjector(inject func(headers map[string]string)) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.inject = inject
+}
+
+// failure returns why a message was not added, which fails the attempt.
+func (e *effects) failure() error {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if e.err == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot publish the job's messages: %v", e.err)
 }
 
 func (e *effects) lastProgress() string {

@@ -2,22 +2,53 @@ package vez
 
 import (
 	"fmt"
-	"log"
+	"log/slog"
 	"sync"
 	"time"
+
+	"example.com/vez/internal/proto"
 )
 
 const warningInterval = 10 * time.Second
 
-// Logger receives the warnings of a client, possibly from several goroutines at once. A *slog.Logger is one.
+// Logger receives the warnings and errors of a client, possibly from several goroutines at once. A *slog.Logger is one.
 type Logger interface {
 	Warn(message string, args ...any)
+	Error(message string, args ...any)
 }
 
 type standardLogger struct{}
 
-func (standardLogger) Warn(message string, _ ...any) {
-	log.Print(message)
+func (standardLogger) Warn(message string, args ...any)  { slog.Warn(message, args...) }
+func (standardLogger) Error(message string, args ...any) { slog.Error(message, args...) }
+
+// loggedError is an error with a text that is safe to print, and of limited length.
+type loggedError struct {
+	text  string
+	cause error
+}
+
+func (e loggedError) Error() string { return e.text }
+func (e loggedError) Unwrap() error { return e.cause }
+
+// logFailure logs a failed attempt with the job's fields: as an error if Job.ShouldReport says so, else as a warning.
+func (c *consumer) logFailure(task *task, delivery *proto.Delivery, result report, text string) {
+	job := jobOf(delivery, task, nil)
+	isLast := job.IsLastAttempt || task.effects.isLastOfType.Load()
+	log := c.cell.logger.Warn
+	if result.isRejected || isReportable(result.verdict, job.StopReason(), job.Attempts == 0, isLast) {
+		log = c.cell.logger.Error
+	} else if result.isPostponed() {
+		return
+	}
+	fields := []any{
+		"vez_queue", c.queue, "vez_type", job.Type, "vez_tenant", job.Tenant, "vez_id", job.ID, "vez_attempt", job.Attempts + 1,
+		"error", loggedError{result.failure, result.err},
+	}
+	if result.stack != "" {
+		fields = append(fields, "stack", result.stack)
+	}
+	log("Queue "+c.queue+": "+text, fields...)
 }
 
 // failureLog logs failed messages that nobody awaits: one every 10 seconds, and a count of the rest.

@@ -168,11 +168,17 @@ type report struct {
 	isReleased bool // Whether the failure is not the job's fault.
 	isCanceled bool // Whether the handler has returned the error of its context.
 	isRejected bool // Whether the work is done, but its ack cannot be applied.
+	err        error
 	failure    string
 	stack      string
 	done       *proto.Done // The result and the messages of an ack; nil for none.
 	verdict    *Verdict
 	used       map[string]uint64
+}
+
+// isPostponed returns whether the handler only asks to run later.
+func (r report) isPostponed() bool {
+	return r.verdict != nil && (r.verdict.Kind == KindSnooze || r.verdict.Kind == KindPause)
 }
 
 // failed returns a report with a text that protobuf can encode, and that is not too long.
@@ -195,9 +201,12 @@ func reportOf(err error) report {
 	// fmt recovers from a panic in Error, and prints <nil> if a nil pointer has caused it.
 	if text := fmt.Sprint(err); text != "<nil>" {
 		result := failed(text)
+		result.err = err
 		errors.As(err, &result.verdict)
 		result.isCanceled = errors.Is(err, context.Canceled)
-		if detailed := fmt.Sprintf("%+v", err); detailed != text { // Some libraries print a stack trace in this format.
+		if panicked := (*PanicError)(nil); errors.As(err, &panicked) {
+			result.stack = shortened(panicked.Stack, stackBytes)
+		} else if detailed := fmt.Sprintf("%+v", err); detailed != text { // Some libraries print a stack trace in this format.
 			result.stack = shortened(detailed, stackBytes)
 		}
 		return result

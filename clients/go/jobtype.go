@@ -51,6 +51,7 @@ func (t JobType[T]) Handler(handler func(ctx context.Context, job *Job, payload 
 		return Route(nil)
 	}
 	run := func(ctx context.Context, job *Job) error {
+		job.own().hasKnownType.Store(true)
 		if err := t.limitAttempts(job); err != nil {
 			return err
 		}

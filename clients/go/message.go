@@ -107,7 +107,7 @@ func (m Message) encode(inject func(headers map[string]string)) (*proto.NewMessa
 	if err := firstError(checkText("queue", m.queue), encoded.check(), setPayload(encoded.NewMessage, m.payload)); err != nil {
 		return nil, err
 	}
-	if inject != nil {
+	if inject != nil && encoded.Repeat == nil { // A schedule outlives its context.
 		inject(encoded.Headers)
 	}
 	if len(encoded.Headers) > headersMax {

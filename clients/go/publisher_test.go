@@ -56,7 +56,8 @@ func TestOnlyObjectsAreEncodedAsJSON(t *testing.T) {
 
 type warningList []string
 
-func (w *warningList) Warn(message string, _ ...any) { *w = append(*w, message) }
+func (w *warningList) Warn(message string, _ ...any)  { *w = append(*w, message) }
+func (w *warningList) Error(message string, _ ...any) { w.Warn(message) }
 
 func TestWarningsGoToTheLoggerOfTheApplication(t *testing.T) {
 	var list warningList

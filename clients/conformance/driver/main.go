@@ -109,14 +109,15 @@ func millis(text string) time.Duration {
 // traceKey finds the trace in a context, where a program would use OpenTelemetry.
 type traceKey struct{}
 
-func inject(ctx context.Context, headers map[string]string) {
+func inject(ctx context.Context) map[string]string {
 	if trace, ok := ctx.Value(traceKey{}).(string); ok {
-		headers["traceparent"] = trace
+		return map[string]string{"traceparent": trace}
 	}
+	return nil
 }
 
-func extract(ctx context.Context, headers map[string]string) context.Context {
-	return context.WithValue(ctx, traceKey{}, headers["traceparent"])
+func extract(ctx context.Context, job *vez.Job, next func(context.Context) error) error {
+	return next(context.WithValue(ctx, traceKey{}, job.Headers["traceparent"]))
 }
 
 func textOf(counts *vez.Counts) string {
@@ -428,8 +429,8 @@ func main() {
 		Timeout:            millis(os.Getenv("DRIVER_TIMEOUT_MS")),
 		ShutdownTimeout:    millis(os.Getenv("DRIVER_SHUTDOWN_MS")),
 		DisableIdempotency: os.Getenv("DRIVER_IDEMPOTENT") == "false",
-		Inject:             inject,
-		Extract:            extract,
+		Headers:            inject,
+		Middleware:         []vez.Middleware{extract},
 	})
 	if err != nil {
 		log.Fatal(err)
