@@ -140,6 +140,10 @@
     <!-- The starter is built with the oldest Spring Boot that it supports, and the health API of Spring Boot 4. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.0.11</spring-boot-4.version>
+    <spring.version>6.2.19</spring.version>
+    <h2.version>2.3.232</h2.version>
+    <sentry.version>8.64.0</sentry.version>
+    <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
     <jackson-2.version>2.21.4</jackson-2.version>
     <jakarta-validation.version>3.0.2</jakarta-validation.version>
     <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
@@ -834,6 +838,7 @@
                     <exclusion>dev.vez.cli.support.BrokerSession</exclusion>
                     <exclusion>dev.vez.systemtests.**</exclusion>
                     <exclusion>dev.vez.benchmarks.suite.Suite</exclusion>
+                    <exclusion>dev.vez.client.InstrumentationTest</exclusion>
                   </exclusions>
                 </RestrictImports>
                 <RestrictImports>

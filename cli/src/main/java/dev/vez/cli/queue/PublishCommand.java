@@ -337,7 +337,7 @@ public final class PublishCommand extends BrokerCommand {
     out().println(sent.id());
     String key = "\"" + TerminalText.of(sent.uniqueKey()) + "\"";
     switch (sent.status()) {
-      case CREATED -> {}
+      case CREATED, PENDING -> {}
       case DUPLICATE -> note("Duplicate: nothing was published; the ID is the earlier message's");
       case SKIPPED -> note("Skipped: the message with this ID already holds the key " + key);
       case REPLACED -> note("Replaced the message that held the key " + key);

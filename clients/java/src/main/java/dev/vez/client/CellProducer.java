@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -128,10 +127,6 @@ final class CellProducer {
               ("a message allows a queue name of at most 255 characters, at most 128 headers"
                       + " and at most 16 limits, but has %d, %d and %d")
                   .formatted(queue.length(), encoded.getHeadersCount(), encoded.getLimitsCount())));
-    }
-    Map<String, String> trace = Tracing.headers();
-    if (!trace.isEmpty()) {
-      encoded = encoded.toBuilder().putAllHeaders(trace).build();
     }
     return add(queue, encoded, message.deliveryTime());
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param json converts payloads that are objects
  * @param workerName how operators see this worker, of which the broker keeps 128 bytes; empty for
  *     {@code host:pid}
+ * @param instrumentation middleware, context headers and OpenTelemetry
  */
 public record ClientOptions(
     Duration connectTimeout,
@@ -27,7 +28,8 @@ public record ClientOptions(
     String apiKey,
     boolean isIdempotent,
     JsonCodec json,
-    String workerName) {
+    String workerName,
+    Instrumentation instrumentation) {
 
   /**
    * 5 seconds to connect, 30 seconds for a call, messages of up to 64 MiB, no TLS settings, no API
@@ -40,6 +42,7 @@ public record ClientOptions(
     Arguments.positive("connectTimeout", connectTimeout);
     Arguments.positive("timeout", timeout);
     Objects.requireNonNull(json, "json");
+    Objects.requireNonNull(instrumentation, "instrumentation");
     Arguments.limitName("workerName", workerName);
     Arguments.range("maxMessageBytes", maxMessageBytes, 1, Integer.MAX_VALUE);
     if (!Objects.requireNonNull(apiKey, "apiKey").chars().allMatch(c -> c > ' ' && c <= '~')) {
@@ -50,43 +53,114 @@ public record ClientOptions(
 
   /** Options with the given limits, and otherwise like {@link #DEFAULT}. */
   public ClientOptions(Duration connectTimeout, Duration timeout, int maxMessageBytes) {
-    this(connectTimeout, timeout, maxMessageBytes, null, "", true, JsonCodec.DEFAULT, "");
+    this(
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        null,
+        "",
+        true,
+        JsonCodec.DEFAULT,
+        "",
+        Instrumentation.DEFAULT);
   }
 
   /** Returns a copy with the given timeout. */
   public ClientOptions withTimeout(Duration duration) {
     return new ClientOptions(
-        connectTimeout, duration, maxMessageBytes, tls, apiKey, isIdempotent, json, workerName);
+        connectTimeout,
+        duration,
+        maxMessageBytes,
+        tls,
+        apiKey,
+        isIdempotent,
+        json,
+        workerName,
+        instrumentation);
   }
 
   /** Returns a copy with the given TLS settings. */
   public ClientOptions withTls(TlsOptions options) {
     return new ClientOptions(
-        connectTimeout, timeout, maxMessageBytes, options, apiKey, isIdempotent, json, workerName);
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        options,
+        apiKey,
+        isIdempotent,
+        json,
+        workerName,
+        instrumentation);
   }
 
   /** Returns a copy with the given API key. */
   public ClientOptions withApiKey(String token) {
     return new ClientOptions(
-        connectTimeout, timeout, maxMessageBytes, tls, token, isIdempotent, json, workerName);
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        tls,
+        token,
+        isIdempotent,
+        json,
+        workerName,
+        instrumentation);
   }
 
   /** Returns a copy with or without safe retries. */
   public ClientOptions withIdempotency(boolean isOn) {
     return new ClientOptions(
-        connectTimeout, timeout, maxMessageBytes, tls, apiKey, isOn, json, workerName);
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        tls,
+        apiKey,
+        isOn,
+        json,
+        workerName,
+        instrumentation);
   }
 
   /** Returns a copy with the given codec. */
   public ClientOptions withJson(JsonCodec codec) {
     return new ClientOptions(
-        connectTimeout, timeout, maxMessageBytes, tls, apiKey, isIdempotent, codec, workerName);
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        tls,
+        apiKey,
+        isIdempotent,
+        codec,
+        workerName,
+        instrumentation);
   }
 
   /** Returns a copy with the given name of the worker. */
   public ClientOptions withWorkerName(String name) {
     return new ClientOptions(
-        connectTimeout, timeout, maxMessageBytes, tls, apiKey, isIdempotent, json, name);
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        tls,
+        apiKey,
+        isIdempotent,
+        json,
+        name,
+        instrumentation);
+  }
+
+  /** Returns a copy with the given instrumentation. */
+  public ClientOptions withInstrumentation(Instrumentation value) {
+    return new ClientOptions(
+        connectTimeout,
+        timeout,
+        maxMessageBytes,
+        tls,
+        apiKey,
+        isIdempotent,
+        json,
+        workerName,
+        value);
   }
 
   /** Does not contain the API key. */

@@ -67,6 +67,11 @@ final class Delivery {
       return new Failure(cause, Arguments.sanitized(text, ERROR_CODE_POINTS_MAX), verdict);
     }
 
+    /** Whether the handler only asks to run later. */
+    boolean isPostponement() {
+      return verdict instanceof Snooze || verdict instanceof Pause;
+    }
+
     /** Returns the innermost frames of the exception and of its causes. */
     String stackTrace() {
       StringBuilder trace = new StringBuilder();
@@ -129,7 +134,7 @@ final class Delivery {
   private boolean isIgnoring;
 
   /** How the message is settled; null until then. */
-  private Settling.@Nullable Kind settled;
+  private volatile Settling.@Nullable Kind settled;
 
   /** Whether the settlement was sent more than once. */
   private boolean isRepeated;
@@ -292,7 +297,7 @@ final class Delivery {
   @Nullable Failure run(JobHandler handler) {
     try {
       job.checkStop();
-      Tracing.handle(job, handler);
+      handler.handle(job);
       done = Objects.requireNonNullElse(job.effects().done(), done);
       return null;
     } catch (Throwable failure) {

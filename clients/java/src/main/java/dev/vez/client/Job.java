@@ -43,6 +43,8 @@ public final class Job {
   /** Checks the messages that the ack publishes. */
   private volatile Consumer<Message> placement = next -> {};
 
+  private volatile Instrumentation instrumentation = Instrumentation.DEFAULT;
+  private volatile boolean hasKnownType;
   private volatile long timeoutMillis;
   private volatile boolean isLastOfType;
 
@@ -237,7 +239,7 @@ public final class Job {
   private Effects.Added added(Message next, @Nullable BatchRef batch) {
     // The broker copies the tenant from the job.
     NewMessage.Builder encoded =
-        next.within(tenant(), codec).clearTenant().putAllHeaders(Tracing.headers());
+        instrumentation.addContext(next).within(tenant(), codec).clearTenant();
     // A schedule never ends, so the job's batch cannot wait for it.
     if (batch != null && !(encoded.hasRepeat() && batch.equals(delivery.getBatch()))) {
       encoded.setBatch(batch);
@@ -263,6 +265,15 @@ public final class Job {
    */
   public <T> Optional<T> progress(Class<T> type) {
     return Effects.decode("progress", effects.progress(), type, codec);
+  }
+
+  void instrumentWith(Instrumentation ofClient) {
+    instrumentation = ofClient;
+  }
+
+  /** Returns whether the job has reached a handler of its type. */
+  boolean hasKnownType() {
+    return hasKnownType;
   }
 
   Effects effects() {
@@ -304,6 +315,7 @@ public final class Job {
    * @throws Permanent if crashes or expired leases have used up the attempts
    */
   boolean limitTo(JobType type) {
+    hasKnownType = true;
     long millis = type.timeoutSeconds() * 1_000L;
     boolean timeoutFits = delivery.getTimeoutMs() == 0 || millis <= delivery.getTimeoutMs();
     if (millis > 0 && timeoutFits) {

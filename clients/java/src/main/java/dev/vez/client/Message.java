@@ -259,13 +259,14 @@ public final class Message {
   }
 
   /**
-   * Validates the message, and returns its row for the outbox, with the current trace.
+   * Validates the message, and returns its row for the outbox, with the current trace. {@link
+   * VezClient#outboxRow} also applies a client's codec and headers.
    *
    * @throws IllegalArgumentException if the payload is invalid
    * @throws VezException if a field is too large, or options conflict
    */
   public OutboxRow outboxRow() {
-    return headers(Tracing.headers()).outboxRow(JsonCodec.DEFAULT);
+    return Instrumentation.DEFAULT.addContext(this).outboxRow(JsonCodec.DEFAULT);
   }
 
   OutboxRow outboxRow(JsonCodec codec) {
@@ -440,6 +441,32 @@ public final class Message {
 
   boolean hasKey() {
     return !fields.getUniqueKey().isEmpty() || !fields.getIdempotencyKey().isEmpty();
+  }
+
+  /**
+   * Adds the headers that the message lacks. A schedule gets none, because it outlives their
+   * context.
+   */
+  Message withContext(Map<String, String> headers) {
+    return headers.isEmpty() || fields.hasRepeat()
+        ? this
+        : with(fields.toBuilder().putAllHeaders(headers).putAllHeaders(fields.getHeadersMap()));
+  }
+
+  PreparedMessage prepare(JsonCodec codec) {
+    NewMessage.Builder encoded = checked(codec);
+    if (encoded.getIdAsKey()) { // The handle cannot wait for the ID.
+      encoded.clearIdAsKey().setUniqueKey(UUID.randomUUID().toString());
+    }
+    Message ready = encoded(queue, encoded.build());
+    return new PreparedMessage(
+        deliverAt == null ? ready : ready.at(deliverAt),
+        new Published(
+            "", Published.Status.PENDING, queue, encoded.getTenant(), encoded.getUniqueKey()));
+  }
+
+  String typeName() {
+    return fields.getType();
   }
 
   String tenantName() {

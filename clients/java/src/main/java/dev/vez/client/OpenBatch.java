@@ -80,7 +80,13 @@ final class OpenBatch implements Batch {
           "The batch is not open. Its function must wait for all threads that publish members");
     }
     awaitMembers(UNANSWERED_MAX - 1);
-    NewMessage encoded = member.within(tenant, codec).setBatch(reference).build();
+    NewMessage encoded =
+        client
+            .instrumentation()
+            .addContext(member)
+            .within(tenant, codec)
+            .setBatch(reference)
+            .build();
     if (tenant.isEmpty()) {
       client.cells().checkStay(cell.name(), member);
     }

@@ -46,6 +46,7 @@ public final class Producer implements Publisher, AutoCloseable {
 
   private final Cells cells;
   private final JsonCodec codec;
+  private final Instrumentation instrumentation;
   private final Warnings warnings;
   private final Map<String, CellProducer> parts = new HashMap<>();
 
@@ -53,10 +54,11 @@ public final class Producer implements Publisher, AutoCloseable {
       Cells cells,
       Collection<Cell> connections,
       ProducerOptions options,
-      JsonCodec codec,
+      ClientOptions client,
       Warnings warnings) {
     this.cells = cells;
-    this.codec = codec;
+    this.codec = client.json();
+    this.instrumentation = client.instrumentation();
     this.warnings = warnings;
     for (Cell cell : connections) {
       parts.put(
@@ -68,8 +70,13 @@ public final class Producer implements Publisher, AutoCloseable {
 
   @Override
   public CompletionStage<Published> send(Message message) {
-    String tenant = Objects.requireNonNull(message, "message").tenantName();
-    return part(cells.cellOf(message.queue(), tenant)).send(message);
+    return instrumentation
+        .send(List.of(Objects.requireNonNull(message, "message")), this::route)
+        .get(0);
+  }
+
+  private CompletionStage<Published> route(Message message) {
+    return part(cells.cellOf(message.queue(), message.tenantName())).send(message);
   }
 
   CellProducer part(String cell) {
@@ -78,7 +85,7 @@ public final class Producer implements Publisher, AutoCloseable {
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
-    return Publisher.super.publishAll(Message.checked(messages, codec));
+    return Published.awaitAll(instrumentation.send(Message.checked(messages, codec), this::route));
   }
 
   /**

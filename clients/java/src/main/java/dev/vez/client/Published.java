@@ -1,5 +1,9 @@
 package dev.vez.client;
 
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
 /**
  * The result of publishing a message, and its handle for {@link VezClient#lookup(Published)} and
  * {@link VezClient#cancel(Published)}. For another process, store its queue, tenant and unique key.
@@ -21,7 +25,9 @@ public record Published(String id, Status status, String queue, String tenant, S
     /** Nothing was stored. The ID identifies the existing message with this unique key. */
     SKIPPED,
     /** The message has replaced the one that held the unique key. */
-    REPLACED
+    REPLACED,
+    /** The message waits for a commit or in an outbox, so the ID is empty. */
+    PENDING
   }
 
   String requiredKey() {
@@ -32,5 +38,14 @@ public record Published(String id, Status status, String queue, String tenant, S
               + " because it has no unique key. Publish it with handle(true) or, if it has an idempotency key, with uniqueKey");
     }
     return uniqueKey;
+  }
+
+  /** Waits for the answers in order, and throws the first failure. */
+  static List<Published> awaitAll(List<CompletionStage<Published>> answers) {
+    try {
+      return answers.stream().map(each -> each.toCompletableFuture().join()).toList();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 }

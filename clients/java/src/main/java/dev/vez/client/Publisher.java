@@ -2,7 +2,6 @@ package dev.vez.client;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -43,12 +42,6 @@ public interface Publisher {
    *     use {@link #send} to learn the outcome of each
    */
   default List<Published> publishAll(List<Message> messages) {
-    List<CompletionStage<Published>> answers =
-        List.copyOf(messages).stream().map(each -> send(each)).toList();
-    try {
-      return answers.stream().map(each -> each.toCompletableFuture().join()).toList();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+    return Published.awaitAll(List.copyOf(messages).stream().map(this::send).toList());
   }
 }

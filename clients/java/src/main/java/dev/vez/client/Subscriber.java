@@ -57,9 +57,6 @@ final class Subscriber implements Consumer {
 
   private static final int BATCH_MAX = 256;
 
-  /** An exception with a longer text is logged without its stack trace, which repeats the text. */
-  private static final int LOGGED_CHARS_MAX = 100_000;
-
   /** More messages than this are rarely late at the same time. */
   private static final int LATE_MAX = 1_000;
 
@@ -100,6 +97,7 @@ final class Subscriber implements Consumer {
   private final JobHandler handler;
   private final ExecutorService handlers;
   private final JsonCodec codec;
+  private final Instrumentation instrumentation;
   private final long stallMillisMax;
   private final PrefetchWindow prefetch;
   private final ScheduledExecutorService timer;
@@ -199,6 +197,7 @@ final class Subscriber implements Consumer {
     this.handler = handler;
     this.handlers = handlers;
     this.codec = client.json();
+    this.instrumentation = client.instrumentation();
     this.stallMillisMax = Math.max(Arguments.millis(client.timeout()), STALL_MILLIS_MIN);
     this.prefetch = new PrefetchWindow(options);
     this.timer = timer;
@@ -400,11 +399,9 @@ final class Subscriber implements Consumer {
     long nanos;
     lock.unlock();
     try {
-      failure = delivery.run(handler);
+      failure = instrumentation.process(delivery, handler);
       nanos = System.nanoTime() - begunNanos;
-      if (failure != null) {
-        log(delivery, failure);
-      }
+
     } finally {
       lock.lock();
     }
@@ -509,27 +506,6 @@ final class Subscriber implements Consumer {
     }
   }
 
-  private void log(Delivery delivery, Delivery.Failure failure) {
-    Throwable cause = failure.cause();
-    Verdict verdict = failure.verdict();
-    boolean isCancelled =
-        delivery.stopReason() == StopReason.CANCELLED
-            && (cause instanceof JobStoppedException || cause instanceof InterruptedException);
-    if (verdict instanceof Snooze || verdict instanceof Pause || isCancelled) {
-      return;
-    }
-    try {
-      Warnings.log(
-          "Queue %s: the handler failed for message %s: %s"
-              .formatted(queue, delivery.label(), failure.text()),
-          verdict instanceof RetryAfter || cause.toString().length() > LOGGED_CHARS_MAX
-              ? null
-              : cause);
-    } catch (Throwable unprintable) {
-      // The exception is the program's code too, and its getMessage may throw.
-    }
-  }
-
   // Stopping
 
   /** Gives a job the stop signal, if its handler is running. */
@@ -570,10 +546,12 @@ final class Subscriber implements Consumer {
   }
 
   private void warnOfIgnoredStop(Delivery delivery) {
-    warn(
+    String text =
         ("the handler of message %s ignores the stop signal (%s) and may overlap with the next"
                 + " delivery. Handle interrupts, or call job.checkStop()")
-            .formatted(delivery.label(), delivery.stopReason()));
+            .formatted(delivery.label(), delivery.stopReason());
+    completions.add(
+        () -> JobLog.failed(delivery.job(), JobLog.isError(delivery.job(), null), text));
   }
 
   // Settling
@@ -608,7 +586,8 @@ final class Subscriber implements Consumer {
   /** Fails a job whose ack cannot be applied. */
   private void reject(Settling ack, @Nullable String why) {
     String error = "cannot publish the job's messages or store its result: " + why;
-    warn("message " + ack.delivery().label() + " failed: " + error);
+    String text = "message " + ack.delivery().label() + " failed: " + error;
+    completions.add(() -> JobLog.failed(ack.delivery().job(), true, text));
     acked.remove(ack.delivery());
     settle(ack.delivery().reject(ack, error));
   }

@@ -130,7 +130,7 @@ public final class TemporaryBroker implements AutoCloseable {
         continue;
       }
       Delivery delivery = new Delivery(received.getDeliveries(0), codec, System.nanoTime());
-      Delivery.Failure failure = delivery.run(handler);
+      Delivery.Failure failure = client.instrumentation().process(delivery, handler);
       SettleRequest.Builder settle = SettleRequest.newBuilder().setQueue(queue);
       delivery.settle(failure).addTo(settle);
       SettleResponse answer = calls.once(VezServiceGrpc.getSettleMessagesMethod(), settle.build());

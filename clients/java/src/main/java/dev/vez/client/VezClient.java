@@ -496,7 +496,27 @@ public final class VezClient implements Publisher, AutoCloseable {
 
   @Override
   public List<Published> publishAll(List<Message> messages) {
-    return Publisher.super.publishAll(Message.checked(messages, options.json()));
+    return builtIn().publishAll(messages);
+  }
+
+  /**
+   * Like {@link Message#outboxRow}, with this client's codec and headers. Does not contact the
+   * broker.
+   */
+  public OutboxRow outboxRow(Message message) {
+    return options.instrumentation().addContext(message).outboxRow(options.json());
+  }
+
+  /**
+   * Validates and encodes a message that is published later, such as after a commit, and adds the
+   * client's current headers. Throws like {@link Message#outboxRow}. Does not contact the broker.
+   */
+  public PreparedMessage prepare(Message message) {
+    return options.instrumentation().addHeaders(message).prepare(options.json());
+  }
+
+  Instrumentation instrumentation() {
+    return options.instrumentation();
   }
 
   private Producer startBuiltIn() {
@@ -526,7 +546,7 @@ public final class VezClient implements Publisher, AutoCloseable {
   public Producer producer(ProducerOptions producerOptions) {
     checkOpen();
     Producer producer =
-        new Producer(cells, connections.values(), producerOptions, options.json(), warnings);
+        new Producer(cells, connections.values(), producerOptions, options, warnings);
     producers.add(producer);
     var unused = producer.ended().thenRun(() -> producers.remove(producer));
     return producer;

@@ -17,17 +17,19 @@ final class Warnings {
   private long nextStallNanos = System.nanoTime();
 
   static void log(String text) {
-    log(text, null);
+    log(false, text, null);
   }
 
-  static void log(String text, @Nullable Throwable cause) {
+  static void log(boolean isError, String text, @Nullable Throwable cause) {
     // Not a constant: a program that logs nothing need not start its logging library.
     Logger logger = LoggerFactory.getLogger(VezClient.class);
     if (logger instanceof NOPLogger) {
-      System.err.println("WARN vez - " + text);
+      System.err.println((isError ? "ERROR" : "WARN") + " vez - " + text);
       if (cause != null) {
         cause.printStackTrace(System.err);
       }
+    } else if (isError) {
+      logger.error(text, cause);
     } else {
       logger.warn(text, cause);
     }

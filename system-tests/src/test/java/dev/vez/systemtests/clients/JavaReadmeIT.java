@@ -73,7 +73,7 @@ final class JavaReadmeIT extends SharedBroker {
             .results()
             .map(sample -> sample.group(1))
             .toList();
-    assertThat(samples).hasSize(4);
+    assertThat(samples).hasSize(5);
     String[] arguments = {
       "--release=17",
       "-proc:none",
@@ -82,7 +82,8 @@ final class JavaReadmeIT extends SharedBroker {
       write("Reports.java", samples.get(0)),
       write("ReportsTest.java", samples.get(1)),
       write(
-          "Statements.java", STATEMENTS.replace("SAMPLE", samples.get(2) + "\n" + samples.get(3))),
+          "Statements.java",
+          STATEMENTS.replace("SAMPLE", String.join("\n", samples.subList(2, 5)))),
       write("Runner.java", RUNNER)
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
