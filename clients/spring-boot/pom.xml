@@ -16,7 +16,7 @@
   <description>Configures the Java client and its listeners in Spring Boot 3.5 and 4.</description>
 
   <properties>
-    <vez.allowed>dev.vez:vez-client, dev.vez:vez-protos, io.grpc:*</vez.allowed>
+    <vez.allowed>dev.vez:vez-client, dev.vez:vez-protos, io.grpc:*, io.opentelemetry:*</vez.allowed>
     <vez.release>17</vez.release>
     <protobuf.version>${protobuf-client.version}</protobuf.version>
   </properties>
@@ -74,6 +74,33 @@
       <artifactId>jakarta.validation-api</artifactId>
       <version>${jakarta-validation.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.hibernate.validator</groupId>

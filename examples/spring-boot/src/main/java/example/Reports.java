@@ -3,8 +3,8 @@ package example;
 import dev.vez.client.Job;
 import dev.vez.client.JobType;
 import dev.vez.client.Message;
-import dev.vez.client.VezClient;
 import dev.vez.spring.VezListener;
+import dev.vez.spring.VezTemplate;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -19,17 +19,17 @@ public class Reports {
   @JobType(name = "render-report", queue = "reports")
   public record Report(int number) {}
 
-  private final VezClient vez;
+  private final VezTemplate vez;
   private final Renderer renderer;
 
-  Reports(VezClient vez, Renderer renderer) {
+  Reports(VezTemplate vez, Renderer renderer) {
     this.vez = vez;
     this.renderer = renderer;
   }
 
   @PostMapping("/reports/{tenant}/{number}")
-  String order(@PathVariable String tenant, @PathVariable int number) {
-    return vez.publish( Message.of(new Report(number)).tenant(tenant)).id();
+  void order(@PathVariable String tenant, @PathVariable int number) {
+    vez.publish(Message.of(new Report(number)).tenant(tenant));
   }
 
   @VezListener

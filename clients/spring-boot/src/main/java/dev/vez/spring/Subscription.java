@@ -5,7 +5,6 @@ import dev.vez.client.Job;
 import dev.vez.client.JobHandler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.ReceiverContext;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -54,11 +53,14 @@ record Subscription(String queue, ConsumeOptions options, JobHandler route, List
     }
   }
 
-  /** Returns the handler, which records each attempt as the observation {@code vez.job}. */
+  /**
+   * Returns the handler, which records each attempt as the observation {@code vez.job}, within the
+   * client's span.
+   */
   JobHandler handler(ObservationRegistry observations) {
     return job ->
-        Observation.createNotStarted("vez.job", () -> contextOf(job), observations)
-            .contextualName("process " + queue)
+        Observation.createNotStarted("vez.job", observations)
+            .contextualName("vez.job " + typeTag(job))
             .lowCardinalityKeyValue("queue", queue)
             .lowCardinalityKeyValue("type", typeTag(job))
             .highCardinalityKeyValue("tenant", job.tenant())
@@ -72,11 +74,5 @@ record Subscription(String queue, ConsumeOptions options, JobHandler route, List
       return "none";
     }
     return types.contains(job.type()) ? job.type() : "unknown";
-  }
-
-  private static ReceiverContext<Job> contextOf(Job job) {
-    ReceiverContext<Job> context = new ReceiverContext<>((each, name) -> each.headers().get(name));
-    context.setCarrier(job);
-    return context;
   }
 }

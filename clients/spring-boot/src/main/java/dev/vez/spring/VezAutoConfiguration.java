@@ -4,12 +4,17 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.vez.client.BrokerAddress;
 import dev.vez.client.Cells;
 import dev.vez.client.ClientOptions;
+import dev.vez.client.Instrumentation;
 import dev.vez.client.JsonCodec;
+import dev.vez.client.Middleware;
 import dev.vez.client.TemporaryBroker;
 import dev.vez.client.TlsOptions;
 import dev.vez.client.VezClient;
 import io.micrometer.observation.ObservationRegistry;
+import io.opentelemetry.api.OpenTelemetry;
 import java.math.BigDecimal;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,7 +28,9 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -49,6 +56,7 @@ public final class VezAutoConfiguration {
   VezClient vezClient(
       VezProperties properties,
       Environment environment,
+      BeanFactory beans,
       ObjectProvider<JsonCodec> json,
       ObjectProvider<TemporaryBroker> temporary) {
     ClientOptions options =
@@ -56,6 +64,7 @@ public final class VezAutoConfiguration {
             .withTimeout(properties.timeout())
             .withIdempotency(properties.idempotent())
             .withWorkerName(properties.workerName())
+            .withInstrumentation(instrumentation(beans))
             .withJson(json.getIfAvailable(() -> JsonCodec.DEFAULT));
     TemporaryBroker broker = temporary.getIfAvailable();
     if (broker != null) {
@@ -71,6 +80,41 @@ public final class VezAutoConfiguration {
           "vez.addr must start with https:// because vez.tls-* is set");
     }
     return VezClient.of(cells, options.withApiKey(properties.apiKey()));
+  }
+
+  private static Instrumentation instrumentation(BeanFactory beans) {
+    Instrumentation all = Instrumentation.DEFAULT.withPublishCheck(Transactions.warningOnce());
+    for (Middleware each : beans.getBeanProvider(Middleware.class).orderedStream().toList()) {
+      all = all.withMiddleware(each);
+    }
+    for (VezHeaders each : beans.getBeanProvider(VezHeaders.class).orderedStream().toList()) {
+      all = all.withHeaders(each);
+    }
+    if (!isPresent("io.opentelemetry.api.OpenTelemetry")) {
+      return all;
+    }
+    OpenTelemetry bean = beans.getBeanProvider(OpenTelemetry.class).getIfUnique();
+    return bean == null ? all : all.withOpenTelemetry(bean);
+  }
+
+  private static boolean isPresent(String className) {
+    return ClassUtils.isPresent(className, VezAutoConfiguration.class.getClassLoader());
+  }
+
+  /** Primary, so that code that injects a {@code Publisher} respects transactions. */
+  @Bean
+  @Primary
+  VezTemplate vezTemplate(
+      VezClient client, VezProperties properties, ObjectProvider<DataSource> dataSources) {
+    if (!properties.outbox()) {
+      return new VezTemplate(client, null);
+    }
+    DataSource dataSource = dataSources.getIfUnique();
+    if (dataSource == null || !isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
+      throw new IllegalStateException(
+          "vez.outbox requires spring-boot-starter-jdbc, and a single or primary DataSource");
+    }
+    return new VezTemplate(client, new Outbox(dataSource));
   }
 
   /** As in all clients, a plain address ignores the variable, which may be for another broker. */

@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeout How long a call may take, including connecting and retries.
  * @param idempotent Whether the client sends a message again if the outcome is unknown. The broker
  *     accepts the message only once.
+ * @param outbox Whether VezTemplate inserts messages into the table vez_outbox, for vez relay.
  * @param workerName How operators see this worker. By default, its host and process ID.
  * @param listenersEnabled Whether this process runs the methods that have VezListener.
  * @param listeners Options of the listeners in this process, by the name of their queue.
@@ -42,6 +43,7 @@ public record VezProperties(
     @Nullable Path tlsKey,
     @DefaultValue("30s") Duration timeout,
     @DefaultValue("true") boolean idempotent,
+    @DefaultValue("false") boolean outbox,
     @DefaultValue("") String workerName,
     @DefaultValue("true") boolean listenersEnabled,
     @DefaultValue Map<String, Listeners> listeners,

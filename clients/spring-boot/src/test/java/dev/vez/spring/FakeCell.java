@@ -1,24 +1,38 @@
 package dev.vez.spring;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import dev.vez.protos.vez.v1.DeclareRequest;
+import dev.vez.protos.vez.v1.NewMessage;
+import dev.vez.protos.vez.v1.PublishRequest;
+import dev.vez.protos.vez.v1.PublishResponse;
+import dev.vez.protos.vez.v1.PublishStatus;
 import dev.vez.protos.vez.v1.SettingsView;
 import dev.vez.protos.vez.v1.SubscribeRequest;
 import dev.vez.protos.vez.v1.SubscribeResponse;
 import dev.vez.protos.vez.v1.VezAdminGrpc;
 import dev.vez.protos.vez.v1.VezServiceGrpc;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A broker that records declarations and subscriptions, and delivers nothing. */
+/** A broker that records declarations, messages and subscriptions, and delivers nothing. */
 final class FakeCell implements AutoCloseable {
+
+  /** The tenant whose messages fail. */
+  static final String REJECTED = "rejected";
+
+  final BlockingQueue<NewMessage> published = new LinkedBlockingQueue<>();
 
   /** The names of the queues. */
   final BlockingQueue<String> declared = new LinkedBlockingQueue<>();
@@ -35,6 +49,7 @@ final class FakeCell implements AutoCloseable {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Admin())
             .addService(new Service())
+            .intercept(new EarlyHeaders())
             .build()
             .start();
   }
@@ -46,6 +61,21 @@ final class FakeCell implements AutoCloseable {
   @Override
   public void close() {
     server.shutdownNow();
+  }
+
+  /** A producer waits for the headers before it sends messages. */
+  private static final class EarlyHeaders implements ServerInterceptor {
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      call.sendHeaders(new Metadata());
+      return next.startCall(
+          new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendHeaders(Metadata again) {}
+          },
+          headers);
+    }
   }
 
   private final class Admin extends VezAdminGrpc.VezAdminImplBase {
@@ -62,6 +92,39 @@ final class FakeCell implements AutoCloseable {
   }
 
   private final class Service extends VezServiceGrpc.VezServiceImplBase {
+    @Override
+    public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> answers) {
+      return new StreamObserver<>() {
+        @Override
+        public void onNext(PublishRequest request) {
+          var answer = PublishResponse.newBuilder().setSequence(request.getSequence());
+          for (NewMessage each : request.getMessagesList()) {
+            if (each.getTenant().equals(REJECTED)) {
+              answer
+                  .addResultsBuilder()
+                  .getFailureBuilder()
+                  .setCode(Status.Code.INVALID_ARGUMENT.value());
+            } else {
+              published.add(each);
+              answer
+                  .addResultsBuilder()
+                  .setMessageId("id")
+                  .setStatus(PublishStatus.PUBLISH_STATUS_CREATED);
+            }
+          }
+          answers.onNext(answer.build());
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {
+          answers.onCompleted();
+        }
+      };
+    }
+
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> answers) {
       subscribed.countDown();
